@@ -5,6 +5,7 @@ gantry_library(NAME cli
                     completion_command.cc console.cc console_command.cc demo_service.cc demo_shop.cc
                     doctor_command.cc doctor_rules.cc doctor_survey.cc
                     confirm.cc consume_command.cc consume_load.cc context.cc dead_letters.cc dlq_commands.cc
+                    explain_command.cc group_create_command.cc
                     failure.cc find_messages.cc group_commands.cc group_data.cc group_description.cc group_pop_command.cc
                     latency_histogram.cc lite_commands.cc log_commands.cc
                     mirror.cc mirror_command.cc mirror_queue.cc mirror_topic.cc
@@ -13,7 +14,7 @@ gantry_library(NAME cli
                     recovery_plan.cc replier.cc request_load.cc reset_offset.cc run.cc table.cc text.cc
                     timer_commands.cc top_command.cc top_data.cc top_view.cc topic_commands.cc topic_data.cc
                     trace_command.cc up_command.cc user_commands.cc
-               DEPS access backup base log json config http io runtime protocol net client process replog state members
+               DEPS access backup base errors log json config http io runtime protocol net client process replog state members
                     secrets tls broker_app namesrv_app
                LINK CLI11::CLI11 yaml-cpp)
 if(GANTRY_SANITIZE)
@@ -32,6 +33,6 @@ foreach(name IN LISTS console_files)
   string(APPEND console_literals "{\"${name}\", R\"console(${text})console\"},\n")
 endforeach()
 file(CONFIGURE OUTPUT console_files.inc CONTENT "@console_literals@" @ONLY)
-set_source_files_properties(console.cc PROPERTIES INCLUDE_DIRECTORIES "${CMAKE_CURRENT_BINARY_DIR}")
+target_include_directories(gantry_cli PRIVATE "${CMAKE_CURRENT_BINARY_DIR}")
 
 gantry_executable(NAME gantry SRCS main.cc terminal_screen.cc DEPS cli)

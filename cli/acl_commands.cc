@@ -114,10 +114,13 @@ Outcome import_at(Context& context, const BrokerNode& node, const PlainAcl& acl,
 
 Outcome import_file(Context& context, const std::string& file) {
   std::ifstream in(file);
-  if (!in) return fail(ExitCode::kNotFound, fmt::format("{} cannot be read", file));
+  if (!in)
+    return fail(ExitCode::kNotFound, Cause::kNotFound, fmt::format("{} cannot be read", file));
   const std::string text{std::istreambuf_iterator<char>(in), {}};
   const auto acl = parse_plain_acl(text);
-  if (!acl) return fail(ExitCode::kFailed, fmt::format("{}: {}", file, acl.error().message));
+  if (!acl)
+    return fail(ExitCode::kFailed, Cause::kBadValue,
+                fmt::format("{}: {}", file, acl.error().message));
   const auto masters = context.masters();
   if (!masters) return std::unexpected(masters.error());
   int made = 0;

@@ -14,6 +14,7 @@
 #include "cli/progress.h"
 #include "cli/text.h"
 #include "cli/wait.h"
+#include "errors/cause.h"
 #include "net/connection.h"
 
 namespace gantry::cli {
@@ -56,7 +57,7 @@ Result<std::string> choose_member(Context& context, const std::vector<BrokerNode
   };
   const BrokerNode& leader = members.front();
   if (!leader.master())
-    return make_error(ErrorCode::kUnavailable,
+    return make_error(ErrorCode::kUnavailable, Cause::kNoLeader,
                       "it has no leader; --from copies what one member has");
   const auto wanted = extent_of(leader);
   if (!wanted) return std::unexpected(wanted.error());
@@ -102,8 +103,7 @@ Outcome run_backup(Context& context, const BackupOptions& options) {
   const auto& [cluster, name] = options.sets;
   std::map<std::string, std::vector<BrokerNode>> sets;
   if (!options.member.empty()) {
-    if (name.empty())
-      return fail(ExitCode::kUsage, "--from needs --broker, the name of the member's set");
+    if (name.empty()) return bad_usage("--from needs --broker, the name of the member's set");
     sets[name];
   } else {
     const auto nodes = context.brokers();
@@ -114,18 +114,18 @@ Outcome run_backup(Context& context, const BackupOptions& options) {
     }
   }
   if (sets.empty())
-    return fail(ExitCode::kNotFound, "the NameServer knows no such broker set",
+    return fail(ExitCode::kNotFound, Cause::kNoBroker, "the NameServer knows no such broker set",
                 "See what there is with: gantry cluster");
   Outcome outcome;
   for (const auto& [set, members] : sets) {
     const auto done = back_up_set(context, options, set, members);
     if (done) continue;
-    if (!outcome) context.warn(outcome.error().message);
-    outcome =
-        fail(exit_code_of(done.error().code), fmt::format("{}: {}", set, done.error().message),
-             done.error().code == ErrorCode::kConflict
-                 ? "Choose another place for this cluster's backup."
-                 : "");
+    if (!outcome) context.warn(outcome.error().text());
+    outcome = fail(exit_code_of(done.error().code), cause_of(done.error()),
+                   fmt::format("{}: {}", set, done.error().message),
+                   done.error().code == ErrorCode::kConflict
+                       ? "Choose another place for this cluster's backup."
+                       : "");
   }
   return outcome;
 }
@@ -133,16 +133,17 @@ Outcome run_backup(Context& context, const BackupOptions& options) {
 Outcome run_restore(Context& context, const RestoreOptions& options) {
   if (const auto valid = net::parse_host_port(options.raft_address);
       !valid && !options.raft_address.empty()) {
-    return fail(ExitCode::kUsage, "--raft-address: " + valid.error().message);
+    return bad_usage("--raft-address: " + valid.error().message);
   }
   const auto archive =
       backup::open_archive(options.place, options.set, context.env.variable, pause_of(context));
-  if (!archive) return fail(ExitCode::kUsage, archive.error().message);
+  if (!archive) return bad_usage(archive.error().message);
   Progress progress(context.env);
   const auto done = backup::restore(
       **archive, {options.store, options.raft_address, shown_by(progress, context, options.set)});
   progress.clear();
-  if (!done) return fail(exit_code_of(done.error().code), done.error().message);
+  if (!done)
+    return fail(exit_code_of(done.error().code), cause_of(done.error()), done.error().message);
   if (done->is_damaged)
     context.warn(
         "the log has damaged records: they are lost, and no member can join until retention has "

@@ -21,9 +21,8 @@
 namespace gantry::cli {
 namespace {
 
-using Clock = std::chrono::steady_clock;
 using std::chrono::duration_cast;
-using std::chrono::seconds;
+using std::chrono::steady_clock;
 
 // Every broker has it, with many queues.
 constexpr const char* kDefaultTopic = "BenchmarkTest";
@@ -49,12 +48,12 @@ struct BenchOptions {
   bool progress = false;
 };
 
-Clock::time_point after(Clock::time_point begin, double time) {
-  return begin + duration_cast<Clock::duration>(std::chrono::duration<double>(time));
+steady_clock::time_point after(steady_clock::time_point begin, double time) {
+  return begin + duration_cast<steady_clock::duration>(std::chrono::duration<double>(time));
 }
 
 // How long the run may last: as asked for, without end when a count ends it.
-Clock::time_point deadline(const BenchOptions& options, Clock::time_point begin) {
+steady_clock::time_point deadline(const BenchOptions& options, steady_clock::time_point begin) {
   if (options.seconds > 0) return after(begin, options.seconds);
   if (options.count > 0) return begin + std::chrono::hours(24);
   return after(begin, kDefaultSeconds);
@@ -70,7 +69,8 @@ std::expected<Queues, Failure> queues_of(Context& context, const std::string& to
   if (!route) return std::unexpected(route.error());
   Queues queues = choose(topic, *route);
   if (!queues.empty()) return queues;
-  return fail(ExitCode::kFailed, fmt::format("topic {} has no {} queue", topic, kind),
+  return fail(ExitCode::kFailed, Cause::kNoQueue,
+              fmt::format("topic {} has no {} queue", topic, kind),
               fmt::format("See its permission with: gantry topic describe {}", topic));
 }
 
@@ -87,12 +87,12 @@ std::expected<std::vector<std::pair<std::string, std::string>>, Failure> parse_p
   client::OutgoingMessage message;
   for (const std::string& text : texts) {
     auto property = parse_property(text);
-    if (!property) return fail(ExitCode::kUsage, property.error().message);
+    if (!property) return bad_usage(property.error().message);
     message.properties.push_back(std::move(*property));
   }
   // What does not fit is better said before the first message.
   if (const auto text = client::property_text(message, "ID"); !text) {
-    return fail(ExitCode::kUsage, text.error().message);
+    return bad_usage(text.error().message);
   }
   return std::move(message.properties);
 }
@@ -100,14 +100,14 @@ std::expected<std::vector<std::pair<std::string, std::string>>, Failure> parse_p
 std::expected<ProduceLoadOptions, Failure> produce_options(const Context& context,
                                                            const BenchOptions& options) {
   const auto bytes = parse_bytes(options.size);
-  if (!bytes) return fail(ExitCode::kUsage, "--size: " + bytes.error().message);
+  if (!bytes) return bad_usage("--size: " + bytes.error().message);
   auto properties = parse_properties(options.properties);
   if (!properties) return std::unexpected(properties.error());
   ProduceLoadOptions load;
   load.security = context.security();
   if (!options.deliver_after.empty()) {
     const auto delay = parse_duration(options.deliver_after);
-    if (!delay) return fail(ExitCode::kUsage, "--deliver-after: " + delay.error().message);
+    if (!delay) return bad_usage("--deliver-after: " + delay.error().message);
     load.deliver_after = *delay;
   }
   load.properties = std::move(*properties);
@@ -129,15 +129,15 @@ template <class Wait, class Take>
 void run_seconds(Context& context, const BenchOptions& options, BenchReport& report, Wait&& wait,
                  Take&& take) {
   if (options.warmup > 0) {
-    wait(after(Clock::now(), options.warmup));
+    wait(after(steady_clock::now(), options.warmup));
     take();
   }
   report.begin();
-  const auto begin = Clock::now();
+  const auto begin = steady_clock::now();
   const auto end = deadline(options, begin);
-  for (auto tick = begin + seconds(1);; tick += seconds(1)) {
+  for (auto tick = begin + std::chrono::seconds(1);; tick += std::chrono::seconds(1)) {
     const bool done = wait(std::min(tick, end));
-    const auto now = Clock::now();
+    const auto now = steady_clock::now();
     if (done || now >= end || context.env.stop.stop_requested()) return;
     report.add(take());
     if (report.failed_only()) return;  // as with a wrong expression, which is refused for ever
@@ -172,7 +172,7 @@ Outcome bench_produce(Context& context, const BenchOptions& options) {
   ProduceLoad load(*load_options, *queues);
   run_seconds(
       context, options, report,
-      [&](Clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
       [&] {
         LoadStats stats = load.take_stats();
         follow_route(context, options.topic, stats, load);
@@ -227,7 +227,7 @@ Outcome watch(Context& context, const BenchOptions& options, Load& load) {
   BenchReport report(context, "received", options.progress);
   run_seconds(
       context, options, report,
-      [&](Clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
       [&] { return load.take_stats(); });
   report.end();
   report.add(load.take_stats());
@@ -236,7 +236,7 @@ Outcome watch(Context& context, const BenchOptions& options, Load& load) {
 
 Outcome bench_consume(Context& context, const BenchOptions& options) {
   const auto place = parse_place(options.from, context.env.clock.wall_ms());
-  if (!place) return fail(ExitCode::kUsage, "--from: " + place.error().message);
+  if (!place) return bad_usage("--from: " + place.error().message);
   const bool waits = options.seconds > 0 || options.count > 0;
   const auto queues = starts(context, options.topic, *place, !waits);
   if (!queues) return std::unexpected(queues.error());
@@ -266,7 +266,7 @@ Outcome bench_pop(Context& context, const BenchOptions& options) {
 
 Outcome bench_request(Context& context, const BenchOptions& options) {
   const auto bytes = parse_bytes(options.size);
-  if (!bytes) return fail(ExitCode::kUsage, "--size: " + bytes.error().message);
+  if (!bytes) return bad_usage("--size: " + bytes.error().message);
   const auto queues = writable(context, options.topic);
   if (!queues) return std::unexpected(queues.error());
   const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
@@ -284,7 +284,7 @@ Outcome bench_request(Context& context, const BenchOptions& options) {
   RequestLoad load(load_options, *queues, *begin);
   run_seconds(
       context, options, report,
-      [&](Clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
       [&] { return load.take_stats(); });
   load.finish();
   report.end();
@@ -306,7 +306,7 @@ Outcome finish_both(Context& context, const BenchReport& sent, const BenchReport
   if (auto outcome = sent.outcome(); !outcome) return outcome;
   if (auto outcome = received.outcome(); !outcome) return outcome;
   if (missing <= 0 || context.env.stop.stop_requested()) return {};
-  return fail(ExitCode::kFailed,
+  return fail(ExitCode::kFailed, Cause::kPartlyDone,
               fmt::format("{} messages that were sent have not arrived", format_count(missing)));
 }
 
@@ -330,7 +330,7 @@ Outcome bench_both(Context& context, const BenchOptions& options) {
   bool counting = options.warmup <= 0;
   run_seconds(
       context, options, received,
-      [&](Clock::time_point until) { return producer.wait_done(context.env.stop, until); },
+      [&](steady_clock::time_point until) { return producer.wait_done(context.env.stop, until); },
       [&] {
         const LoadStats stats = producer.take_stats();
         follow_route(context, options.topic, stats, producer);
@@ -350,7 +350,7 @@ Outcome bench_both(Context& context, const BenchOptions& options) {
   sent.add(producer.take_stats());
   const std::int64_t all = sent_before + sent.total().messages;
   consumer.wait_count(all, context.env.stop,
-                      Clock::now() + std::chrono::milliseconds(context.options.timeout_ms));
+                      steady_clock::now() + std::chrono::milliseconds(context.options.timeout_ms));
   received.end();
   received.add(consumer.take_stats());
   return finish_both(context, sent, received, all - received_before - received.total().messages);

@@ -132,7 +132,7 @@ nlohmann::ordered_json BenchReport::json() const {
 
 Outcome BenchReport::outcome() const {
   if (total_.errors == 0) return {};
-  return fail(ExitCode::kFailed,
+  return fail(ExitCode::kFailed, Cause::kPartlyDone,
               fmt::format("{} requests have failed, the first kind: {}",
                           format_count(total_.errors), total_.error_kinds.begin()->second.example));
 }

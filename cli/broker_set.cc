@@ -37,9 +37,8 @@ std::expected<std::vector<std::string>, Failure> BrokerSet::look_up(Context& con
   std::set<std::string> names;
   for (const BrokerNode& node : *nodes) names.insert(node.name);
   if (name.empty() && names.size() > 1) {
-    return fail(ExitCode::kUsage,
-                fmt::format("there are several broker sets: {}", fmt::join(names, ", ")),
-                "Name one with --broker NAME.");
+    return bad_usage(fmt::format("there are several broker sets: {}", fmt::join(names, ", ")),
+                     "Name one with --broker NAME.");
   }
   std::optional<Error> last;
   std::vector<std::string> found;
@@ -52,7 +51,7 @@ std::expected<std::vector<std::string>, Failure> BrokerSet::look_up(Context& con
     }
     const auto http = info->find("gantryHttpAddress");
     if (http == info->end()) {
-      return fail(ExitCode::kFailed,
+      return fail(ExitCode::kFailed, Cause::kUnsupported,
                   fmt::format("broker {} at {} is not Gantry: it names no HTTP address", node.name,
                               node.address));
     }
@@ -61,7 +60,7 @@ std::expected<std::vector<std::string>, Failure> BrokerSet::look_up(Context& con
   }
   if (!found.empty()) return found;
   if (last) return fail(*last);
-  return fail(ExitCode::kNotFound,
+  return fail(ExitCode::kNotFound, Cause::kNoBroker,
               name.empty() ? std::string("no broker is registered")
                            : fmt::format("no broker set {} is registered", name),
               "See what there is with: gantry cluster");
@@ -123,7 +122,7 @@ std::expected<std::string, Failure> BrokerSet::ask_while(const std::function<boo
   if (!answer) return fail(answer.error());
   if (answer->status == 200) return answer->body;
   return fail(answer->status == 404 ? ExitCode::kNotFound : ExitCode::kFailed,
-              members::why_refused(*answer));
+              Cause::kChangeRefused, members::why_refused(*answer));
 }
 
 namespace {
@@ -140,7 +139,7 @@ std::expected<SetMember, Failure> find_member(const SetState& set, const std::st
     if (text.size() >= kUuidBeginning && member.uuid.starts_with(text)) found.push_back(member);
   }
   if (found.size() == 1) return found.front();
-  return fail(ExitCode::kNotFound,
+  return fail(ExitCode::kNotFound, Cause::kNoBroker,
               found.empty() ? fmt::format("no member of {} is called {}", set.broker_name, text)
                             : fmt::format("{} members of {} begin with {}", found.size(),
                                           set.broker_name, text),

@@ -30,7 +30,7 @@ class Watch {
   Failure gave_up(const Failure& last) {
     progress_.clear();
     const bool answers = seen_ && seen_->answers;
-    return {answers ? ExitCode::kFailed : ExitCode::kUnreachable,
+    return {answers ? ExitCode::kFailed : ExitCode::kUnreachable, Cause::kChangePending,
             fmt::format("nothing has arrived at the new member for {}, {}: {}",
                         format_age(context_.options.timeout_ms), missing(), last.message),
             fmt::format("It is a learner and {}. The same command goes on where this one ended.",

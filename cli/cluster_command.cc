@@ -54,7 +54,6 @@ Json broker_json(const BrokerState& broker) {
 }
 
 std::string table_text(const std::vector<BrokerState>& brokers, std::int64_t now_ms) {
-  using Align = Table::Align;
   Table table({{"CLUSTER"},
                {"BROKER"},
                {"ID", Align::kRight},

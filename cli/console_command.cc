@@ -17,7 +17,9 @@ Outcome serve_console(Context& context, int port) {
   log::init_logging(std::move(log_options));
   Console console(context);
   const auto address = console.listen(port);
-  if (!address) return fail(ExitCode::kFailed, address.error().message, "Choose another --port.");
+  if (!address)
+    return fail(ExitCode::kFailed, Cause::kInUse, address.error().message,
+                "Choose another --port.");
   context.env.out << (context.options.json ? to_line({{"console", *address}})
                                            : "Open " + *address + "\nCtrl-C stops.")
                   << '\n'

@@ -19,7 +19,7 @@ namespace {
 using client::Message;
 using client::QueueAddress;
 using protocol::MessageQueue;
-using Clock = std::chrono::steady_clock;
+using std::chrono::steady_clock;
 
 constexpr std::chrono::seconds kCommitPeriod{5};
 constexpr std::chrono::seconds kRoutePeriod{30};
@@ -51,19 +51,19 @@ class Consume {
   Outcome run() {
     if (auto started = start(); !started) return started;
     Outcome outcome;
-    auto next_commit = Clock::now() + kCommitPeriod;
-    auto next_route = Clock::now() + kRoutePeriod;
+    auto next_commit = steady_clock::now() + kCommitPeriod;
+    auto next_route = steady_clock::now() + kRoutePeriod;
     while (outcome && !finished()) {
       auto event = loop_.next(context_.env.stop, std::min(next_commit, next_route));
       if (context_.env.stop.stop_requested()) break;
       if (event) outcome = handle(*event);
-      if (Clock::now() >= next_commit) {
+      if (steady_clock::now() >= next_commit) {
         if (auto done = commit(); !done) report(done.error().message);
-        next_commit = Clock::now() + kCommitPeriod;
+        next_commit = steady_clock::now() + kCommitPeriod;
       }
-      if (Clock::now() >= next_route || route_doubtful_) {
+      if (steady_clock::now() >= next_route || route_doubtful_) {
         refresh_route();
-        next_route = Clock::now() + kRoutePeriod;
+        next_route = steady_clock::now() + kRoutePeriod;
       }
     }
     context_.env.out << std::flush;
@@ -93,13 +93,13 @@ class Consume {
     auto queues = client::readable_queues(options_.topic, *route);
     if (!options_.queue.empty()) {
       const auto name = parse_queue_name(options_.queue);
-      if (!name) return fail(ExitCode::kUsage, name.error().message);
+      if (!name) return bad_usage(name.error().message);
       std::erase_if(queues, [&](const QueueAddress& queue) {
         return queue.queue.broker_name != name->broker || queue.queue.queue_id != name->id;
       });
     }
     if (queues.empty()) {
-      return fail(ExitCode::kNotFound,
+      return fail(ExitCode::kNotFound, Cause::kNoQueue,
                   fmt::format("topic {} has no readable queue{}{}", options_.topic,
                               options_.queue.empty() ? "" : " ", options_.queue),
                   fmt::format("See its queues with: gantry topic describe {}", options_.topic));
@@ -188,7 +188,7 @@ class Consume {
     const bool passes =
         code == ErrorCode::kUnavailable || code == ErrorCode::kTimeout || code == ErrorCode::kBusy;
     Queue& queue = queues_[failed.queue.queue];
-    const auto now = Clock::now();
+    const auto now = steady_clock::now();
     if (!queue.failing_since) queue.failing_since = now;
     const bool patient = options_.follow ||
                          now - *queue.failing_since < std::chrono::seconds(options_.retry_seconds);
@@ -203,7 +203,7 @@ class Consume {
 
   // Many queues fail for one reason.
   void report(const std::string& text) {
-    const auto now = Clock::now();
+    const auto now = steady_clock::now();
     if (text == last_report_ && now - last_report_at_ < std::chrono::seconds(10)) return;
     last_report_ = text;
     last_report_at_ = now;
@@ -250,7 +250,7 @@ class Consume {
     std::optional<std::int64_t> stop_at;
     std::optional<std::int64_t> processed;  // the next offset to read
     std::optional<std::int64_t> committed;
-    std::optional<Clock::time_point> failing_since;
+    std::optional<steady_clock::time_point> failing_since;
   };
 
   Context& context_;
@@ -263,18 +263,18 @@ class Consume {
   std::int64_t printed_ = 0;
   bool route_doubtful_ = false;
   std::string last_report_;
-  Clock::time_point last_report_at_;
+  steady_clock::time_point last_report_at_;
 };
 
 Outcome consume(Context& context, ConsumeOptions options) {
   const auto place = parse_place(options.from, context.env.clock.wall_ms());
-  if (!place) return fail(ExitCode::kUsage, "--from: " + place.error().message);
+  if (!place) return bad_usage("--from: " + place.error().message);
   // There is nothing behind the end but what is to come.
   if (place->kind == Place::Kind::kLatest && options.group.empty()) options.follow = true;
   auto subscription = options.sql.empty()
                           ? protocol::build_subscription(options.topic, options.tag, "TAG")
                           : protocol::build_subscription(options.topic, options.sql, "SQL92");
-  if (!subscription) return fail(ExitCode::kUsage, subscription.error().message);
+  if (!subscription) return bad_usage(subscription.error().message);
   return Consume(context, options, *place, std::move(*subscription)).run();
 }
 

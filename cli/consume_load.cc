@@ -14,7 +14,7 @@
 namespace gantry::cli {
 
 using client::PullConsumer;
-using Clock = std::chrono::steady_clock;
+using std::chrono::steady_clock;
 
 class ConsumeLoad::Worker {
  public:
@@ -75,7 +75,7 @@ class ConsumeLoad::Worker {
   }
 
   void count(const client::PulledBatch& batch) {
-    const auto now = Clock::now();
+    const auto now = steady_clock::now();
     std::int64_t messages = 0;
     const auto read =
         client::for_each_record(batch.records, [&](const protocol::RecordView& record) {
@@ -118,14 +118,14 @@ LoadStats ConsumeLoad::take_stats() {
   return stats;
 }
 
-bool ConsumeLoad::wait_done(const std::stop_token& stop, Clock::time_point until) {
+bool ConsumeLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
   return progress_.wait(stop, until, [this](const Progress& progress) {
     return (count_ > 0 && progress.messages >= count_) || progress.queues_left == 0;
   });
 }
 
 bool ConsumeLoad::wait_count(std::int64_t count, const std::stop_token& stop,
-                             Clock::time_point until) {
+                             steady_clock::time_point until) {
   return progress_.wait(stop, until,
                         [&](const Progress& progress) { return progress.messages >= count; });
 }

@@ -23,16 +23,16 @@ Context::~Context() = default;
 
 Outcome Context::read_security() {
   if (!options.user.empty() && options.password.empty()) {
-    return fail(ExitCode::kUsage, "--user needs the password in the variable GANTRY_PASSWORD");
+    return bad_usage("--user needs the password in the variable GANTRY_PASSWORD");
   }
   security_.sign = access::signer({options.user, options.password});
   auto tokens = http::tokens_of_environment();
-  if (!tokens) return fail(ExitCode::kUsage, "GANTRY_HTTP_TOKEN_FILE: " + tokens.error().message);
+  if (!tokens) return bad_usage("GANTRY_HTTP_TOKEN_FILE: " + tokens.error().message);
   if (!tokens->empty()) http::show_token(*std::move(tokens));
   if (options.tls.empty()) return {};
   const tls::Trust trust = tls::Trust::of(options.tls, options.tls_name);
   auto context = tls::client_context(trust);
-  if (!context) return fail(ExitCode::kUsage, "--tls: " + context.error().message);
+  if (!context) return bad_usage("--tls: " + context.error().message);
   security_.layer = tls::client_layer(*std::move(context));
   http::use_tls(trust);
   return {};
@@ -65,7 +65,7 @@ client::Broker Context::broker(const std::string& address) {
 
 std::expected<std::vector<BrokerNode>, Failure> Context::brokers() {
   const auto names = name_server();
-  if (!names) return fail(ExitCode::kUsage, names.error().message);
+  if (!names) return bad_usage(names.error().message);
   const auto info = (*names)->cluster_info();
   if (!info) return fail(info.error());
   std::vector<BrokerNode> nodes;
@@ -91,19 +91,19 @@ std::expected<std::vector<BrokerNode>, Failure> Context::masters(const BrokerFil
   if (!nodes->empty()) return nodes;
   if (!filter.cluster.empty() || !filter.broker.empty()) {
     return fail(
-        ExitCode::kNotFound,
+        ExitCode::kNotFound, Cause::kNoBroker,
         fmt::format("no broker with a master{}{}{}{}", filter.cluster.empty() ? "" : " in cluster ",
                     filter.cluster, filter.broker.empty() ? "" : " is named ", filter.broker),
         "See what there is with: gantry cluster");
   }
-  return fail(ExitCode::kUnreachable,
+  return fail(ExitCode::kUnreachable, Cause::kNoBroker,
               fmt::format("the NameServer {} knows no broker with a master", options.namesrv),
               "Start a broker that registers there, or wait for its first registration.");
 }
 
 std::expected<protocol::TopicRouteData, Failure> Context::route(std::string_view topic) {
   const auto names = name_server();
-  if (!names) return fail(ExitCode::kUsage, names.error().message);
+  if (!names) return bad_usage(names.error().message);
   auto route = (*names)->route(topic);
   if (route) return std::move(*route);
   if (route.error().code == ErrorCode::kNotFound) return topic_not_found(topic);
@@ -117,7 +117,7 @@ std::expected<std::vector<BrokerNode>, Failure> Context::masters_of(std::string_
   for (const protocol::BrokerData& data : found->broker_datas) {
     const auto master = data.broker_addrs.find(protocol::kMasterBrokerId);
     if (master == data.broker_addrs.end()) {
-      return fail(ExitCode::kUnreachable,
+      return fail(ExitCode::kUnreachable, Cause::kNoLeader,
                   fmt::format("broker {} has no master at the moment", data.broker_name));
     }
     masters.push_back({data.cluster, data.broker_name, protocol::kMasterBrokerId, master->second});

@@ -19,7 +19,8 @@ constexpr std::size_t kPullMax = 32;
 
 // Releases of Apache RocketMQ before 5 made the topic for writing only.
 std::unexpected<Failure> not_readable(const std::string& topic) {
-  return fail(ExitCode::kFailed, fmt::format("topic {} has no queue that can be read", topic),
+  return fail(ExitCode::kFailed, Cause::kNotReadable,
+              fmt::format("topic {} has no queue that can be read", topic),
               fmt::format("Allow it with: gantry topic create '{}' --queues 1 --permission rw "
                           "--update",
                           topic));
@@ -37,7 +38,7 @@ std::expected<std::vector<LetterQueue>, Failure> letter_queues(Context& context,
   QueueName only;
   if (!queue.empty()) {
     auto parsed = parse_queue_name(queue);
-    if (!parsed) return fail(ExitCode::kUsage, parsed.error().message);
+    if (!parsed) return bad_usage(parsed.error().message);
     only = *std::move(parsed);
   }
   const std::string topic = protocol::dlq_topic(group);

@@ -50,8 +50,8 @@ struct Letter {
 std::unexpected<Failure> which_queue(const std::vector<LetterQueue>& queues) {
   std::string names;
   for (const LetterQueue& queue : queues) names += ' ' + queue.name();
-  return fail(ExitCode::kUsage, "an offset belongs to one queue, and several have dead letters",
-              "Choose one with --queue:" + names);
+  return bad_usage("an offset belongs to one queue, and several have dead letters",
+                   "Choose one with --queue:" + names);
 }
 
 std::expected<std::vector<Letter>, Failure> letters_to_show(
@@ -102,7 +102,7 @@ Outcome list_letters(Context& context, const ListOptions& options) {
   }
   Table table({{"DIED"},
                {"QUEUE"},
-               {"OFFSET", Table::Align::kRight},
+               {"OFFSET", Align::kRight},
                {"FROM TOPIC"},
                {"WHY"},
                {"MESSAGE"},
@@ -131,7 +131,7 @@ std::expected<LetterQueue, Failure> queue_to_resend(Context& context,
   auto queues = letter_queues(context, options.group, options.queue);
   if (!queues) return std::unexpected(queues.error());
   if (queues->empty()) {
-    return fail(ExitCode::kNotFound,
+    return fail(ExitCode::kNotFound, Cause::kNoMessage,
                 fmt::format("group {} has no dead letters{}{}", options.group,
                             options.queue.empty() ? "" : " in queue ", options.queue));
   }
@@ -143,14 +143,14 @@ std::expected<Chosen, Failure> choose(const ResendOptions& options, const Messag
   const std::string topic =
       options.topic.empty() ? std::string(topic_of_letter(letter)) : options.topic;
   if (topic.empty()) {
-    return fail(ExitCode::kFailed,
+    return fail(ExitCode::kFailed, Cause::kNotResent,
                 fmt::format("the dead letter at offset {} does not say which topic it is from",
                             letter.queue_offset),
                 "Say where it shall go with --topic.");
   }
   if (!letter.body_crc_valid || !letter.body_error.empty()) {
     return fail(
-        ExitCode::kFailed,
+        ExitCode::kFailed, Cause::kNotResent,
         fmt::format("the body of the dead letter at offset {} cannot be read{}{}",
                     letter.queue_offset, letter.body_error.empty() ? "" : ": ", letter.body_error),
         "Leave this one out; nothing was sent.");
@@ -242,7 +242,7 @@ Outcome send_all(Context& context, const ResendOptions& options, const LetterQue
       const std::string what = fmt::format(
           "{} of {} sent; the dead letter at offset {} was not{}: {}", i, chosen.size(),
           chosen[i].offset, silent ? ", or its answer was lost" : "", sent.error().message);
-      return fail(exit_code_of(sent.error().code), what,
+      return fail(exit_code_of(sent.error().code), cause_of(sent.error()), what,
                   "Go on with: " + rest_of(options, queue, std::span(chosen).subspan(i)));
     }
     const auto& [receipt, id, attempts] = *sent;
@@ -262,17 +262,18 @@ Outcome send_all(Context& context, const ResendOptions& options, const LetterQue
 
 Outcome resend(Context& context, const ResendOptions& options) {
   if (options.offsets.empty() == (options.count_max == 0)) {
-    return fail(ExitCode::kUsage, "which dead letters?",
-                fmt::format("Choose some by --offset, or so many with --count, the oldest first. "
-                            "See them with: gantry dlq list {}",
-                            options.group));
+    return bad_usage(
+        "which dead letters?",
+        fmt::format("Choose some by --offset, or so many with --count, the oldest first. "
+                    "See them with: gantry dlq list {}",
+                    options.group));
   }
   const auto queue = queue_to_resend(context, options);
   if (!queue) return std::unexpected(queue.error());
   const auto chosen = choose_all(context, options, *queue);
   if (!chosen) return std::unexpected(chosen.error());
   if (chosen->empty()) {
-    return fail(ExitCode::kNotFound,
+    return fail(ExitCode::kNotFound, Cause::kNoMessage,
                 fmt::format("queue {} has no dead letter from offset {} on, it holds offsets {} to "
                             "{}",
                             queue->name(), options.from, queue->begin, queue->end - 1));

@@ -20,7 +20,7 @@ struct DoctorOptions {
   bool strict = false;
 };
 
-std::string_view name_of(Severity severity) {
+std::string_view severity_name(Severity severity) {
   constexpr std::array<std::string_view, 3> kNames = {"problem", "warning", "advice"};
   return kNames[std::to_underlying(severity)];
 }
@@ -28,7 +28,7 @@ std::string_view name_of(Severity severity) {
 void print_for_programs(Context& context, const std::vector<Finding>& findings) {
   Json list = Json::array();
   for (const auto& [severity, check, subject, what, remedy] : findings) {
-    list.push_back({{"severity", name_of(severity)},
+    list.push_back({{"severity", severity_name(severity)},
                     {"check", check},
                     {"subject", subject},
                     {"what", what},
@@ -40,7 +40,7 @@ void print_for_programs(Context& context, const std::vector<Finding>& findings) 
 void print_for_people(Context& context, const Survey& survey,
                       const std::vector<Finding>& findings) {
   for (const auto& [severity, check, subject, what, remedy] : findings) {
-    context.env.out << fmt::format("{}: {} [{}]\n  {}\n  Next: {}\n\n", name_of(severity),
+    context.env.out << fmt::format("{}: {} [{}]\n  {}\n  Next: {}\n\n", severity_name(severity),
                                    printable(subject), check, printable(what), printable(remedy));
   }
   context.env.out << fmt::format("Brokers: {}. Topics: {}. Groups: {}. Findings: {}.\n",
@@ -50,7 +50,7 @@ void print_for_people(Context& context, const Survey& survey,
 
 Outcome examine(Context& context, const DoctorOptions& options) {
   const auto patience = parse_duration(options.patience);
-  if (!patience) return fail(ExitCode::kUsage, "--max-wait: " + patience.error().message);
+  if (!patience) return bad_usage("--max-wait: " + patience.error().message);
   const auto survey = survey_cluster(context);
   if (!survey) return std::unexpected(survey.error());
   const std::vector<Finding> findings = diagnose(*survey, patience->count());
@@ -62,7 +62,7 @@ Outcome examine(Context& context, const DoctorOptions& options) {
   context.env.out << std::flush;
   const Severity failing = options.strict ? Severity::kWarning : Severity::kProblem;
   if (findings.empty() || findings.front().severity > failing) return {};
-  return fail(ExitCode::kFailed, "the cluster needs attention");
+  return fail(ExitCode::kFailed, Cause::kNeedsAttention, "the cluster needs attention");
 }
 
 }  // namespace

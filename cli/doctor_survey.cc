@@ -140,11 +140,12 @@ class Surveyor {
 
 std::expected<Survey, Failure> survey_cluster(Context& context) {
   const auto names = context.name_server();
-  if (!names) return fail(ExitCode::kUsage, names.error().message);
+  if (!names) return bad_usage(names.error().message);
   const auto nodes = context.brokers();
   if (!nodes) return std::unexpected(nodes.error());
   if (nodes->empty()) {
-    return fail(ExitCode::kUnreachable, "no broker is registered at " + context.options.namesrv,
+    return fail(ExitCode::kUnreachable, Cause::kNoBroker,
+                "no broker is registered at " + context.options.namesrv,
                 "Check namesrvAddr in the configuration of the brokers.");
   }
   return Surveyor(context).run(**names, *nodes);

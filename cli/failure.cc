@@ -33,23 +33,28 @@ ExitCode exit_code_of(ErrorCode code) {
 }
 
 std::unexpected<Failure> fail(const Error& error, std::string hint) {
-  return std::unexpected(Failure{exit_code_of(error.code), error.message,
+  return std::unexpected(Failure{exit_code_of(error.code), cause_of(error), error.message,
                                  hint.empty() ? default_hint(error) : std::move(hint)});
 }
 
-std::unexpected<Failure> fail(ExitCode code, std::string message, std::string hint) {
-  return std::unexpected(Failure{code, std::move(message), std::move(hint)});
+std::unexpected<Failure> fail(ExitCode code, Cause cause, std::string message, std::string hint) {
+  return std::unexpected(Failure{code, cause, std::move(message), std::move(hint)});
+}
+
+std::unexpected<Failure> bad_usage(std::string message, std::string hint) {
+  return fail(ExitCode::kUsage, Cause::kBadUsage, std::move(message), std::move(hint));
 }
 
 std::unexpected<Failure> topic_not_found(std::string_view topic) {
-  return fail(ExitCode::kNotFound, fmt::format("topic {} does not exist", topic),
+  return fail(ExitCode::kNotFound, Cause::kNoTopic, fmt::format("topic {} does not exist", topic),
               fmt::format("See what there is with: gantry topic list\n"
                           "Make it with: gantry topic create {}",
                           topic));
 }
 
 std::unexpected<Failure> group_not_found(std::string_view group) {
-  return fail(ExitCode::kNotFound, fmt::format("no broker knows the group {}", group),
+  return fail(ExitCode::kNotFound, Cause::kNoGroup,
+              fmt::format("no broker knows the group {}", group),
               "See what there is with: gantry group list");
 }
 

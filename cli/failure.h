@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "errors/cause.h"
 
 namespace gantry::cli {
 
@@ -20,9 +21,12 @@ enum class ExitCode : int {
 };
 
 struct Failure {
-  ExitCode code = ExitCode::kFailed;
+  ExitCode code;
+  Cause cause;
   std::string message;
   std::string hint;  // the next step; may be empty
+
+  std::string text() const { return numbered(cause, message); }
 };
 
 using Outcome = std::expected<void, Failure>;
@@ -31,7 +35,9 @@ ExitCode exit_code_of(ErrorCode code);
 
 // With the hint that fits the error, unless `hint` says it better.
 std::unexpected<Failure> fail(const Error& error, std::string hint = {});
-std::unexpected<Failure> fail(ExitCode code, std::string message, std::string hint = {});
+std::unexpected<Failure> fail(ExitCode code, Cause cause, std::string message,
+                              std::string hint = {});
+std::unexpected<Failure> bad_usage(std::string message, std::string hint = {});
 
 std::unexpected<Failure> topic_not_found(std::string_view topic);
 std::unexpected<Failure> group_not_found(std::string_view group);

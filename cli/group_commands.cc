@@ -15,8 +15,6 @@
 namespace gantry::cli {
 namespace {
 
-using Align = Table::Align;
-
 // --- list ---
 
 Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
@@ -122,7 +120,7 @@ Outcome delete_group(Context& context, const std::string& name, bool yes) {
   if (!members) return std::unexpected(members.error());
   if (const std::size_t online = members->members.size(); online > 0) {
     return fail(
-        ExitCode::kFailed,
+        ExitCode::kFailed, Cause::kGroupInUse,
         fmt::format("group {} has {} member{} online", name, online, online == 1 ? "" : "s"),
         "stop them first: a member that is online makes its group again");
   }
@@ -180,7 +178,8 @@ void add_reset(Command family, Context& context) {
 
 void add_group_commands(Command app, Context& context) {
   Command family =
-      add_family(app, "group", "Show consumer groups, move their offsets, delete them");
+      add_family(app, "group", "Create, show and delete consumer groups, and move their offsets");
+  add_group_create_command(family, context);
 
   auto all = std::make_shared<bool>(false);
   auto filter = std::make_shared<BrokerFilter>();

@@ -120,4 +120,11 @@ std::int64_t total_lag(const protocol::ConsumeStats& stats) {
   return total;
 }
 
+protocol::SubscriptionGroupConfig as_request(protocol::SubscriptionGroupConfig config) {
+  for (const auto& [key, value] : std::exchange(config.attributes, {})) {
+    config.attributes["+" + key] = value;
+  }
+  return config;
+}
+
 }  // namespace gantry::cli

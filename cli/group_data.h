@@ -62,4 +62,7 @@ std::expected<protocol::ConsumeStats, Failure> collect_stats(
     const std::vector<BrokerNode>& masters);
 std::int64_t total_lag(const protocol::ConsumeStats& stats);
 
+// In a request, attributes are changes.
+protocol::SubscriptionGroupConfig as_request(protocol::SubscriptionGroupConfig config);
+
 }  // namespace gantry::cli

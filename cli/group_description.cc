@@ -12,8 +12,6 @@
 namespace gantry::cli {
 namespace {
 
-using Align = Table::Align;
-
 Json members_json(const GroupMembers& members) {
   Json list = Json::array();
   for (const protocol::ClientConnection& member : members.members) {

@@ -14,8 +14,6 @@
 namespace gantry::cli {
 namespace {
 
-using Align = Table::Align;
-
 // --- describe ---
 
 struct LiteOptions {
@@ -50,7 +48,7 @@ Outcome describe_lite(Context& context, const LiteOptions& options) {
                info->here ? format_time(offsets.last_ms) : "-", std::move(names)});
   }
   if (list.empty()) {
-    return fail(ExitCode::kNotFound,
+    return fail(ExitCode::kNotFound, Cause::kNotFound,
                 fmt::format("topic {} has no lite topic {}", options.topic, options.lite),
                 "It begins with its first message, and goes some time after its last one.");
   }
@@ -74,7 +72,7 @@ struct BrokerLag {
   protocol::LiteLag lag;
 };
 
-Outcome show_lag(Context& context, const LagOptions& options) {
+Outcome show_lite_lag(Context& context, const LagOptions& options) {
   const auto masters = context.masters();
   if (!masters) return std::unexpected(masters.error());
   std::int64_t total = 0;
@@ -121,10 +119,11 @@ void add_lite_commands(Command app, Context& context) {
       .type_name("TOPIC");
   describe.add_option("lite", lite->lite, "Its name").required().type_name("NAME");
   auto lag = std::make_shared<LagOptions>();
-  Command lags = add_command(
-      family, context, "lag",
-      "Show how many messages a group has to consume, and where most of them are",
-      "  gantry lite lag agents --top 20\n", [&context, lag] { return show_lag(context, *lag); });
+  Command lags =
+      add_command(family, context, "lag",
+                  "Show how many messages a group has to consume, and where most of them are",
+                  "  gantry lite lag agents --top 20\n",
+                  [&context, lag] { return show_lite_lag(context, *lag); });
   lags.add_option("group", lag->group, "Name of the group").required().type_name("GROUP");
   lags.add_option("--top", lag->top, "How many lite topics to show")
       .between(0, 10'000)

@@ -2,6 +2,7 @@
 // What a load generator has counted. Plain value.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -60,5 +61,8 @@ struct LoadStats {
     }
   }
 };
+
+// After a refusal or a lost connection, so that a generator does not turn into a storm.
+inline constexpr std::chrono::milliseconds kErrorPause{100};
 
 }  // namespace gantry::cli

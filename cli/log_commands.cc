@@ -113,7 +113,6 @@ std::string verify_text(const OfflineLog& log, const ScanResult& result) {
   fields.add("Last stored", format_time(result.last_store_timestamp_ms));
   std::string text = fields.text();
   if (!result.damaged.empty()) {
-    using Align = Table::Align;
     Table table({{"DAMAGED FROM", Align::kRight},
                  {"TO", Align::kRight},
                  {"BYTES", Align::kRight},
@@ -134,7 +133,7 @@ Outcome verify(Context& context, const LogOptions& options) {
   const auto log = open_log(context, options);
   if (!log) return std::unexpected(log.error());
   const auto result = scan(context, **log, options, {});
-  if (!result) return fail(ExitCode::kFailed, result.error().message);
+  if (!result) return fail(ExitCode::kFailed, cause_of(result.error()), result.error().message);
   if (context.options.json) {
     print_json(context, verify_json(**log, *result));
   } else {
@@ -142,14 +141,14 @@ Outcome verify(Context& context, const LogOptions& options) {
   }
   context.env.out << std::flush;
   if (!result->damaged.empty()) {
-    return fail(ExitCode::kFailed,
+    return fail(ExitCode::kFailed, Cause::kDamagedLog,
                 fmt::format("{} damaged range{}", result->damaged.size(),
                             result->damaged.size() == 1 ? "" : "s"),
                 "Everything outside these ranges is intact. Copy them from another member of "
                 "the broker set or from a backup.");
   }
   if (torn_end(*result)) {
-    return fail(ExitCode::kFailed, "the end of the log is torn",
+    return fail(ExitCode::kFailed, Cause::kDamagedLog, "the end of the log is torn",
                 "After a crash this is normal: a starting broker cuts it off there.");
   }
   if (!context.options.json) context.env.out << "\nEvery record is intact.\n";
@@ -243,13 +242,14 @@ Outcome dump(Context& context, const LogOptions& options) {
   });
   output.finish(result);
   context.env.out << std::flush;
-  if (!result && !output.full()) return fail(ExitCode::kFailed, result.error().message);
+  if (!result && !output.full())
+    return fail(ExitCode::kFailed, cause_of(result.error()), result.error().message);
   if (!result) return {};
   for (const replog::DamagedRange& range : result->damaged) {
     context.warn(fmt::format("damaged from {} to {}: {}", range.from.v, range.to.v, range.reason));
   }
   if (!result->damaged.empty()) {
-    return fail(ExitCode::kFailed, "the log is damaged",
+    return fail(ExitCode::kFailed, Cause::kDamagedLog, "the log is damaged",
                 fmt::format("See all of it with: gantry log verify {}", options.directory));
   }
   return {};

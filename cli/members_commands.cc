@@ -59,7 +59,6 @@ Outcome show_members(Context& context, const std::string& broker) {
     print_json(context, view_json(*view));
     return {};
   }
-  using Align = Table::Align;
   Table table({{"BROKER"},
                {"NUMBER", Align::kRight},
                {"ROLE"},
@@ -87,7 +86,6 @@ Outcome show_status(Context& context, const std::string& broker) {
   const auto view = set->view();
   if (!view) return std::unexpected(view.error());
   Json list = Json::array();
-  using Align = Table::Align;
   Table table({{"NUMBER", Align::kRight},
                {"ROLE"},
                {"TERM", Align::kRight},
@@ -127,7 +125,7 @@ Outcome show_status(Context& context, const std::string& broker) {
     context.env.out << table.text();
   }
   context.env.out << std::flush;
-  if (silent) return fail(ExitCode::kUnreachable, "not every member answers");
+  if (silent) return fail(ExitCode::kUnreachable, Cause::kMemberBehind, "not every member answers");
   return {};
 }
 
@@ -175,7 +173,7 @@ Outcome join(Context& context, const std::string& broker, const std::string& add
     return candidate.address == address && candidate.connected;
   });
   if (member == view->members.end()) {
-    return fail(ExitCode::kUnreachable,
+    return fail(ExitCode::kUnreachable, Cause::kMemberBehind,
                 fmt::format("the new member at {} has gone again; it is a learner", address),
                 "Start it, and give the same command again.");
   }

@@ -66,12 +66,12 @@ std::expected<std::optional<Message>, Failure> get_by_offset_id(Context& context
 std::unexpected<Failure> message_not_found(const GetOptions& options) {
   const std::string message = fmt::format("no message {} was found", options.id);
   if (options.topic.empty()) {
-    return fail(ExitCode::kNotFound, message,
+    return fail(ExitCode::kNotFound, Cause::kNoMessage, message,
                 fmt::format("If this is the id a client gave the message, name its topic:\n"
                             "  gantry message get {} --topic TOPIC",
                             options.id));
   }
-  return fail(ExitCode::kNotFound, message,
+  return fail(ExitCode::kNotFound, Cause::kNoMessage, message,
               "It may have passed its retention time. Look for its key with: gantry message query");
 }
 
@@ -92,11 +92,10 @@ std::expected<Message, Failure> get_by_id(Context& context, const GetOptions& op
 
 std::expected<Message, Failure> get_by_place(Context& context, const GetOptions& options) {
   if (options.topic.empty() || options.queue.empty() || options.offset < 0) {
-    return fail(ExitCode::kUsage, "which message?",
-                "Give its id, or --topic, --queue BROKER:ID and --offset.");
+    return bad_usage("which message?", "Give its id, or --topic, --queue BROKER:ID and --offset.");
   }
   const auto name = parse_queue_name(options.queue);
-  if (!name) return fail(ExitCode::kUsage, name.error().message);
+  if (!name) return bad_usage(name.error().message);
   const auto route = context.route(options.topic);
   if (!route) return std::unexpected(route.error());
   for (const client::QueueAddress& queue : client::readable_queues(options.topic, *route)) {
@@ -105,7 +104,7 @@ std::expected<Message, Failure> get_by_place(Context& context, const GetOptions&
     if (!message) return fail(message.error());
     return std::move(*message);
   }
-  return fail(ExitCode::kNotFound,
+  return fail(ExitCode::kNotFound, Cause::kNoQueue,
               fmt::format("topic {} has no readable queue {}", options.topic, options.queue),
               fmt::format("See its queues with: gantry topic describe {}", options.topic));
 }
@@ -128,7 +127,7 @@ Outcome get_message(Context& context, const GetOptions& options) {
 
 Outcome query_messages(Context& context, const QueryOptions& options) {
   if (options.key.empty() == options.tag.empty()) {
-    return fail(ExitCode::kUsage, "which messages?", "Give a --key or a --tag.");
+    return bad_usage("which messages?", "Give a --key or a --tag.");
   }
   const bool by_tag = options.key.empty();
   const std::string what = by_tag ? "tag" : "key";
@@ -140,35 +139,37 @@ Outcome query_messages(Context& context, const QueryOptions& options) {
   const std::int64_t now = context.env.clock.wall_ms();
   if (!options.from.empty()) {
     const auto from = parse_time(options.from, now);
-    if (!from) return fail(ExitCode::kUsage, "--from: " + from.error().message);
+    if (!from) return bad_usage("--from: " + from.error().message);
     query.from_ms = *from;
   }
   if (!options.to.empty()) {
     const auto to = parse_time(options.to, now);
-    if (!to) return fail(ExitCode::kUsage, "--to: " + to.error().message);
+    if (!to) return bad_usage("--to: " + to.error().message);
     query.to_ms = *to;
   }
   const auto found = query_brokers(context, query);
   if (!found) return std::unexpected(found.error());
   if (found->empty()) {
-    return fail(ExitCode::kNotFound,
+    return fail(ExitCode::kNotFound, Cause::kNoMessage,
                 fmt::format("topic {} has no message with {} {}", options.topic, what, query.value),
                 "Keys and tags are case-sensitive. Give another time range with --from and --to.");
   }
   if (context.options.json) {
     Json list = Json::array();
-    for (const Message& message : *found) list.push_back(message_json(message));
+    for (const Message& message : *found) {
+      list.push_back(message_json(message));
+    }
     print_json(context, {{"topic", options.topic}, {what, query.value}, {"messages", list}});
     return {};
   }
   Table table({{"MESSAGE"},
-               {"QUEUE", Table::Align::kRight},
-               {"OFFSET", Table::Align::kRight},
+               {"QUEUE", Align::kRight},
+               {"OFFSET", Align::kRight},
                {"STORED"},
                {"STORED AT"},
                {"TAG"},
                {"KEYS"},
-               {"BYTES", Table::Align::kRight}});
+               {"BYTES", Align::kRight}});
   for (const Message& message : *found) {
     table.add({std::string(message.id()), std::to_string(message.queue_id),
                std::to_string(message.queue_offset), format_time(message.store_timestamp_ms),

@@ -15,7 +15,7 @@
 namespace gantry::cli {
 namespace {
 
-using Clock = std::chrono::steady_clock;
+using std::chrono::steady_clock;
 constexpr std::chrono::milliseconds kLookPeriod{100};
 constexpr std::chrono::seconds kRefreshPeriod{3};
 constexpr const char* kPasswordVariable = "GANTRY_FROM_PASSWORD";
@@ -34,8 +34,8 @@ std::expected<Mirror::Choice, Failure> choice_of(const MirrorOptions& options) {
   if (const int code = regcomp(compiled.get(), whole.c_str(), REG_EXTENDED | REG_NOSUB)) {
     std::array<char, 128> why{};
     regerror(code, compiled.get(), why.data(), why.size());
-    return fail(ExitCode::kUsage, fmt::format("--topics '{}': {}", options.topics, why.data()),
-                "It is a regular expression: '.*' stands for all topics.");
+    return bad_usage(fmt::format("--topics '{}': {}", options.topics, why.data()),
+                     "It is a regular expression: '.*' stands for all topics.");
   }
   regex_t* const raw = compiled.get();
   const std::shared_ptr<regex_t> pattern(
@@ -46,8 +46,7 @@ std::expected<Mirror::Choice, Failure> choice_of(const MirrorOptions& options) {
   };
   for (const std::string& rename : options.renames) {
     auto pair = parse_property(rename);
-    if (!pair)
-      return fail(ExitCode::kUsage, fmt::format("--rename '{}': expected OLD=NEW", rename));
+    if (!pair) return bad_usage(fmt::format("--rename '{}': expected OLD=NEW", rename));
     choice.renamed.insert(*std::move(pair));
   }
   return choice;
@@ -57,13 +56,13 @@ Outcome connect_source(Context& source, const Context& target, const GlobalOptio
   source.options = from;
   source.options.timeout_ms = target.options.timeout_ms;
   if (const auto addresses = client::parse_addresses(from.namesrv); !addresses) {
-    return fail(ExitCode::kUsage, "--from: " + addresses.error().message);
+    return bad_usage("--from: " + addresses.error().message);
   }
   if (source.env.variable)
     source.options.password = source.env.variable(kPasswordVariable).value_or("");
   if (!from.user.empty() && source.options.password.empty()) {
-    return fail(ExitCode::kUsage, fmt::format("--from-user needs the password in the variable {}",
-                                              kPasswordVariable));
+    return bad_usage(
+        fmt::format("--from-user needs the password in the variable {}", kPasswordVariable));
   }
   return source.read_security();
 }
@@ -71,7 +70,7 @@ Outcome connect_source(Context& source, const Context& target, const GlobalOptio
 // Returns whether there were any.
 bool tell_errors(Context& context, Mirror& mirror) {
   const std::vector<Error> errors = mirror.take_errors();
-  for (const Error& error : errors) context.warn(error.message);
+  for (const Error& error : errors) context.warn(numbered(error));
   return !errors.empty();
 }
 
@@ -87,7 +86,7 @@ Outcome copy_once(Context& context, Mirror& mirror) {
   while (!mirror.caught_up() && !context.env.stop.stop_requested()) mirror.copy_some();
   Outcome groups = mirror.copy_groups();
   if (tell_errors(context, mirror) || context.env.stop.stop_requested()) {
-    return fail(ExitCode::kFailed, "not everything was copied",
+    return fail(ExitCode::kFailed, Cause::kPartlyDone, "not everything was copied",
                 "The same command continues where this one has stopped.");
   }
   if (groups) context.env.out << status_line(context, mirror, "caught up") << '\n';
@@ -95,13 +94,13 @@ Outcome copy_once(Context& context, Mirror& mirror) {
 }
 
 void copy_for_a_while(const std::stop_token& stop, Mirror& mirror) {
-  for (const auto end = Clock::now() + kRefreshPeriod;
-       Clock::now() < end && !stop.stop_requested();) {
-    const auto next_look = Clock::now() + kLookPeriod;
+  for (const auto end = steady_clock::now() + kRefreshPeriod;
+       steady_clock::now() < end && !stop.stop_requested();) {
+    const auto next_look = steady_clock::now() + kLookPeriod;
     mirror.look();
     do {
       mirror.copy_some();
-    } while (!mirror.caught_up() && Clock::now() < next_look);
+    } while (!mirror.caught_up() && steady_clock::now() < next_look);
     sleep_until(stop, next_look);
   }
 }
@@ -112,9 +111,9 @@ void follow(Context& context, Mirror& mirror) {
     copy_for_a_while(context.env.stop, mirror);
     if (context.env.stop.stop_requested()) return;
     const Outcome groups = mirror.copy_groups();
-    if (!groups) context.warn(groups.error().message);
+    if (!groups) context.warn(groups.error().text());
     const Outcome refreshed = mirror.refresh();
-    if (!refreshed) context.warn(refreshed.error().message);
+    if (!refreshed) context.warn(refreshed.error().text());
     std::string_view state = mirror.caught_up() ? "caught up" : "behind";
     if (tell_errors(context, mirror) || !groups || !refreshed) state = "failing";
     const std::string line = status_line(context, mirror, state);
@@ -130,7 +129,7 @@ Outcome run_mirror(Context& context, const MirrorOptions& options) {
   Mirror mirror({source, context, options.skipped}, *std::move(choice));
   if (auto refreshed = mirror.refresh(); !refreshed) return refreshed;
   if (mirror.topics() == 0) {
-    return fail(ExitCode::kNotFound,
+    return fail(ExitCode::kNotFound, Cause::kNoTopic,
                 fmt::format("no topic of the source matches '{}'", options.topics),
                 "See what there is with: gantry topic list --namesrv " + options.from.namesrv);
   }

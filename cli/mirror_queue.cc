@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "client/send_request.h"
+#include "errors/cause.h"
 #include "protocol/batch.h"
 #include "protocol/properties.h"
 
@@ -100,7 +101,7 @@ Result<void> QueueMirror::check_original(const Mark& mark) {
   if (!found.empty() && found.front().id() == mark.id &&
       found.front().born_timestamp_ms == mark.born_ms)
     return {};
-  return make_error(ErrorCode::kConflict,
+  return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
                     fmt::format("{} of the source no longer has message {} at offset {}: it has "
                                 "lost messages, or the topic was made again",
                                 name_of(from()), mark.id, mark.source_offset));
@@ -144,7 +145,7 @@ Result<std::optional<QueueMirror::Mark>> QueueMirror::mark_of(
     return std::nullopt;
   }
   if (broker != from().broker_name) {
-    return make_error(ErrorCode::kConflict,
+    return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
                       fmt::format("{} of the target has copies from broker {}, not from {}",
                                   name_of(to()), broker, from().broker_name));
   }
@@ -153,12 +154,15 @@ Result<std::optional<QueueMirror::Mark>> QueueMirror::mark_of(
 
 Result<std::string> QueueMirror::marked_properties(const client::Message& message,
                                                    std::int64_t number) const {
-  if (!message.body_error.empty()) return make_error(ErrorCode::kCorrupt, message.body_error);
+  if (!message.body_error.empty())
+    return make_error(ErrorCode::kCorrupt, Cause::kMirrorStuck, message.body_error);
   // The copy would get a checksum that hides the damage.
   if (!message.body_crc_valid)
-    return make_error(ErrorCode::kCorrupt, "its body does not match its checksum");
+    return make_error(ErrorCode::kCorrupt, Cause::kMirrorStuck,
+                      "its body does not match its checksum");
   if ((message.sys_flag & kSysFlagInnerBatch) != 0) {
-    return make_error(ErrorCode::kUnsupported, "it is a batch of a BatchCQ topic");
+    return make_error(ErrorCode::kUnsupported, Cause::kMirrorStuck,
+                      "it is a batch of a BatchCQ topic");
   }
   client::OutgoingMessage copy = client::sent_again(message, to().topic);
   // Outside of a batch, a priority would choose the queue.

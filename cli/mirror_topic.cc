@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "errors/cause.h"
+
 namespace gantry::cli {
 namespace {
 
@@ -14,14 +16,6 @@ bool has_group(const GroupMap& groups, const std::string& name, const std::strin
   if (group == groups.end()) return false;
   const std::vector<BrokerNode>& brokers = group->second.brokers;
   return std::ranges::find(brokers, set, &BrokerNode::name) != brokers.end();
-}
-
-// In a request, attributes are changes.
-protocol::SubscriptionGroupConfig as_request(protocol::SubscriptionGroupConfig config) {
-  for (const auto& [key, value] : std::exchange(config.attributes, {})) {
-    config.attributes["+" + key] = value;
-  }
-  return config;
 }
 
 }  // namespace
@@ -44,7 +38,7 @@ Result<TopicMirror> TopicMirror::open(MirroredClusters clusters, Plan plan) {
 
 Result<void> TopicMirror::prepare_topic() {
   if (plan_.config.write_queue_nums > plan_.config.read_queue_nums) {
-    return make_error(ErrorCode::kConflict,
+    return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
                       "some queues of the source cannot be read: raise its readQueueNums");
   }
   const auto existing = target().topic_config(plan_.config.topic_name);
@@ -73,7 +67,8 @@ Result<void> TopicMirror::look() {
                                                          : source().max_offset(queue.mirror.from());
     if (!end) return std::unexpected(end.error());
     if (*end < queue.source_end) {
-      return make_error(ErrorCode::kConflict, "a queue of the source has become shorter");
+      return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
+                        "a queue of the source has become shorter");
     }
     queue.source_end = *end;
   }

@@ -17,11 +17,11 @@ std::expected<std::string, Failure> new_password(Context& context, const std::st
     std::getline(context.env.in, password);
   } else {
     std::ifstream in(file);
-    if (!in) return fail(ExitCode::kUsage, fmt::format("{} cannot be read", file));
+    if (!in) return bad_usage(fmt::format("{} cannot be read", file));
     std::getline(in, password);
   }
   if (password.empty()) {
-    return fail(ExitCode::kUsage, fmt::format("{}: expected a password on the first line", file));
+    return bad_usage(fmt::format("{}: expected a password on the first line", file));
   }
   return password;
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "errors/cause.h"
 #include "state/snapshot_store.h"
 #include "state/state_machine.h"
 
@@ -125,7 +126,8 @@ Result<void> OfflineLog::lock(const std::string& root, bool live) {
     remarks_.emplace_back("a broker is using the store: the end of the log may move");
     return {};
   }
-  return make_error(ErrorCode::kConflict, fmt::format("a broker is using the store {}", root));
+  return make_error(ErrorCode::kConflict, Cause::kInUse,
+                    fmt::format("a broker is using the store {}", root));
 }
 
 void OfflineLog::load_epochs(const std::string& raft_directory) {

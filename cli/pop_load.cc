@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "cli/load_stats.h"
 #include "client/answer.h"
 #include "client/message.h"
 #include "net/remoting_client.h"
@@ -18,10 +19,7 @@ namespace {
 
 using client::PoppedMessage;
 using std::chrono::microseconds;
-using Clock = std::chrono::steady_clock;
-
-// After a refusal or a lost connection, so that the generator does not turn into a storm.
-constexpr std::chrono::milliseconds kErrorPause{100};
+using std::chrono::steady_clock;
 
 struct BrokerAddress {
   std::string name;
@@ -60,7 +58,7 @@ class PopLoad::Taker {
   Taker& operator=(const Taker&) = delete;
 
   void pop() {
-    const auto begin = Clock::now();
+    const auto begin = steady_clock::now();
     client_->call(broker_.address,
                   client::pop_request(options_.pop, options_.topic, system_clock().wall_ms()),
                   options_.pop.poll + options_.timeout,
@@ -70,13 +68,13 @@ class PopLoad::Taker {
   }
 
  private:
-  void on_popped(Clock::time_point begin, const Result<protocol::Command>& answer) {
+  void on_popped(steady_clock::time_point begin, const Result<protocol::Command>& answer) {
     if (!answer) return pop_later(answer.error());
     const auto messages =
         client::parse_pop_answer(*answer, options_.pop, options_.topic, broker_.name, who_);
     if (!messages) return pop_later(messages.error());
     if (messages->empty()) return pop();  // at once, as clients do: the broker holds the request
-    stats_.latency.record(std::chrono::duration_cast<microseconds>(Clock::now() - begin));
+    stats_.latency.record(std::chrono::duration_cast<microseconds>(steady_clock::now() - begin));
     const auto read =
         client::for_each_record(answer->body, [this](const protocol::RecordView& record) {
           stats_.bytes += static_cast<std::int64_t>(record.body.size());
@@ -181,7 +179,7 @@ LoadStats PopLoad::take_stats() {
   return stats;
 }
 
-bool PopLoad::wait_done(const std::stop_token& stop, Clock::time_point until) {
+bool PopLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
   return acknowledged_.wait(
       stop, until, [this](std::int64_t messages) { return count_ > 0 && messages >= count_; });
 }

@@ -20,7 +20,7 @@ namespace {
 
 using client::OutgoingMessage;
 using client::Producer;
-using Clock = std::chrono::steady_clock;
+using std::chrono::steady_clock;
 
 struct ProduceOptions {
   std::string topic;
@@ -76,23 +76,23 @@ std::expected<OutgoingMessage, Failure> message_template(Context& context,
   message.delay_level = options.delay_level;
   for (const std::string& pair : options.properties) {
     auto property = parse_property(pair);
-    if (!property) return fail(ExitCode::kUsage, property.error().message);
+    if (!property) return bad_usage(property.error().message);
     message.properties.push_back(std::move(*property));
   }
   const std::int64_t now = context.env.clock.wall_ms();
   if (!options.deliver_at.empty()) {
     const auto time = parse_time(options.deliver_at, now);
-    if (!time) return fail(ExitCode::kUsage, "--deliver-at: " + time.error().message);
+    if (!time) return bad_usage("--deliver-at: " + time.error().message);
     message.deliver_at_ms = *time;
   }
   if (!options.deliver_after.empty()) {
     const auto delay = parse_duration(options.deliver_after);
-    if (!delay) return fail(ExitCode::kUsage, "--deliver-after: " + delay.error().message);
+    if (!delay) return bad_usage("--deliver-after: " + delay.error().message);
     message.deliver_at_ms = now + delay->count();
   }
   // What does not fit is better said before the first message.
   if (const auto text = client::property_text(message, "ID"); !text) {
-    return fail(ExitCode::kUsage, text.error().message);
+    return bad_usage(text.error().message);
   }
   return message;
 }
@@ -144,7 +144,7 @@ class Reporter {
 
   void finish() {
     progress_.clear();
-    const double seconds = std::chrono::duration<double>(Clock::now() - begin_).count();
+    const double seconds = std::chrono::duration<double>(steady_clock::now() - begin_).count();
     if (context_.options.json) {
       context_.env.out << fmt::format("],\n\"sent\":{},\"seconds\":{:.3f}}}\n", count_, seconds);
     } else if (options_.quiet) {
@@ -162,7 +162,7 @@ class Reporter {
   Context& context_;
   const ProduceOptions& options_;
   Progress progress_;
-  const Clock::time_point begin_ = Clock::now();
+  const steady_clock::time_point begin_ = steady_clock::now();
   std::int64_t count_ = 0;
   std::int64_t reserved_ = 0;
 };
@@ -170,14 +170,14 @@ class Reporter {
 // Goes on trying while brokers are away or busy: a new leader needs a moment.
 Result<Producer::Sent> send_patiently(Context& context, Producer& producer,
                                       const OutgoingMessage& message, std::int64_t seconds) {
-  const auto deadline = Clock::now() + std::chrono::seconds(seconds);
+  const auto deadline = steady_clock::now() + std::chrono::seconds(seconds);
   while (true) {
     auto sent = producer.send(message);
     if (sent) return sent;
     const ErrorCode code = sent.error().code;
     const bool away =
         code == ErrorCode::kUnavailable || code == ErrorCode::kTimeout || code == ErrorCode::kBusy;
-    const auto again = Clock::now() + std::chrono::milliseconds(200);
+    const auto again = steady_clock::now() + std::chrono::milliseconds(200);
     if (!away || again > deadline || !sleep_until(context.env.stop, again)) return sent;
   }
 }
@@ -204,14 +204,14 @@ Outcome produce(Context& context, const ProduceOptions& options) {
     context.env.err << "Each line becomes a message; Ctrl-D ends.\n" << std::flush;
   }
   Reporter reporter(context, options);
-  const auto begin = Clock::now();
+  const auto begin = steady_clock::now();
   Outcome outcome;
   while (bodies.next(message->body)) {
     if (options.rate > 0) {
       const std::chrono::duration<double> offset(static_cast<double>(reporter.count()) /
                                                  options.rate);
       if (!sleep_until(context.env.stop,
-                       begin + std::chrono::duration_cast<Clock::duration>(offset))) {
+                       begin + std::chrono::duration_cast<steady_clock::duration>(offset))) {
         break;
       }
     }

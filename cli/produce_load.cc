@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "cli/arrival_mark.h"
+#include "cli/load_stats.h"
 #include "client/send_request.h"
 #include "net/remoting_client.h"
 #include "protocol/batch.h"
@@ -21,11 +22,9 @@ namespace {
 using client::QueueAddress;
 using std::chrono::microseconds;
 using std::chrono::milliseconds;
-using Clock = std::chrono::steady_clock;
+using std::chrono::steady_clock;
 
-constexpr std::string_view kGroup = "GANTRY_BENCH_PRODUCER";
-// After a refusal or a lost connection, so that the generator does not turn into a storm.
-constexpr milliseconds kErrorPause{100};
+constexpr std::string_view kLoadGroup = "GANTRY_BENCH_PRODUCER";
 
 // Printable bytes that do not compress to nothing.
 std::string make_body(std::int64_t bytes, std::uint32_t seed) {
@@ -60,10 +59,10 @@ class ProduceLoad::Sender {
         queues_(std::move(queues), random),
         ids_(make_ids(random)),
         client_(std::make_unique<net::RemotingClient>(shard, nullptr, options.security)),
-        period_(options.rate > 0
-                    ? std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(
-                          options.connections * options.batch / options.rate))
-                    : Clock::duration{}) {
+        period_(options.rate > 0 ? std::chrono::duration_cast<steady_clock::duration>(
+                                       std::chrono::duration<double>(options.connections *
+                                                                     options.batch / options.rate))
+                                 : steady_clock::duration{}) {
     message_.topic = options.topic;
     message_.body = make_body(options.body_bytes, random);
     if (!options.mark_prefix.empty()) message_.properties.emplace_back(kArrivalMark, "");
@@ -81,8 +80,8 @@ class ProduceLoad::Sender {
 
   void start() {
     // Connections with a common rate take turns.
-    next_due_ = Clock::now() +
-                (period_.count() > 0 ? period_ * (random_ % 1000) / 1000 : Clock::duration{});
+    next_due_ = steady_clock::now() + (period_.count() > 0 ? period_ * (random_ % 1000) / 1000
+                                                           : steady_clock::duration{});
     pump();
   }
 
@@ -104,14 +103,14 @@ class ProduceLoad::Sender {
 
   void pump() {
     report_if_idle();
-    const auto now = Clock::now();
+    const auto now = steady_clock::now();
     if (now < not_before_) {
       pump_at(not_before_);
       return;
     }
     while (left_ > 0 && inflight_ < options_.inflight) {
       if (period_.count() == 0) {
-        send(Clock::now());
+        send(steady_clock::now());
         continue;
       }
       if (next_due_ > now) {
@@ -124,11 +123,11 @@ class ProduceLoad::Sender {
     }
   }
 
-  void pump_at(Clock::time_point when) {
+  void pump_at(steady_clock::time_point when) {
     pause_ = shard_.at(when, [this] { pump(); });
   }
 
-  void send(Clock::time_point begin) {
+  void send(steady_clock::time_point begin) {
     const std::int64_t messages = std::min<std::int64_t>(left_, options_.batch);
     left_ -= messages;
     ++inflight_;
@@ -150,7 +149,7 @@ class ProduceLoad::Sender {
     }
     const auto properties = client::property_text(message_, ids_.next(now_ms));
     if (options_.batch == 1) {
-      return client::send_request(message_, *properties, queue, kGroup, now_ms);
+      return client::send_request(message_, *properties, queue, kLoadGroup, now_ms);
     }
     std::string items;
     items.reserve(static_cast<std::size_t>(messages) *
@@ -159,11 +158,11 @@ class ProduceLoad::Sender {
       const auto own = client::property_text(message_, ids_.next(now_ms));
       protocol::append_batch_item(items, {message_.flag, message_.body, *own});
     }
-    return client::send_batch_request(message_, std::move(items), *properties, queue, kGroup,
+    return client::send_batch_request(message_, std::move(items), *properties, queue, kLoadGroup,
                                       now_ms);
   }
 
-  void on_answer(Clock::time_point begin, std::int64_t messages,
+  void on_answer(steady_clock::time_point begin, std::int64_t messages,
                  const protocol::MessageQueue& queue, const std::string& address,
                  Result<protocol::Command> answer) {
     if (ending_) return;
@@ -171,12 +170,12 @@ class ProduceLoad::Sender {
     auto receipt = answer ? client::parse_send_answer(*answer, queue, "broker " + address)
                           : Result<client::SendReceipt>(std::unexpected(answer.error()));
     if (receipt) {
-      stats_.latency.record(std::chrono::duration_cast<microseconds>(Clock::now() - begin));
+      stats_.latency.record(std::chrono::duration_cast<microseconds>(steady_clock::now() - begin));
       stats_.messages += messages;
       stats_.bytes += messages * options_.body_bytes;
     } else {
       stats_.count_error(receipt.error().message);
-      not_before_ = Clock::now() + kErrorPause;
+      not_before_ = steady_clock::now() + kErrorPause;
     }
     pump();
   }
@@ -190,13 +189,13 @@ class ProduceLoad::Sender {
   client::RoundRobin queues_;
   protocol::UniqueIdGenerator ids_;
   std::unique_ptr<net::RemotingClient> client_;
-  const Clock::duration period_;
+  const steady_clock::duration period_;
   client::OutgoingMessage message_;
   int inflight_ = 0;
   bool ending_ = false;
   bool reported_ = false;
-  Clock::time_point next_due_;
-  Clock::time_point not_before_;
+  steady_clock::time_point next_due_;
+  steady_clock::time_point not_before_;
   std::unique_ptr<runtime::Timer> pause_;
 };
 
@@ -274,10 +273,10 @@ void ProduceLoad::set_queues(const std::vector<QueueAddress>& queues) {
 
 void ProduceLoad::finish() {
   for (auto& worker : workers_) worker->stop_sending();
-  wait_done({}, Clock::now() + timeout_ + std::chrono::seconds(1));
+  wait_done({}, steady_clock::now() + timeout_ + std::chrono::seconds(1));
 }
 
-bool ProduceLoad::wait_done(const std::stop_token& stop, Clock::time_point until) {
+bool ProduceLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
   return busy_.wait(stop, until, [](int senders) { return senders == 0; });
 }
 

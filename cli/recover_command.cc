@@ -21,7 +21,7 @@
 namespace gantry::cli {
 namespace {
 
-constexpr std::chrono::milliseconds kAskAgain{100};
+constexpr std::chrono::milliseconds kLookAgain{100};
 
 struct RecoverOptions {
   std::string broker;
@@ -82,7 +82,6 @@ const char* fate_of(const RecoveryPlan& plan, const RecoveryPlan::Voter& voter) 
 }
 
 std::string table_of(const RecoveryPlan& plan) {
-  using Align = Table::Align;
   Table table({{"NUMBER", Align::kRight},
                {"TERM", Align::kRight},
                {"END", Align::kRight},
@@ -129,7 +128,7 @@ std::string losses_of(const RecoveryPlan& plan) {
          "A member that is given up never belongs to the set again with the store that it has.\n";
 }
 
-Json json_of(const RecoveryPlan& plan, bool done) {
+Json plan_json(const RecoveryPlan& plan, bool done) {
   Json json = {{"broker", plan.broker_name},
                {"chosen", plan.chosen},
                {"done", done},
@@ -162,13 +161,13 @@ Outcome carry_out(Context& context, const RecoveryPlan& plan) {
   }
   std::string last = "it has not said so";
   const bool leads = wait_until(
-      context.env.stop, std::chrono::milliseconds(context.options.timeout_ms), kAskAgain, [&] {
+      context.env.stop, std::chrono::milliseconds(context.options.timeout_ms), kLookAgain, [&] {
         const auto answer = member.ask_member(chosen.http_address, "/v1/leadership");
         if (!answer) last = answer.error().message;
         return answer && flag_at(parse_json(*answer), "/leading").value_or(false);
       });
   if (leads) return {};
-  return fail(ExitCode::kUnreachable,
+  return fail(ExitCode::kUnreachable, Cause::kNoLeader,
               fmt::format("{} is recovered, but does not lead yet: {}", plan.broker_name, last),
               "It leads by itself in a moment, also after a restart. See: gantry cluster status");
 }
@@ -180,14 +179,15 @@ Outcome recover(Context& context, const RecoverOptions& options) {
   if (!plan) return std::unexpected(plan.error());
   if (!context.options.json) context.env.out << table_of(*plan) << losses_of(*plan) << std::flush;
   if (!options.accept_loss) {
-    if (context.options.json) print_json(context, json_of(*plan, false));
-    return fail(ExitCode::kUsage, "nothing has been changed: this loses data and is for good",
+    if (context.options.json) print_json(context, plan_json(*plan, false));
+    return fail(ExitCode::kUsage, Cause::kNotConfirmed,
+                "nothing has been changed: this loses data and is for good",
                 "Start what can be started; if the members that do not answer are gone for ever, "
                 "give --accept-loss.");
   }
   if (const auto done = carry_out(context, *plan); !done) return done;
   if (context.options.json) {
-    print_json(context, json_of(*plan, true));
+    print_json(context, plan_json(*plan, true));
   } else {
     context.env.out << fmt::format(
         "{} goes on with member {} alone. Make it a set again with: gantry cluster join "

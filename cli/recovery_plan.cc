@@ -10,8 +10,6 @@
 namespace gantry::cli {
 namespace {
 
-using Json = nlohmann::json;
-
 const SetMember* self_of(const MemberReport& report) {
   const auto self = std::ranges::find(report.view.members, report.uuid, &SetMember::uuid);
   return self == report.view.members.end() ? nullptr : &*self;
@@ -34,20 +32,20 @@ std::expected<void, Failure> check_one_set(const std::vector<const MemberReport*
   const MemberReport& first = *voters.front();
   for (const MemberReport* report : voters) {
     if (report->view.broker_name != first.view.broker_name) {
-      return fail(ExitCode::kUsage, fmt::format("{} is a member of {}, {} of {}",
-                                                first.http_address, first.view.broker_name,
-                                                report->http_address, report->view.broker_name));
+      return bad_usage(fmt::format("{} is a member of {}, {} of {}", first.http_address,
+                                   first.view.broker_name, report->http_address,
+                                   report->view.broker_name));
     }
     if (report->recoveries != first.recoveries) {
       return fail(
-          ExitCode::kFailed,
+          ExitCode::kFailed, Cause::kNotRecovered,
           fmt::format("{} and {} do not belong to one broker set any more: it was recovered "
                       "without one of them",
                       first.http_address, report->http_address),
           "Stop the member that was given up; its store has to be emptied.");
     }
     if (!report->leader.empty()) {
-      return fail(ExitCode::kFailed,
+      return fail(ExitCode::kFailed, Cause::kNotRecovered,
                   fmt::format("{} says that member {} leads {}: nothing is to be recovered",
                               report->http_address, report->leader, report->view.broker_name),
                   "See: gantry cluster status");
@@ -56,7 +54,7 @@ std::expected<void, Failure> check_one_set(const std::vector<const MemberReport*
   return {};
 }
 
-const MemberReport* choose(const std::vector<const MemberReport*>& voters) {
+const MemberReport* choose_survivor(const std::vector<const MemberReport*>& voters) {
   const MemberReport* best = nullptr;
   for (const MemberReport* one : voters) {
     const bool holds_all = std::ranges::all_of(
@@ -86,7 +84,7 @@ Result<MemberReport> parse_report(std::string_view raft_json, SetState view,
   report.http_address = std::move(http_address);
   report.view = std::move(view);
   try {
-    const Json json = Json::parse(raft_json);
+    const nlohmann::json json = nlohmann::json::parse(raft_json);
     report.uuid = json.at("self");
     report.leader = json.at("leader");
     report.term = json.at("term");
@@ -96,10 +94,10 @@ Result<MemberReport> parse_report(std::string_view raft_json, SetState view,
     report.recovering = json.at("recovering");
     report.given_up = json.at("givenUp");
     report.recoveries = json.at("recoveries");
-    for (const Json& epoch : json.at("epochs")) {
+    for (const nlohmann::json& epoch : json.at("epochs")) {
       report.epochs.push_back({epoch.at("term"), epoch.at("start")});
     }
-  } catch (const Json::exception& error) {
+  } catch (const nlohmann::json::exception& error) {
     return make_error(ErrorCode::kCorrupt,
                       fmt::format("the answer of {} to /v1/raft is not understood: {}",
                                   report.http_address, error.what()));
@@ -133,13 +131,14 @@ std::expected<RecoveryPlan, Failure> plan_recovery(const std::vector<MemberRepor
     if (is_voter(report)) answering.push_back(&report);
   }
   if (answering.empty()) {
-    return fail(ExitCode::kNotFound, "no voter of the broker set answers",
+    return fail(ExitCode::kNotFound, Cause::kNotRecovered, "no voter of the broker set answers",
                 "Name the HTTP addresses of those that are left: --http HOST:PORT");
   }
   if (const auto one = check_one_set(answering); !one) return std::unexpected(one.error());
-  const MemberReport* chosen = choose(answering);
+  const MemberReport* chosen = choose_survivor(answering);
   if (chosen == nullptr) {
-    return fail(ExitCode::kFailed, "no member that answers holds all that is known to be committed",
+    return fail(ExitCode::kFailed, Cause::kNotRecovered,
+                "no member that answers holds all that is known to be committed",
                 "See: gantry cluster status");
   }
   RecoveryPlan plan;
@@ -163,7 +162,7 @@ std::expected<RecoveryPlan, Failure> plan_recovery(const std::vector<MemberRepor
     plan.voters.push_back(std::move(voter));
   }
   if (sound > plan.voters.size() / 2 || there == plan.voters.size()) {
-    return fail(ExitCode::kFailed,
+    return fail(ExitCode::kFailed, Cause::kNotRecovered,
                 fmt::format("{} of the {} voters of {} answer: they elect a leader by themselves",
                             there, plan.voters.size(), plan.broker_name),
                 "See: gantry cluster status");

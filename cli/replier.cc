@@ -16,9 +16,8 @@ namespace gantry::cli {
 namespace {
 
 using client::PullConsumer;
-using protocol::Command;
 
-constexpr std::string_view kGroup = "GANTRY_BENCH_REPLIER";
+constexpr std::string_view kReplierGroup = "GANTRY_BENCH_REPLIER";
 
 }  // namespace
 
@@ -82,18 +81,18 @@ void Replier::reply(const protocol::RecordView& request, const std::string& brok
   reply.properties = {{"MSG_TYPE", "reply"},
                       {kCorrelationId, std::string(*id)},
                       {std::string(protocol::property::kReplyToClient), std::string(*asker)}};
-  Command command =
+  protocol::Command command =
       client::send_request(reply, *client::property_text(reply, *id), {reply.topic, broker, 0},
-                           kGroup, system_clock().wall_ms());
+                           kReplierGroup, system_clock().wall_ms());
   command.code = protocol::to_int(protocol::RequestCode::kSendReplyMessageV2);
   const std::string& address = addresses_.at(broker);
   client_->call(address, std::move(command), timeout_,
-                [this, &address](const Result<Command>& answer) {
+                [this, &address](const Result<protocol::Command>& answer) {
                   if (!ending_) count(address, answer);
                 });
 }
 
-void Replier::count(const std::string& address, const Result<Command>& answer) {
+void Replier::count(const std::string& address, const Result<protocol::Command>& answer) {
   const auto taken = answer ? client::require_success(*answer, "broker " + address)
                             : Result<void>(std::unexpected(answer.error()));
   if (!taken) errors_.count_error(taken.error().message);

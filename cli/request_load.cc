@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "cli/load_stats.h"
 #include "cli/replier.h"
 #include "client/answer.h"
 #include "client/send_request.h"
@@ -23,20 +24,17 @@ namespace gantry::cli {
 namespace {
 
 using client::QueueAddress;
-using protocol::Command;
 using protocol::RequestCode;
 using std::chrono::microseconds;
-using Clock = std::chrono::steady_clock;
+using std::chrono::steady_clock;
 
-constexpr std::string_view kGroup = "GANTRY_BENCH_REQUESTER";
+constexpr std::string_view kRequesterGroup = "GANTRY_BENCH_REQUESTER";
 constexpr const char* kTimeToLive = "TTL";  // of a request, in ms
 
 // Brokers forget a client that they have not heard of for two minutes.
 constexpr std::chrono::seconds kHeartbeatPeriod{30};
 // How often replies that are overdue are given up.
 constexpr std::chrono::seconds kCheckPeriod{1};
-// After a refusal or a lost connection, so that the generator does not turn into a storm.
-constexpr std::chrono::milliseconds kErrorPause{100};
 
 }  // namespace
 
@@ -82,7 +80,8 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   // A reply, or something else that brokers tell their clients.
   void on_request(net::Connection& connection, protocol::CommandView& request) override {
     if (!request.is_oneway()) {
-      Command answer = Command::response(protocol::to_int(protocol::ResponseCode::kSuccess));
+      protocol::Command answer =
+          protocol::Command::response(protocol::to_int(protocol::ResponseCode::kSuccess));
       answer.opaque = request.opaque;
       connection.send(answer);
     }
@@ -90,7 +89,8 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
     const auto id = protocol::find_property(request.ext.get("properties"), kCorrelationId);
     const auto asked = waiting_.find(std::string(id.value_or("")));
     if (asked == waiting_.end()) return;  // it was given up
-    stats_.latency.record(std::chrono::duration_cast<microseconds>(Clock::now() - asked->second));
+    stats_.latency.record(
+        std::chrono::duration_cast<microseconds>(steady_clock::now() - asked->second));
     ++stats_.messages;
     stats_.bytes += static_cast<std::int64_t>(request.body.size());
     waiting_.erase(asked);
@@ -102,18 +102,19 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   void say_who() {
     protocol::HeartbeatData data;
     data.client_id = client_id_;
-    data.producer_groups = {std::string(kGroup)};
-    Command heartbeat = Command::request(protocol::to_int(RequestCode::kHeartBeat));
+    data.producer_groups = {std::string(kRequesterGroup)};
+    protocol::Command heartbeat =
+        protocol::Command::request(protocol::to_int(RequestCode::kHeartBeat));
     heartbeat.body = data.to_json();
     for (const std::string& broker : brokers_) {
       client_->call(broker, heartbeat, options_.timeout,
-                    [this, broker](const Result<Command>& answer) {
+                    [this, broker](const Result<protocol::Command>& answer) {
                       if (!ending_) on_known(broker, answer);
                     });
     }
   }
 
-  void on_known(const std::string& broker, const Result<Command>& answer) {
+  void on_known(const std::string& broker, const Result<protocol::Command>& answer) {
     const auto known = answer ? client::require_success(*answer, "broker " + broker)
                               : Result<void>(std::unexpected(answer.error()));
     if (!known) return begin_again(known.error());
@@ -122,7 +123,7 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   }
 
   void give_up_overdue() {
-    const auto oldest = Clock::now() - options_.timeout;
+    const auto oldest = steady_clock::now() - options_.timeout;
     const std::size_t overdue =
         std::erase_if(waiting_, [&](const auto& asked) { return asked.second < oldest; });
     for (std::size_t i = 0; i < overdue; ++i) {
@@ -153,17 +154,17 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   }
 
   void send(const std::string& id) {
-    waiting_.emplace(id, Clock::now());
+    waiting_.emplace(id, steady_clock::now());
     message_.properties = {{kCorrelationId, id},
                            {std::string(protocol::property::kReplyToClient), client_id_},
                            {kTimeToLive, std::to_string(options_.timeout.count())}};
     const QueueAddress& target = queues_.next();
     client_->call(target.address,
                   client::send_request(message_, *client::property_text(message_, id), target.queue,
-                                       kGroup, system_clock().wall_ms()),
+                                       kRequesterGroup, system_clock().wall_ms()),
                   options_.timeout,
                   [this, id, queue = target.queue,
-                   who = "broker " + target.address](const Result<Command>& answer) {
+                   who = "broker " + target.address](const Result<protocol::Command>& answer) {
                     if (ending_) return;
                     const auto sent =
                         answer ? client::parse_send_answer(*answer, queue, who)
@@ -186,7 +187,8 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   std::unique_ptr<net::RemotingClient> client_;
   client::OutgoingMessage message_;
   std::int64_t asked_ = 0;
-  std::unordered_map<std::string, Clock::time_point> waiting_;  // correlation id -> when asked
+  std::unordered_map<std::string, steady_clock::time_point>
+      waiting_;  // correlation id -> when asked
   bool ending_ = false;
   bool reported_ = false;
   std::unique_ptr<runtime::Timer> pause_;
@@ -262,10 +264,10 @@ LoadStats RequestLoad::take_stats() {
 
 void RequestLoad::finish() {
   for (auto& worker : workers_) worker->stop_asking();
-  wait_done({}, Clock::now() + timeout_ + 2 * kCheckPeriod);
+  wait_done({}, steady_clock::now() + timeout_ + 2 * kCheckPeriod);
 }
 
-bool RequestLoad::wait_done(const std::stop_token& stop, Clock::time_point until) {
+bool RequestLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
   return busy_.wait(stop, until, [](int askers) { return askers == 0; });
 }
 

@@ -31,12 +31,12 @@ std::expected<std::vector<QueueAddress>, Failure> chosen_queues(
   auto queues = client::readable_queues(options.topic, route);
   if (options.queue.empty()) return queues;
   const auto name = parse_queue_name(options.queue);
-  if (!name) return fail(ExitCode::kUsage, name.error().message);
+  if (!name) return bad_usage(name.error().message);
   std::erase_if(queues, [&](const QueueAddress& queue) {
     return queue.queue.broker_name != name->broker || queue.queue.queue_id != name->id;
   });
   if (!queues.empty()) return queues;
-  return fail(ExitCode::kNotFound,
+  return fail(ExitCode::kNotFound, Cause::kNoQueue,
               fmt::format("topic {} has no readable queue {}", options.topic, options.queue),
               fmt::format("See its queues with: gantry topic describe {}", options.topic));
 }
@@ -57,7 +57,7 @@ std::expected<std::vector<Change>, Failure> plan(Context& context, const ResetOp
       const auto max = broker.max_offset(queue.queue);
       if (!max) return fail(max.error());
       if (*after < *min || *after > *max) {
-        return fail(ExitCode::kFailed,
+        return fail(ExitCode::kFailed, Cause::kBadOffset,
                     fmt::format("queue {}:{} has offsets {} to {}, {} is outside",
                                 queue.queue.broker_name, queue.queue.queue_id, *min, *max, *after));
       }
@@ -135,9 +135,9 @@ void show(Context& context, const ResetOptions& options, const std::vector<Chang
     return;
   }
   Table table({{"BROKER"},
-               {"QUEUE", Table::Align::kRight},
-               {"OLD OFFSET", Table::Align::kRight},
-               {"NEW OFFSET", Table::Align::kRight}});
+               {"QUEUE", Align::kRight},
+               {"OLD OFFSET", Align::kRight},
+               {"NEW OFFSET", Align::kRight}});
   for (const Change& change : changes) {
     table.add({change.at.queue.broker_name, std::to_string(change.at.queue.queue_id),
                change.before < 0 ? "-" : std::to_string(change.before),
@@ -152,7 +152,7 @@ void show(Context& context, const ResetOptions& options, const std::vector<Chang
 
 Outcome reset_offset(Context& context, const ResetOptions& options) {
   const auto place = parse_place(options.to, context.env.clock.wall_ms());
-  if (!place) return fail(ExitCode::kUsage, place.error().message);
+  if (!place) return bad_usage(place.error().message);
   const auto group = find_group(context, options.group);
   if (!group) return std::unexpected(group.error());
   const auto route = context.route(options.topic);

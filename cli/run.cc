@@ -75,6 +75,7 @@ void add_all_commands(Command tool, Context& context) {
   add_top_command(tool, context);
   add_console_command(tool, context);
   add_doctor_command(tool, context);
+  add_explain_command(tool, context);
   add_mirror_command(tool, context);
   add_backup_commands(tool, context);
   add_log_commands(tool, context);
@@ -82,8 +83,14 @@ void add_all_commands(Command tool, Context& context) {
 }
 
 void report(Environment& environment, const Failure& failure) {
-  environment.err << "gantry: " << printable(failure.message) << '\n';
-  if (!failure.hint.empty()) environment.err << failure.hint << '\n';
+  const std::string text = failure.text();
+  const Cause cause = cause_in(text).value_or(failure.cause);
+  environment.err << "gantry: " << printable(text) << '\n';
+  if (!failure.hint.empty()) {
+    environment.err << failure.hint << '\n';
+  } else if (cause != Cause::kBadUsage) {
+    environment.err << "See: gantry explain " << number_of(cause) << '\n';
+  }
   environment.err << std::flush;
 }
 
@@ -93,6 +100,9 @@ int parse_and_run(const std::vector<std::string>& arguments, Context& context,
   Environment& environment = context.env;
   CLI::App app(kDescription, "gantry");
   app.footer(kFooter);
+  app.failure_message([](const CLI::App* command, const CLI::Error& error) {
+    return numbered(Cause::kBadUsage, CLI::FailureMessage::simple(command, error));
+  });
   app.set_version_flag("--version", std::string("gantry ") + GANTRY_VERSION);
   app.require_subcommand(1);
   add_global_options(Command(app), context);
@@ -114,7 +124,8 @@ int parse_and_run(const std::vector<std::string>& arguments, Context& context,
     return static_cast<int>(outcome.error().code);
   }
   if (!environment.out) {
-    report(environment, {ExitCode::kFailed, "the output could not be written", {}});
+    report(environment,
+           {ExitCode::kFailed, Cause::kSystemFailure, "the output could not be written", {}});
     return static_cast<int>(ExitCode::kFailed);
   }
   return static_cast<int>(ExitCode::kOk);

@@ -10,12 +10,12 @@ namespace {
 
 constexpr std::size_t kGap = 2;
 
-void append_cell(std::string& line, std::string_view cell, std::size_t width, Table::Align align) {
+void append_cell(std::string& line, std::string_view cell, std::size_t width, Align align) {
   const std::size_t used = display_width(cell);
   const std::size_t pad = width > used ? width - used : 0;
-  if (align == Table::Align::kRight) line.append(pad, ' ');
+  if (align == Align::kRight) line.append(pad, ' ');
   line += cell;
-  if (align == Table::Align::kLeft) line.append(pad, ' ');
+  if (align == Align::kLeft) line.append(pad, ' ');
 }
 
 void trim_end(std::string& line) {

@@ -8,9 +8,10 @@
 
 namespace gantry::cli {
 
+enum class Align : unsigned char { kLeft, kRight };
+
 class Table {
  public:
-  enum class Align : unsigned char { kLeft, kRight };
   struct Column {
     std::string title;
     Align align = Align::kLeft;

@@ -265,6 +265,12 @@ Result<std::pair<std::string, std::string>> parse_property(std::string_view text
                     fmt::format("property '{}': expected name=value", text));
 }
 
+Result<std::pair<std::string, std::string>> parse_attribute(std::string_view text) {
+  if (auto pair = parse_property(text); pair && !text.contains(',')) return pair;
+  return make_error(ErrorCode::kInvalidArgument,
+                    fmt::format("--attribute '{}': expected key=value", text));
+}
+
 Result<milliseconds> parse_duration(std::string_view text) {
   if (const auto ms = number_with_unit(text, kDurationUnits)) return milliseconds(*ms);
   return make_error(ErrorCode::kInvalidArgument,

@@ -132,7 +132,7 @@ void print(Context& context, const TimerOptions& options, const Timers& timers,
                                    options.topic.empty() ? "" : " of topic ", options.topic);
     return;
   }
-  Table waiting({{"TOPIC"}, {"WAITING", Table::Align::kRight}});
+  Table waiting({{"TOPIC"}, {"WAITING", Align::kRight}});
   for (const auto& [topic, count] : timers.waiting) waiting.add({topic, format_count(count)});
   context.env.out << (next.rows() > 0 ? "\n" : "") << waiting.text();
 }

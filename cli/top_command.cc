@@ -72,7 +72,7 @@ Outcome show_once(Context& context, const TopOptions& options) {
   const auto silent =
       std::ranges::find_if(page.sets, [](const SetRow& s) { return !s.error.empty(); });
   if (silent == page.sets.end()) return {};
-  return fail(ExitCode::kUnreachable,
+  return fail(ExitCode::kUnreachable, Cause::kUnreachable,
               fmt::format("the leader of {} does not answer: {}", silent->name, silent->error),
               "Is it running, and can its address be reached from here? See: gantry cluster");
 }

@@ -12,8 +12,6 @@
 namespace gantry::cli {
 namespace {
 
-using Align = Table::Align;
-
 constexpr std::size_t kAroundRows = 3;  // lines of a table: a blank one, titles, what is missing
 
 std::string rate(double per_s) { return fmt::format("{:.1f}", per_s); }

@@ -20,7 +20,6 @@ namespace gantry::cli {
 namespace {
 
 using protocol::TopicConfig;
-using Align = Table::Align;
 
 constexpr std::string_view kMessageType = "message.type";
 
@@ -52,7 +51,7 @@ struct CreateOptions {
 
 std::expected<TopicConfig, Failure> wanted_config(const CreateOptions& options) {
   const auto permission = parse_permission(options.permission);
-  if (!permission) return fail(ExitCode::kUsage, permission.error().message);
+  if (!permission) return bad_usage(permission.error().message);
   TopicConfig config;
   config.topic_name = options.topic;
   config.read_queue_nums = options.read_queues > 0 ? options.read_queues : options.queues;
@@ -61,11 +60,9 @@ std::expected<TopicConfig, Failure> wanted_config(const CreateOptions& options) 
   config.order = options.order;
   if (!options.type.empty()) config.attributes.emplace(kMessageType, options.type);
   for (const std::string& pair : options.attributes) {
-    const std::size_t equals = pair.find('=');
-    if (equals == std::string::npos || equals == 0 || pair.find(',') != std::string::npos) {
-      return fail(ExitCode::kUsage, fmt::format("--attribute '{}': expected key=value", pair));
-    }
-    config.attributes.insert_or_assign(pair.substr(0, equals), pair.substr(equals + 1));
+    const auto attribute = parse_attribute(pair);
+    if (!attribute) return bad_usage(attribute.error().message);
+    config.attributes.insert_or_assign(attribute->first, attribute->second);
   }
   return config;
 }
@@ -105,7 +102,7 @@ std::expected<bool, Failure> exists_as_wanted(client::Broker& broker, const Brok
     return fail(known.error());
   }
   if (is_as_wanted(*known, wanted)) return true;
-  return fail(ExitCode::kFailed,
+  return fail(ExitCode::kFailed, Cause::kBadSettings,
               fmt::format("topic {} exists on broker {} with {}", wanted.topic_name, node.name,
                           describe(*known)),
               "Give --update to change it.");

@@ -116,7 +116,7 @@ Outcome trace_message(Context& context, const TraceOptions& options) {
   if (!traces) return std::unexpected(traces.error());
   const std::vector<Step> steps = steps_of(*traces, options.id);
   if (steps.empty()) {
-    return fail(ExitCode::kNotFound,
+    return fail(ExitCode::kNotFound, Cause::kNoTrace,
                 fmt::format("nobody has written down what became of {}", options.id),
                 "Clients do that only if it is switched on, e.g. setEnableTrace(true) in Java, and "
                 "send it a few seconds later.");
@@ -134,8 +134,7 @@ Outcome trace_message(Context& context, const TraceOptions& options) {
     print_json(context, {{"id", options.id}, {"steps", list}});
     return {};
   }
-  Table table(
-      {{"TIME"}, {"WHAT"}, {"GROUP"}, {"CLIENT"}, {"MS", Table::Align::kRight}, {"RESULT"}});
+  Table table({{"TIME"}, {"WHAT"}, {"GROUP"}, {"CLIENT"}, {"MS", Align::kRight}, {"RESULT"}});
   for (const Step& step : steps) {
     table.add(
         {format_time(step.time_ms), step.what, step.group, step.client, step.ms, step.result});

@@ -24,7 +24,7 @@
 namespace gantry::cli {
 namespace {
 
-constexpr const char* kLoopback = "127.0.0.1";
+constexpr const char* kOwnAddress = "127.0.0.1";
 constexpr std::chrono::seconds kRegistrationTimeout{30};
 
 struct UpOptions {
@@ -54,10 +54,11 @@ std::vector<std::string> merged(std::vector<std::string> own,
 config::Inputs broker_inputs(const UpOptions& options, int namesrv_port) {
   config::Inputs inputs;
   inputs.overrides = merged(
-      {"brokerName=broker-a", fmt::format("brokerIP1={}", kLoopback),
-       fmt::format("bindAddress={}", kLoopback), fmt::format("listenPort={}", options.broker_port),
-       fmt::format("httpAddress={}", kLoopback), fmt::format("httpPort={}", options.http_port),
-       fmt::format("namesrvAddr={}:{}", kLoopback, namesrv_port),
+      {"brokerName=broker-a", fmt::format("brokerIP1={}", kOwnAddress),
+       fmt::format("bindAddress={}", kOwnAddress),
+       fmt::format("listenPort={}", options.broker_port),
+       fmt::format("httpAddress={}", kOwnAddress), fmt::format("httpPort={}", options.http_port),
+       fmt::format("namesrvAddr={}:{}", kOwnAddress, namesrv_port),
        fmt::format("storePathRootDir={}/broker", options.data)},
       options.settings);
   if (options.grpc_port >= 0)
@@ -73,9 +74,9 @@ constexpr std::array<std::string_view, 6> kOfBoth = {
 
 Result<config::Loaded<config::NamesrvConfig>> namesrv_config(const UpOptions& options) {
   config::Inputs inputs;
-  inputs.overrides = {fmt::format("bindAddress={}", kLoopback),
+  inputs.overrides = {fmt::format("bindAddress={}", kOwnAddress),
                       fmt::format("listenPort={}", options.namesrv_port),
-                      fmt::format("httpAddress={}", kLoopback),
+                      fmt::format("httpAddress={}", kOwnAddress),
                       "httpPort=0",
                       fmt::format("kvConfigPath={}/namesrv/kvConfig.json", options.data),
                       fmt::format("configStorePath={}/namesrv/namesrv.properties", options.data)};
@@ -90,24 +91,26 @@ Outcome prepare(const UpOptions& options) {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(options.data) / "namesrv", error);
   if (error) {
-    return fail(ExitCode::kFailed, fmt::format("{}: {}", options.data, error.message()),
+    return fail(ExitCode::kFailed, Cause::kSystemFailure,
+                fmt::format("{}: {}", options.data, error.message()),
                 "Name a directory that can be written, with --data.");
   }
   const auto level = log::parse_level(options.log_level);
-  if (!level) return fail(ExitCode::kUsage, "--log-level: " + level.error().message);
+  if (!level) return bad_usage("--log-level: " + level.error().message);
   log::Options log_options;
   log_options.level = *level;
   log::init_logging(std::move(log_options));
   process::raise_open_files_limit();
   const auto enough = process::check_threads(broker::BrokerApp::kThreads +
                                              namesrv::NamesrvApp::kThreads + Console::kThreads);
-  if (!enough) return fail(ExitCode::kFailed, enough.error().message);
+  if (!enough) return fail(ExitCode::kFailed, Cause::kSystemFailure, enough.error().message);
   return {};
 }
 
 std::unexpected<Failure> start_failed(std::string_view what, const Error& error) {
   return fail(
-      ExitCode::kFailed, fmt::format("the {} does not start: {}", what, error.message),
+      ExitCode::kFailed, cause_of_failed_start(error),
+      fmt::format("the {} does not start: {}", what, error.message),
       error.code == ErrorCode::kConflict
           ? "Choose other ports with --namesrv-port, --broker-port, --grpc-port, --http-port and "
             "--console-port, or "
@@ -117,17 +120,18 @@ std::unexpected<Failure> start_failed(std::string_view what, const Error& error)
 
 void say_what_is_next(Context& context, const UpOptions& options, int namesrv_port,
                       const broker::BrokerApp& broker, const std::string& console) {
-  const std::string namesrv = fmt::format("{}:{}", kLoopback, namesrv_port);
-  const std::string http = fmt::format("http://{}:{}", kLoopback, broker.http_port());
+  const std::string namesrv = fmt::format("{}:{}", kOwnAddress, namesrv_port);
+  const std::string http = fmt::format("http://{}:{}", kOwnAddress, broker.http_port());
   const std::string grpc =
-      broker.grpc_port() == 0 ? "" : fmt::format("{}:{}", kLoopback, broker.grpc_port());
+      broker.grpc_port() == 0 ? "" : fmt::format("{}:{}", kOwnAddress, broker.grpc_port());
   if (context.options.json) {
-    context.env.out << to_line({{"namesrv", namesrv},
-                                {"broker", fmt::format("{}:{}", kLoopback, broker.remoting_port())},
-                                {"grpc", grpc},
-                                {"http", http},
-                                {"console", console},
-                                {"data", options.data}})
+    context.env.out << to_line(
+                           {{"namesrv", namesrv},
+                            {"broker", fmt::format("{}:{}", kOwnAddress, broker.remoting_port())},
+                            {"grpc", grpc},
+                            {"http", http},
+                            {"console", console},
+                            {"data", options.data}})
                     << '\n'
                     << std::flush;
     return;
@@ -135,7 +139,7 @@ void say_what_is_next(Context& context, const UpOptions& options, int namesrv_po
   Fields fields;
   fields.add("Console", console);
   fields.add("NameServer", namesrv);
-  fields.add("Broker", fmt::format("{}:{}", kLoopback, broker.remoting_port()));
+  fields.add("Broker", fmt::format("{}:{}", kOwnAddress, broker.remoting_port()));
   if (!grpc.empty()) fields.add("gRPC", grpc);
   fields.add("Metrics", http + "/metrics");
   fields.add("Data", options.data);
@@ -156,7 +160,8 @@ void say_what_is_next(Context& context, const UpOptions& options, int namesrv_po
 
 // A broker serves before the NameServer knows it; clients need both.
 bool wait_for_registration(Context& context, int namesrv_port) {
-  client::NameServer names(context.connections(), {fmt::format("{}:{}", kLoopback, namesrv_port)});
+  client::NameServer names(context.connections(),
+                           {fmt::format("{}:{}", kOwnAddress, namesrv_port)});
   return wait_until(context.env.stop, kRegistrationTimeout, std::chrono::milliseconds(50), [&] {
     const auto info = names.cluster_info();
     return info && !info->broker_addr_table.empty();
@@ -166,24 +171,24 @@ bool wait_for_registration(Context& context, int namesrv_port) {
 Outcome up(Context& context, const UpOptions& options) {
   if (auto ready = prepare(options); !ready) return ready;
   auto names = namesrv_config(options);
-  if (!names) return fail(ExitCode::kUsage, names.error().message);
+  if (!names) return bad_usage(names.error().message);
   namesrv::NamesrvApp namesrv(std::move(names->config));
   if (auto started = namesrv.start(); !started) return start_failed("NameServer", started.error());
   const int namesrv_port = namesrv.remoting_port();
 
   const config::Inputs inputs = broker_inputs(options, namesrv_port);
   auto loaded = config::load_broker_config(inputs);
-  if (!loaded) return fail(ExitCode::kUsage, loaded.error().message);
+  if (!loaded) return fail(ExitCode::kUsage, Cause::kBadConfiguration, loaded.error().message);
   for (const std::string& warning : loaded->warnings) context.warn(warning);
   broker::BrokerApp broker(std::move(loaded->config), {.inputs = inputs});
   if (const auto enough =
           process::check_threads(broker::BrokerApp::kThreads + broker.socket_threads());
       !enough) {
-    return fail(ExitCode::kFailed, enough.error().message);
+    return fail(ExitCode::kFailed, Cause::kSystemFailure, enough.error().message);
   }
   if (auto started = broker.start(); !started) return start_failed("broker", started.error());
 
-  context.options.namesrv = fmt::format("{}:{}", kLoopback, namesrv_port);
+  context.options.namesrv = fmt::format("{}:{}", kOwnAddress, namesrv_port);
   Console console(context);
   const auto console_address = console.listen(options.console_port);
   if (!console_address) return start_failed("console", console_address.error());
@@ -195,7 +200,7 @@ Outcome up(Context& context, const UpOptions& options) {
   }
   Outcome outcome;
   if (options.demo) {
-    outcome = run_demo_shop(context, fmt::format("{}:{}", kLoopback, broker.remoting_port()));
+    outcome = run_demo_shop(context, fmt::format("{}:{}", kOwnAddress, broker.remoting_port()));
   } else {
     sleep_until(context.env.stop, std::chrono::steady_clock::time_point::max());
   }

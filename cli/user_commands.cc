@@ -42,7 +42,7 @@ Outcome list_users(Context& context) {
     }
   }
   Json list = Json::array();
-  Table table({{"USER"}, {"TYPE"}, {"STATUS"}, {"BROKERS", Table::Align::kRight}});
+  Table table({{"USER"}, {"TYPE"}, {"STATUS"}, {"BROKERS", Align::kRight}});
   for (const auto& [name, entry] : users) {
     const auto& [user, brokers] = entry;
     const std::string status = user.status.value_or("") == "disable" ? "disabled" : "enabled";

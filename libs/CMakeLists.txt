@@ -1,4 +1,5 @@
 add_subdirectory(base)
+add_subdirectory(errors)
 add_subdirectory(log)
 add_subdirectory(json)
 add_subdirectory(secrets)

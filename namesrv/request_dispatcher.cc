@@ -52,7 +52,7 @@ std::string request_label(std::int32_t code) {
 
 bool taken_at_this_port(Services& /*services*/, const Row& row, Exchange& exchange) {
   if (!exchange.side_port() || row.traits.from_outside) return true;
-  exchange.reply(ResponseCode::kNoPermission,
+  exchange.reply(ResponseCode::kNoPermission, Cause::kNotRegistered,
                  "this is the port for clients outside (externalListenPort); brokers register at "
                  "listenPort");
   return false;
@@ -85,7 +85,7 @@ bool may_change(Services& services, const Row& row, Exchange& exchange) {
   if (const std::string_view doubt = doubt_about(services, exchange); !doubt.empty()) {
     static RateLimit limit(1000);
     kAccess.warn(limit, "{} refused: {} from={}", request_label(request.code), doubt, from);
-    exchange.reply(ResponseCode::kNoPermission, std::string(doubt));
+    exchange.reply(ResponseCode::kNoPermission, Cause::kNotAuthenticated, std::string(doubt));
     return false;
   }
   // What is not taken from outside are the registrations, which brokers repeat all the time.

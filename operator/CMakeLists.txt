@@ -18,7 +18,7 @@ gantry_library(NAME operator_app
        group_scaling.cc lag_board.cc lag_watch.cc leaving_sets.cc messages_left.cc new_sets.cc
        operator_metrics.cc reconciler.cc resource_keeper.cc scaler.cc scaler_tls.cc scaling_spec.cc
        topic_kind.cc user_kind.cc
-  DEPS access base log json metrics config http members kube protocol client secrets tls
+  DEPS access base errors log json metrics config http members kube protocol client secrets tls
   LINK OpenSSL::SSL Threads::Threads gantry_scaler_proto)
 target_include_directories(gantry_operator_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_operator_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

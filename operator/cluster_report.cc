@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "client/broker.h"
+#include "errors/cause.h"
 #include "http/http_client.h"
 #include "json/fields.h"
 #include "json/parse.h"
@@ -46,15 +47,17 @@ Json page(const std::string& http_address, std::string path) {
   return parse_json(answer->body);
 }
 
-void add(std::string& list, const std::string& item) { list += (list.empty() ? "" : "; ") + item; }
+void add_problem(std::string& list, const std::string& item) {
+  list += (list.empty() ? "" : "; ") + item;
+}
 
 // `good`: it is true when there are no problems.
 Condition condition(std::string type, const std::string& problems, bool good, std::string reason,
-                    const std::string& otherwise) {
+                    Cause cause, const std::string& otherwise) {
   return {.type = std::move(type),
           .status = problems.empty() == good ? Truth::kYes : Truth::kNo,
           .reason = std::move(reason),
-          .message = problems.empty() ? otherwise : problems};
+          .message = problems.empty() ? otherwise : numbered(cause, problems)};
 }
 
 std::ptrdiff_t serving_voters(const members::SetState& set) {
@@ -94,31 +97,31 @@ SetReport ask(const BrokerSet& set, client::Connections& connections) {
 std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
   std::string away, degraded, at_risk, waiting;
   for (const SetReport& report : sets) {
-    if (report.set.leader.empty()) add(away, report.set.problem);
+    if (report.set.leader.empty()) add_problem(away, report.set.problem);
     if (!report.members) continue;
     const members::SetState& set = *report.members;
     for (const SetMember& member : set.members) {
       if (!member.follows) {
-        add(degraded, fmt::format("member {} of {} {}", member.address, report.set.name,
-                                  member.connected ? "is catching up" : "is away"));
+        add_problem(degraded, fmt::format("member {} of {} {}", member.address, report.set.name,
+                                          member.connected ? "is catching up" : "is away"));
       }
     }
     const std::ptrdiff_t serving = serving_voters(set);
     if (voters(set) > 2 && serving - 1 <= voters(set) / 2) {
-      add(at_risk, fmt::format("{} stops when one more of its {} voters goes", report.set.name,
-                               voters(set)));
+      add_problem(at_risk, fmt::format("{} stops when one more of its {} voters goes",
+                                       report.set.name, voters(set)));
     }
-    if (!set.waiting.empty()) add(waiting, report.set.name + ": " + set.waiting);
+    if (!set.waiting.empty()) add_problem(waiting, report.set.name + ": " + set.waiting);
   }
   return {
-      condition("Ready", away, true, away.empty() ? "BrokersServe" : "NoLeader",
+      condition("Ready", away, true, away.empty() ? "BrokersServe" : "NoLeader", Cause::kNoLeader,
                 "every broker set has a leader"),
       condition("Degraded", degraded, false, degraded.empty() ? "AllMembersFollow" : "MembersLag",
-                "every member has what its leader has"),
+                Cause::kMemberBehind, "every member has what its leader has"),
       condition("QuorumAtRisk", at_risk, false, at_risk.empty() ? "MembersToSpare" : "NoneToSpare",
-                "no single member is missed"),
+                Cause::kMemberBehind, "no single member is missed"),
       condition("Progressing", waiting, false, waiting.empty() ? "AsAskedFor" : "MembersChange",
-                "the members are those that are asked for")};
+                Cause::kChangePending, "the members are those that are asked for")};
 }
 
 Json summary_of(const std::vector<SetReport>& sets) {

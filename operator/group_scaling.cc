@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "client/broker.h"
+#include "errors/cause.h"
 #include "json/fields.h"
 #include "json/parse.h"
 #include "operator/group_lag.h"
@@ -19,13 +20,16 @@ using Json = nlohmann::json;
 constexpr const char* kScaledObject = "scaledObject";  // of the status: its name
 constexpr const char* kStarted = "started";            // of the status: there are start offsets
 constexpr const char* kKedaRefuses = "KedaRefuses";
-constexpr int kHttpNotFound = 404;
 
 Condition scaling_condition(Truth status, std::string reason, std::string message) {
   return {.type = "Scaling",
           .status = status,
           .reason = std::move(reason),
           .message = std::move(message)};
+}
+
+Condition not_scaling(std::string reason, Cause cause, std::string message) {
+  return scaling_condition(Truth::kNo, std::move(reason), numbered(cause, std::move(message)));
 }
 
 bool belongs_to(const Json& object, const std::string& uid) {
@@ -44,8 +48,8 @@ bool is_taken(kube::Objects& objects, const CustomResource& resource, const std:
 }
 
 Condition name_taken(const char* kind, const std::string& name) {
-  return scaling_condition(
-      Truth::kNo, "NameTaken",
+  return not_scaling(
+      "NameTaken", Cause::kNameTaken,
       fmt::format("there is a {} {} that is not this resource's: delete it", kind, name));
 }
 
@@ -74,7 +78,7 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
   if (!scaling) {
     if (!resource.status.contains(kScaledObject)) return besides;
     const auto removed = scaled_objects_.remove(resource.name, stop);
-    besides.settled = removed || removed.error().is_status(kHttpNotFound);
+    besides.settled = removed || removed.error().is_status(kube::kHttpNotFound);
     if (!besides.settled) besides.more[kScaledObject] = resource.name;
     return besides;
   }
@@ -82,8 +86,8 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
     if (set.leader.empty()) continue;
     client::Broker leader(connections_, set.leader);
     if (!broadcasts(leader, group).value_or(false)) continue;
-    besides.conditions = {scaling_condition(
-        Truth::kNo, "Broadcasts",
+    besides.conditions = {not_scaling(
+        "Broadcasts", Cause::kCannotScale,
         fmt::format(
             "{} consumes in the mode BROADCASTING: each member gets every message and keeps "
             "its own offsets, so that there is no lag to scale by",
@@ -94,7 +98,8 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
   if (const auto stored = store_starts(group, *scaling, sets, first); !stored) {
     besides.settled = false;
     if (!first) besides.more[kStarted] = true;
-    besides.conditions = {scaling_condition(Truth::kNo, "NoStartOffsets", stored.error().message)};
+    besides.conditions = {
+        not_scaling("NoStartOffsets", Cause::kCannotScale, stored.error().message)};
     return besides;
   }
   besides.more = {{kStarted, true}, {kScaledObject, resource.name}};
@@ -157,13 +162,12 @@ Condition GroupScaling::ask_keda(const CustomResource& resource, const ScalingSp
                                     kFieldManager, stop);
   }
   if (!applied) {
-    if (applied.error().is_status(kHttpNotFound)) {
-      return scaling_condition(
-          Truth::kNo, "NoKeda",
-          "this cluster has no ScaledObject (keda.sh): install KEDA, e.g. with "
-          "its Helm chart");
+    if (applied.error().is_status(kube::kHttpNotFound)) {
+      return not_scaling("NoKeda", Cause::kNoKeda,
+                         "this cluster has no ScaledObject (keda.sh): install KEDA, e.g. with "
+                         "its Helm chart");
     }
-    return scaling_condition(Truth::kNo, "ScaledObjectRefused", applied.error().describe());
+    return not_scaling("ScaledObjectRefused", Cause::kCannotScale, applied.error().describe());
   }
   // What KEDA says of it, e.g. that there is no such target.
   const Json object = parse_json(applied->json);
@@ -172,7 +176,7 @@ Condition GroupScaling::ask_keda(const CustomResource& resource, const ScalingSp
     for (const Json& condition : object[conditions]) {
       if (text_at(condition, "/type") != "Ready") continue;
       if (text_at(condition, "/status") != "False") continue;
-      return scaling_condition(Truth::kNo, kKedaRefuses, text_at(condition, "/message"));
+      return not_scaling(kKedaRefuses, Cause::kCannotScale, text_at(condition, "/message"));
     }
   }
   return scaling_condition(

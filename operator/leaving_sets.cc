@@ -8,6 +8,7 @@
 
 #include "client/broker.h"
 #include "config/source.h"
+#include "errors/cause.h"
 #include "log/log.h"
 #include "operator/messages_left.h"
 #include "protocol/topic_config.h"
@@ -83,7 +84,8 @@ Condition LeavingSets::look_after(bool act, const std::stop_token& stop) {
   if (!waiting.empty()) {
     blocked.status = Truth::kYes;
     blocked.reason = "MessagesLeft";
-    blocked.message = waiting + ". broker.dropSets of the chart gives up what is left";
+    blocked.message = numbered(Cause::kMessagesLeft,
+                               waiting + ". broker.dropSets of the chart gives up what is left");
   }
   return blocked;
 }

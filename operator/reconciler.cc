@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "errors/cause.h"
 #include "json/fields.h"
 #include "log/log.h"
 #include "operator/cluster_report.h"
@@ -268,7 +269,9 @@ void Reconciler::report(const ClusterView& cluster, const std::stop_token& stop)
   for (const BrokerSet& set : cluster.sets) sets.push_back(ask(set, connections_));
   std::vector<Condition> conditions = conditions_of(sets);
   if (!cluster.problem.empty()) {
-    conditions = {{.status = Truth::kNo, .reason = "NoNameServer", .message = cluster.problem}};
+    conditions = {{.status = Truth::kNo,
+                   .reason = "NoNameServer",
+                   .message = numbered(Cause::kUnreachable, cluster.problem)}};
   }
   conditions.push_back(leaving_.look_after(!cluster.paused && !cluster.dry_run, stop));
   Json more = summary_of(sets);

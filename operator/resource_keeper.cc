@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "errors/cause.h"
 #include "json/fields.h"
 #include "log/log.h"
 
@@ -133,13 +134,13 @@ ResourceKeeper::Judgement ResourceKeeper::judge(const Claim& claim, const Claim*
         .ready = {.status = status, .reason = std::move(reason), .message = std::move(message)},
         .more = what_else(resource.status)};
   };
-  const auto no = [&](std::string reason, std::string message) {
-    return conclude(Truth::kNo, std::move(reason), std::move(message));
+  const auto no = [&](std::string reason, Cause cause, std::string message) {
+    return conclude(Truth::kNo, std::move(reason), numbered(cause, std::move(message)));
   };
   if (cluster.clusters.size() > 1 && text_at(resource.spec, "/cluster").empty()) {
     std::string names;
     for (const std::string& name : cluster.clusters) add(names, name, ", ");
-    return no("AmbiguousCluster",
+    return no("AmbiguousCluster", Cause::kAmbiguousCluster,
               "this namespace has several clusters: set spec.cluster to one of " + names);
   }
   if (resource.paused || cluster.paused) {
@@ -150,20 +151,20 @@ ResourceKeeper::Judgement ResourceKeeper::judge(const Claim& claim, const Claim*
                     resource.paused ? "this resource" : "GantryCluster " + cluster.name));
   }
   if (holder != &claim) {
-    return no(kNameTaken,
+    return no(kNameTaken, Cause::kNameTaken,
               fmt::format("{0} {1} belongs to {2} {3}, which is older: delete one of "
                           "the two",
                           kind_.thing(), claim.name, kind_.object().kind, holder->resource.name));
   }
   if (!cluster.problem.empty()) {
     settled_ = false;
-    return no("ClusterUnavailable", cluster.problem);
+    return no("ClusterUnavailable", Cause::kUnreachable, cluster.problem);
   }
   const auto spec = kind_.complete(resource, claim.name, resource.dry_run || cluster.dry_run);
   if (!spec) {
-    if (!may_pass(spec.error())) return no("Refused", spec.error().message);
+    if (!may_pass(spec.error())) return no("Refused", Cause::kSpecRefused, spec.error().message);
     settled_ = false;
-    return no("Incomplete", spec.error().message);
+    return no("Incomplete", Cause::kKubernetesRefuses, spec.error().message);
   }
   return bring_about(claim, *spec, cluster, stop);
 }
@@ -211,7 +212,8 @@ ResourceKeeper::Judgement ResourceKeeper::bring_about(const Claim& claim, const 
     }
     return judgement;
   };
-  if (!impossible.empty()) return conclude(Truth::kNo, "Refused", impossible);
+  if (!impossible.empty())
+    return conclude(Truth::kNo, "Refused", numbered(Cause::kSpecRefused, impossible));
   if ((resource.dry_run || cluster.dry_run) && !would.empty()) {
     return conclude(Truth::kUnknown, "DryRun", "would be changed at " + would);
   }
@@ -227,10 +229,11 @@ ResourceKeeper::Judgement ResourceKeeper::bring_about(const Claim& claim, const 
     }
   }
   judgement.drift = std::move(drift);
-  if (!refusals.empty()) return conclude(Truth::kNo, "BrokerRefuses", refusals);
+  if (!refusals.empty())
+    return conclude(Truth::kNo, "BrokerRefuses", numbered(Cause::kSpecRefused, refusals));
   if (!problems.empty()) {
     settled_ = false;
-    return conclude(Truth::kNo, "BrokerUnavailable", problems);
+    return conclude(Truth::kNo, "BrokerUnavailable", numbered(Cause::kNoLeader, problems));
   }
   conclude(Truth::kYes, "AsSpecified",
            fmt::format("{} {} is on {}", kind_.thing(), claim.name, there));
@@ -289,7 +292,8 @@ void ResourceKeeper::tell(const CustomResource& resource, const Judgement& judge
   if (!judgement.drift.empty()) {
     more[kLastDrift] = {{"time", kube::kube_time(now_ms)}, {"message", judgement.drift}};
     post(kube::EventType::kWarning, "ChangedByHand",
-         "what the resource says was brought back: " + judgement.drift);
+         numbered(Cause::kChangedByHand,
+                  "what the resource says was brought back: " + judgement.drift));
   }
   std::vector<Condition> conditions = judgement.others;
   conditions.insert(conditions.begin(), judgement.ready);

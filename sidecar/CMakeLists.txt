@@ -5,7 +5,7 @@ gantry_library(NAME sidecar_app
        leader_judgement.cc leader_watch.cc make_certificates.cc make_secret.cc
        pause.cc set_keeper.cc set_plan.cc
        set_watch.cc sidecar_metrics.cc trouble.cc turn.cc waiting_report.cc wanted_set.cc
-  DEPS base log json metrics config http kube members secrets tls
+  DEPS base errors log json metrics config http kube members secrets tls
   LINK Threads::Threads)
 target_include_directories(gantry_sidecar_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_sidecar_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

@@ -149,7 +149,7 @@ std::unique_ptr<ExternalAddressLoop> SidecarApp::Impl::external_address_loop(
       std::make_unique<WaitingReport>(
           kube::ApiClient(account, {.user_agent = "gantry-sidecar/" GANTRY_VERSION}),
           kube::ObjectReference{.name = pod_.name, .name_space = pod_.name_space, .uid = pod_.uid},
-          "NoExternalAddress", [this] { return own_uid(); },
+          "NoExternalAddress", Cause::kNoExternalAddress, [this] { return own_uid(); },
           EventLoopOptions{.delay = milliseconds(config_.event_delay_ms),
                            .interval = milliseconds(config_.event_interval_ms)},
           *registry_),

@@ -18,7 +18,7 @@ using members::SetMember;
 using std::chrono::microseconds;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kQuestionMax{2000};
+constexpr milliseconds kDrainQuestionMax{2000};
 constexpr milliseconds kWaitMax{500};
 
 class Drain {
@@ -60,7 +60,7 @@ class Drain {
     return milliseconds(std::max<std::int64_t>(0, left_us / 1000));
   }
   milliseconds question_timeout() const {
-    return std::clamp(left(), milliseconds(1), kQuestionMax);
+    return std::clamp(left(), milliseconds(1), kDrainQuestionMax);
   }
 
   // Nothing: go on.

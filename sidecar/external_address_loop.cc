@@ -18,8 +18,8 @@ using std::chrono::milliseconds;
 
 constexpr Logger kLog("sidecar");
 // Between two words to the broker, and two looks while there is no address.
-constexpr milliseconds kPause{2000};
-constexpr milliseconds kAnswerTimeout{5000};
+constexpr milliseconds kAddressPause{2000};
+constexpr milliseconds kBrokerTimeout{5000};
 
 std::int64_t in(milliseconds delay) {
   return system_clock().steady_us() + microseconds(delay).count();
@@ -35,7 +35,7 @@ ExternalAddressLoop::ExternalAddressLoop(kube::ApiClient client, BrokerClient br
       broker_(std::move(broker)),
       report_(std::move(report)),
       options_(std::move(options)),
-      pause_(std::min(kPause, options_.check_interval)),
+      pause_(std::min(kAddressPause, options_.check_interval)),
       metrics_(registry) {
   client_.observe([this](const kube::Attempt& attempt) { metrics_.attempted(attempt); });
 }
@@ -82,7 +82,7 @@ void ExternalAddressLoop::look(const std::stop_token& stop) {
 
 // It registers at once when the address is another one, and does nothing when it is the same.
 void ExternalAddressLoop::tell_broker() {
-  const auto told = broker_.set_external_address(found_, kAnswerTimeout);
+  const auto told = broker_.set_external_address(found_, kBrokerTimeout);
   if (!told) {
     // One that is starting is told next time.
     if (told.error().code == ErrorCode::kInvalidArgument) note(told.error().message);

@@ -24,6 +24,7 @@
 
 namespace {
 
+using gantry::Cause;
 using gantry::config::SidecarConfig;
 using gantry::process::Server;
 using gantry::sidecar::DepartureAnswer;
@@ -69,8 +70,9 @@ void hand_over(const Server& server, std::string broker, double timeout_s, doubl
     say("drained: " + done.text);
   } else {
     server.fail(
+        Cause::kUnavailable,
         (done.drained == Drained::kTimedOut ? "not drained in time: " : "nothing to wait for: ") +
-        done.text);
+            done.text);
   }
 }
 
@@ -79,7 +81,8 @@ int run_drain(const Server& server, const DrainArguments& arguments) {
                            const std::string& url) -> std::optional<std::string> {
     auto host_port = gantry::config::host_port_of(url);
     if (host_port) return *std::move(host_port);
-    server.fail(std::string(option) + " " + url + ": " + host_port.error().message);
+    server.fail(Cause::kBadUsage,
+                std::string(option) + " " + url + ": " + host_port.error().message);
     return std::nullopt;
   };
   const auto broker = address("--broker-http-address", arguments.broker_http_address);
@@ -107,9 +110,9 @@ int run_hook(
     const std::function<gantry::Result<std::string>(const gantry::kube::ServiceAccount&)>& hook) {
   const auto account = gantry::kube::find_service_account(gantry::kube::kServiceAccountPath,
                                                           gantry::kube::process_environment());
-  if (!account) return server.fail(account.error().message);
+  if (!account) return server.fail(Cause::kBadConfiguration, account.error().message);
   const auto done = hook(*account);
-  if (!done) return server.fail(done.error().message);
+  if (!done) return server.fail(Cause::kKubernetesRefuses, done.error().message);
   say(*done);
   return 0;
 }
@@ -186,7 +189,7 @@ int main(int argc, char** argv) {
   grow->add_option("stateful-sets", growing, "NAME=SIZE, e.g. mq-broker-0=40Gi")->required();
   if (const auto exit_code = server.parse(argc, argv)) return *exit_code;
   if (const auto secured = secure_requests_to_brokers(); !secured) {
-    return server.fail(secured.error().message);
+    return server.fail(Cause::kBadConfiguration, secured.error().message);
   }
   if (certify->parsed()) {
     return run_hook(server, [&](const auto& account) {

@@ -43,9 +43,10 @@ SetWatch::SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOpt
                    const std::string& broker, const std::function<std::string()>& uid,
                    EventLoopOptions events, metrics::Registry& registry)
     : wanted_(kube::ApiClient(account, hasty(api)), pod.name_space, place, registry),
-      set_report_(kube::ApiClient(account, api), pod, kSetWaits, uid, events, registry),
-      departure_report_(kube::ApiClient(account, hasty(api)), pod, kPodWaits, uid, events,
-                        registry),
+      set_report_(kube::ApiClient(account, api), pod, kSetWaits, Cause::kChangePending, uid, events,
+                  registry),
+      departure_report_(kube::ApiClient(account, hasty(api)), pod, kPodWaits, Cause::kPodWaits, uid,
+                        events, registry),
       keeper_(kube::ApiClient(account, api), pod.name_space, wanted_, broker, set_report_,
               registry),
       departure_(wanted_, SetClient(broker), departure_report_) {}

@@ -10,16 +10,17 @@ namespace gantry::sidecar {
 namespace {
 
 using std::chrono::microseconds;
-constexpr std::chrono::milliseconds kAgainAfterFailure{15'000};
+constexpr std::chrono::milliseconds kPostAgainAfter{15'000};
 
 }  // namespace
 
 WaitingReport::WaitingReport(kube::ApiClient client, kube::ObjectReference pod, std::string reason,
-                             std::function<std::string()> uid, EventLoopOptions options,
-                             metrics::Registry& registry)
+                             Cause cause, std::function<std::string()> uid,
+                             EventLoopOptions options, metrics::Registry& registry)
     : client_(std::move(client)),
       pod_(std::move(pod)),
       reason_(std::move(reason)),
+      cause_(cause),
       uid_(std::move(uid)),
       options_(options),
       events_(client_, pod_.name_space, {.component = kReporter, .pod = pod_.name}),
@@ -37,15 +38,16 @@ void WaitingReport::note(const std::string& waiting) {
   if (now_us - since_us_ < microseconds(options_.delay).count() || now_us < not_before_us_) return;
   pod_.uid = uid_();
   if (pod_.uid.empty()) return;
-  const auto posted =
-      events_.post(pod_, {.type = kube::EventType::kWarning, .reason = reason_, .message = waiting},
-                   system_clock().wall_ms());
+  const auto posted = events_.post(
+      pod_,
+      {.type = kube::EventType::kWarning, .reason = reason_, .message = numbered(cause_, waiting)},
+      system_clock().wall_ms());
   if (posted) {
     metrics_.posted(*posted);
   } else {
     metrics_.failed(posted.error().failure);
   }
-  const auto pause = posted ? options_.interval : std::min(kAgainAfterFailure, options_.interval);
+  const auto pause = posted ? options_.interval : std::min(kPostAgainAfter, options_.interval);
   not_before_us_ = now_us + microseconds(pause).count();
 }
 

@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 
+#include "errors/cause.h"
 #include "kube/api_client.h"
 #include "kube/events.h"
 #include "metrics/metrics.h"
@@ -19,7 +20,7 @@ namespace gantry::sidecar {
 class WaitingReport {
  public:
   // `uid`: see EventLoop.
-  WaitingReport(kube::ApiClient client, kube::ObjectReference pod, std::string reason,
+  WaitingReport(kube::ApiClient client, kube::ObjectReference pod, std::string reason, Cause cause,
                 std::function<std::string()> uid, EventLoopOptions options,
                 metrics::Registry& registry);
 
@@ -30,6 +31,7 @@ class WaitingReport {
   kube::ApiClient client_;
   kube::ObjectReference pod_;
   const std::string reason_;
+  const Cause cause_;
   const std::function<std::string()> uid_;
   const EventLoopOptions options_;
   kube::Events events_;

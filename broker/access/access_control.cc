@@ -68,18 +68,18 @@ bool AccessControl::admit(const Row& row, Exchange& exchange) {
       return access::is_signed_with(exchange.request(), password);
     };
     if (auto why = prove(session, {user, address, is_signed_with})) {
-      return refuse(exchange, stats_.not_proved, *std::move(why));
+      return refuse(exchange, Cause::kNotAuthenticated, *std::move(why));
     }
   }
   if (!session.is_member && says_it_is_forwarded(exchange.request())) {
-    return refuse(exchange, stats_.not_proved,
+    return refuse(exchange, Cause::kNotAuthenticated,
                   "only members of the broker set may pass requests on");
   }
   if (!session.is_super && config.authorization_enabled &&
       !is_listed(config.authorization_whitelist, code)) {
     find_needs(row, exchange);
     if (auto why = forbids(session, needs_, address)) {
-      return refuse(exchange, stats_.not_allowed, *std::move(why));
+      return refuse(exchange, Cause::kNotAllowed, *std::move(why));
     }
   }
   if (!row.traits.frequent) note_change(row, exchange, user);
@@ -220,12 +220,12 @@ void AccessControl::note_change(const Row& row, const Exchange& exchange, std::s
               request.ext.find(kForwardedBornHost).value_or(exchange.connection().peer().text()));
 }
 
-bool AccessControl::refuse(Exchange& exchange, std::uint64_t& counter, std::string why) {
-  ++counter;
+bool AccessControl::refuse(Exchange& exchange, Cause cause, std::string why) {
+  ++(cause == Cause::kNotAllowed ? stats_.not_allowed : stats_.not_proved);
   kLog.warn(refusals_, "{} refused: {} from={}",
             protocol::request_code_name(exchange.request().code), why,
             exchange.connection().peer().text());
-  exchange.reply(protocol::ResponseCode::kNoPermission, std::move(why));
+  exchange.reply(protocol::ResponseCode::kNoPermission, cause, std::move(why));
   return false;
 }
 

@@ -81,7 +81,7 @@ class AccessControl {
   bool remembers(const Session& session, const access::Wanted& wanted) const;
   bool is_super(std::string_view user) const;
   void note_change(const Row& row, const Exchange& exchange, std::string_view user);
-  bool refuse(Exchange& exchange, std::uint64_t& counter, std::string why);
+  bool refuse(Exchange& exchange, Cause cause, std::string why);
 
   BrokerContext& context_;
   const access::LiveCredentials first_user_;

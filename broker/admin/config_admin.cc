@@ -36,19 +36,21 @@ bool names_the_set(const BrokerContext& context, const config::Entry& entry) {
 std::expected<Outcome, Refusal> change(const BrokerContext& context, config::BrokerConfig& config,
                                        const std::vector<config::Entry>& entries) {
   const auto updated = config::update(config, entries);
-  if (!updated) return refuse(ResponseCode::kSystemError, updated.error().message);
+  if (!updated)
+    return refuse(ResponseCode::kSystemError, Cause::kBadConfiguration, updated.error().message);
   Outcome outcome;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const config::Entry& entry = entries[i];
     if (names_the_set(context, entry)) {
-      return refuse(ResponseCode::kSystemError,
+      return refuse(ResponseCode::kSystemError, Cause::kBadConfiguration,
                     fmt::format("key \"{}\" has the value \"{}\": the other members of the broker "
                                 "set would refuse this one after its next start",
                                 entry.key, entry.value));
     }
     switch ((*updated)[i]) {
       case config::Updated::kRefused:
-        return refuse(ResponseCode::kNoPermission, "Can not update config in black list.");
+        return refuse(ResponseCode::kNoPermission, Cause::kProtectedKey,
+                      "Can not update config in black list.");
       case config::Updated::kUnknown:
         append_key(outcome.unknown, entry.key);
         continue;
@@ -97,7 +99,7 @@ std::expected<std::string, Refusal> finish_update(BrokerContext& context,
                                                   const Result<void>& stored) {
   if (!stored && stored.error().code == ErrorCode::kInvalidArgument) {
     return refuse(
-        ResponseCode::kSystemError,
+        ResponseCode::kSystemError, Cause::kBadConfiguration,
         "nothing was changed, the broker would not start again: " + stored.error().message);
   }
   config::BrokerConfig changed = context.config;

@@ -112,7 +112,7 @@ std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(BrokerContext&
                                                                   const std::string& topic) {
   const auto* config = context.storage.proposals().find_topic(topic);
   if (config == nullptr) {
-    return refuse(protocol::ResponseCode::kTopicNotExist,
+    return refuse(protocol::ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("topic[{}] not exist", topic));
   }
   protocol::QueryConsumeTimeSpan spans;

@@ -17,11 +17,12 @@ using protocol::ResponseCode;
 
 std::optional<Refusal> refuse_group(const protocol::SubscriptionGroupConfig& group) {
   if (const auto valid = state::validate_group_name(group.group_name); !valid) {
-    return Refusal{ResponseCode::kInvalidParameter, valid.error().message};
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
   }
   // Its retry topic will have as many.
   if (const auto valid = state::validate_queue_nums(group.retry_queue_nums); !valid) {
-    return Refusal{ResponseCode::kInvalidParameter, "retryQueueNums: " + valid.error().message};
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadSettings,
+                   "retryQueueNums: " + valid.error().message};
   }
   return std::nullopt;
 }
@@ -36,8 +37,9 @@ void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupC
     auto attributes = state::alter_group_attributes(
         current == nullptr ? nullptr : &current->attributes, group.attributes);
     if (!attributes) {
-      return done(Refusal{ResponseCode::kSystemError, fmt::format("group {}: {}", group.group_name,
-                                                                  attributes.error().message)});
+      return done(
+          Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
+                  fmt::format("group {}: {}", group.group_name, attributes.error().message)});
     }
     group.attributes = *std::move(attributes);
   }

@@ -29,7 +29,7 @@ std::expected<QueueOffset, Refusal> target_of(BrokerContext& context, LogLookup&
   const QueueOffset max = queue != nullptr ? queue->max() : QueueOffset(0);
   if (move.queue_id >= 0 && move.offset && *move.offset != -1) {
     if (*move.offset >= min.v && *move.offset <= max.v) return QueueOffset(*move.offset);
-    return refuse(ResponseCode::kSystemError,
+    return refuse(ResponseCode::kSystemError, Cause::kBadOffset,
                   fmt::format("Target offset {} not in consume queue range [{}-{}]", *move.offset,
                               min.v, max.v));
   }
@@ -42,14 +42,15 @@ std::expected<std::vector<Target>, Refusal> targets_of(BrokerContext& context, L
                                                        const MoveOffsets& move) {
   const auto* topic = context.storage.proposals().find_topic(move.topic);
   if (topic == nullptr) {
-    return refuse(ResponseCode::kTopicNotExist, fmt::format("Topic {} not exist!", move.topic));
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("Topic {} not exist!", move.topic));
   }
   if (find_or_create_group(context, move.group) == nullptr) {
-    return refuse(ResponseCode::kSubscriptionGroupNotExist,
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("Group {} not exist!", move.group));
   }
   if (move.queue_id >= topic->write_queue_nums) {
-    return refuse(ResponseCode::kSystemError,
+    return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
                   fmt::format("topic {} has no queue {}", move.topic, move.queue_id));
   }
   std::vector<Target> targets;
@@ -68,7 +69,7 @@ void tell_clients(BrokerContext& context, const MoveOffsets& move, protocol::Res
   const ConsumerGroup* online = context.clients->consumers(move.group);
   if (online == nullptr) {
     return done(refuse(
-        ResponseCode::kConsumerNotOnline,
+        ResponseCode::kConsumerNotOnline, Cause::kClientOffline,
         fmt::format(
             "Consumer not online, so can not reset offset, Group: {} Topic: {} Timestamp: {}",
             move.group, move.topic, move.timestamp_ms)));

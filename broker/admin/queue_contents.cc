@@ -40,7 +40,8 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
   using protocol::ResponseCode;
   store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr) {
-    return refuse(ResponseCode::kSystemError, fmt::format("{}@{} is not exist!", queue_id, topic));
+    return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
+                  fmt::format("{}@{} is not exist!", queue_id, topic));
   }
   protocol::QueryConsumeQueueResponse contents;
   contents.min_queue_index = queue->min().v;
@@ -53,7 +54,8 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
     }
   }
   const auto entries = read(*queue, from, count);
-  if (!entries) return refuse(ResponseCode::kSystemError, entries.error().message);
+  if (!entries)
+    return refuse(ResponseCode::kSystemError, cause_of(entries.error()), entries.error().message);
   for (const store::QueueEntry& found : *entries) {
     protocol::ConsumeQueueEntry entry;
     entry.physic_offset = found.position.v;

@@ -22,10 +22,11 @@ using protocol::ResponseCode;
 // Whether administrators may create, change and delete it.
 std::optional<Refusal> refuse_name(const BrokerContext& context, std::string_view topic) {
   if (const auto valid = state::validate_topic_name(topic); !valid) {
-    return Refusal{ResponseCode::kInvalidParameter, valid.error().message};
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
   }
   if (context.storage.system_topics().is_system_topic(topic)) {
-    return Refusal{ResponseCode::kInvalidParameter, state::system_topic_remark(topic)};
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kReservedName,
+                   state::system_topic_remark(topic)};
   }
   return std::nullopt;
 }
@@ -51,7 +52,7 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, WhenDo
     if (auto refusal = refuse_name(context, name)) return done(std::move(refusal));
     auto topic = complete(context, std::move(change));
     if (!topic) {
-      return done(Refusal{ResponseCode::kSystemError,
+      return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
                           fmt::format("topic {}: {}", name, topic.error().message)});
     }
     topics.push_back(*std::move(topic));
@@ -61,7 +62,8 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, WhenDo
 
 void delete_topic(BrokerContext& context, const std::string& topic, WhenDone done) {
   if (topic.empty()) {
-    return done(Refusal{ResponseCode::kInvalidParameter, "The specified topic is blank."});
+    return done(
+        Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, "The specified topic is blank."});
   }
   if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
   std::vector<std::string> names = {topic};
@@ -79,7 +81,8 @@ std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& con
                                                               const std::string& topic) {
   const auto* config = context.storage.proposals().find_topic(topic);
   if (config == nullptr) {
-    return refuse(ResponseCode::kTopicNotExist, fmt::format("topic[{}] not exist", topic));
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("topic[{}] not exist", topic));
   }
   protocol::TopicStatsTable stats;
   const std::int32_t queues = std::max(config->read_queue_nums, config->write_queue_nums);

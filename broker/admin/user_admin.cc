@@ -18,7 +18,9 @@ constexpr std::string_view kSuper = "Super", kNormal = "Normal";
 constexpr std::string_view kEnabled = "enable", kDisabled = "disable";
 constexpr std::size_t kNameBytesMax = 255;
 
-Refusal not_permitted(std::string why) { return {ResponseCode::kNoPermission, std::move(why)}; }
+Refusal not_permitted(std::string why, Cause cause = Cause::kBadUserChange) {
+  return {ResponseCode::kNoPermission, cause, std::move(why)};
+}
 
 // Whether a text is the first or the second of two words; nullopt: it is missing.
 std::expected<std::optional<bool>, Refusal> either(std::string_view what,
@@ -27,7 +29,7 @@ std::expected<std::optional<bool>, Refusal> either(std::string_view what,
   if (!text || text->empty()) return std::nullopt;
   if (*text == yes) return true;
   if (*text == no) return false;
-  return refuse(ResponseCode::kInvalidParameter,
+  return refuse(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
                 fmt::format("{} '{}': expected {} or {}", what, *text, yes, no));
 }
 
@@ -37,7 +39,7 @@ std::expected<state::UserChange, Refusal> change_of(const protocol::UserInfo& us
                          return static_cast<unsigned char>(c) <= ' ';
                        });
   if (!is_name) {
-    return refuse(ResponseCode::kInvalidParameter,
+    return refuse(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
                   fmt::format("username '{}': expected 1 to {} characters without blanks",
                               user.username, kNameBytesMax));
   }
@@ -67,7 +69,7 @@ void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by
   auto change = change_of(user);
   if (!change) return done(std::move(change).error());
   if (change->is_super.value_or(false) && !by_super) {
-    return done(Refusal{ResponseCode::kSystemError, std::string(kOnlySupers)});
+    return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
   }
   if (!change->password) return done(not_permitted("the user has no password"));
   if (find(context, change->name) != nullptr) {
@@ -82,18 +84,20 @@ void update_user(BrokerContext& context, const protocol::UserInfo& user, bool by
   const auto change = change_of(user);
   if (!change) return done(change.error());
   if (change->is_super.value_or(false) && !by_super) {
-    return done(Refusal{ResponseCode::kSystemError, std::string(kOnlySupers)});
+    return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
   }
   const access::User* const known = find(context, change->name);
   if (known == nullptr) return done(no_such_user(change->name));
-  if (known->is_super && !by_super) return done(not_permitted(std::string(kOnlySupers)));
+  if (known->is_super && !by_super)
+    return done(not_permitted(std::string(kOnlySupers), Cause::kNotAllowed));
   context.storage.proposals().change_user(*change, when_applied(std::move(done)));
 }
 
 void delete_user(BrokerContext& context, std::string_view name, bool by_super, WhenDone done) {
   const access::User* const known = find(context, name);
   if (known == nullptr) return done(std::nullopt);
-  if (known->is_super && !by_super) return done(not_permitted(std::string(kOnlySupers)));
+  if (known->is_super && !by_super)
+    return done(not_permitted(std::string(kOnlySupers), Cause::kNotAllowed));
   context.storage.proposals().delete_user(name, when_applied(std::move(done)));
 }
 

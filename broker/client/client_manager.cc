@@ -123,7 +123,7 @@ std::vector<std::string> ClientManager::groups_subscribing(std::string_view topi
 std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client,
                                                      protocol::HeartbeatData data, WhenTaken done) {
   if (std::string why = too_much(data); !why.empty()) {
-    return Refusal{ResponseCode::kSystemError, std::move(why)};
+    return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge, std::move(why)};
   }
   client.last_heartbeat_ms = now_ms();
   Heartbeat heartbeat{

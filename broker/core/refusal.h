@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why a client's request is refused. The codes are those of RocketMQ, whatever protocol the client
-// speaks: they are the complete list of reasons.
+// speaks. The code tells the client what to do, and the cause tells its owner.
 #pragma once
 
 #include <expected>
@@ -10,18 +10,21 @@
 #include <utility>
 
 #include "base/result.h"
+#include "errors/cause.h"
 #include "protocol/codes.h"
 
 namespace gantry::broker {
 
 struct Refusal {
   protocol::ResponseCode code;
+  Cause cause;
   std::string remark;
 };
 
 // For functions that return std::expected<T, Refusal>.
-inline std::unexpected<Refusal> refuse(protocol::ResponseCode code, std::string remark) {
-  return std::unexpected<Refusal>({code, std::move(remark)});
+inline std::unexpected<Refusal> refuse(protocol::ResponseCode code, Cause cause,
+                                       std::string remark) {
+  return std::unexpected<Refusal>({code, cause, std::move(remark)});
 }
 
 // Runs once, with nothing when it is done.
@@ -31,7 +34,8 @@ using WhenDone = std::move_only_function<void(std::optional<Refusal>)>;
 inline std::move_only_function<void(Result<void>)> when_applied(WhenDone done) {
   return [done = std::move(done)](const Result<void>& applied) mutable {
     if (applied) return done(std::nullopt);
-    done(Refusal{protocol::ResponseCode::kSystemError, applied.error().message});
+    done(Refusal{protocol::ResponseCode::kSystemError, cause_of(applied.error()),
+                 applied.error().message});
   };
 }
 

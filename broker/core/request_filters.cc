@@ -18,7 +18,7 @@ constexpr std::size_t kBodyBytesMax = 2U << 20;
 
 bool served_at_this_port(BrokerContext& /*context*/, const Row& row, Exchange& exchange) {
   if (!exchange.side_port() || row.traits.at_fast_port) return true;
-  exchange.reply(ResponseCode::kRequestCodeNotSupported,
+  exchange.reply(ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
                  fmt::format(" request type {} not supported", exchange.request().code));
   return false;
 }
@@ -26,7 +26,7 @@ bool served_at_this_port(BrokerContext& /*context*/, const Row& row, Exchange& e
 bool small_enough(BrokerContext& /*context*/, const Row& row, Exchange& exchange) {
   const std::size_t bytes = exchange.request().body.size();
   if (bytes <= kBodyBytesMax || row.traits.carries_messages) return true;
-  exchange.reply(ResponseCode::kSystemError,
+  exchange.reply(ResponseCode::kSystemError, Cause::kRequestTooLarge,
                  fmt::format("the body of the request has {} bytes, at most {} are taken: ask for "
                              "less at a time",
                              bytes, kBodyBytesMax));

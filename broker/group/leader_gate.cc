@@ -107,7 +107,7 @@ bool LeaderGate::admit(const Row& row, Exchange& exchange) {
     return true;
   } else {
     ++stats_.refused;
-    exchange.reply(ResponseCode::kServiceNotAvailable, refusal(leader));
+    exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal(leader));
   }
   return false;
 }
@@ -152,7 +152,7 @@ void LeaderGate::settle(Waiting entry, const std::string& leader) {
     return forward(leader, std::move(entry.request), entry.late);
   }
   ++stats_.refused;
-  entry.late.reply(ResponseCode::kServiceNotAvailable, refusal(leader));
+  entry.late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal(leader));
 }
 
 void LeaderGate::serve(const Waiting& entry) {
@@ -163,7 +163,8 @@ void LeaderGate::serve(const Waiting& entry) {
   protocol::CommandView view;
   const std::span<char> frame = std::span(bytes).subspan(kLengthBytes);
   if (const auto decoded = protocol::decode(frame, view); !decoded) {
-    return entry.late.reply(ResponseCode::kSystemError, decoded.error().message);
+    return entry.late.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                            decoded.error().message);
   }
   serve_(*connection, view);
 }
@@ -178,7 +179,7 @@ void LeaderGate::sweep() {
       serve(entry);
     } else {
       ++stats_.refused;
-      entry.late.reply(ResponseCode::kServiceNotAvailable, refusal({}));
+      entry.late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal({}));
     }
     return true;
   });
@@ -205,7 +206,7 @@ void LeaderGate::forward(const std::string& address, protocol::Command request,
                    late.reply(std::move(*reply));
                  } else {
                    late.reply(
-                       ResponseCode::kServiceNotAvailable,
+                       ResponseCode::kServiceNotAvailable, Cause::kMaybeStored,
                        fmt::format("service not available now: the master {} of broker {} "
                                    "does not answer: {}",
                                    address, context_.config.broker_name, reply.error().message));

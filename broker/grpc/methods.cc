@@ -63,7 +63,8 @@ class Names {
       problem_ = {wire::ILLEGAL_TOPIC, valid.error().message};
     } else if (state::is_internal_topic(name) ||
                context_.storage.system_topics().is_system_topic(name)) {
-      problem_ = {wire::ILLEGAL_TOPIC, fmt::format("{} is a system topic", name)};
+      problem_ = {wire::ILLEGAL_TOPIC, fmt::format("{} is a system topic", name),
+                  Cause::kReservedName};
     }
     needs_.topic(name, actions);
   }
@@ -71,7 +72,8 @@ class Names {
     if (const auto valid = state::validate_group_name(group.name()); !valid) {
       problem_ = {wire::ILLEGAL_CONSUMER_GROUP, valid.error().message};
     } else if (state::is_system_group(group.name())) {
-      problem_ = {wire::ILLEGAL_CONSUMER_GROUP, fmt::format("{} is a system group", group.name())};
+      problem_ = {wire::ILLEGAL_CONSUMER_GROUP, fmt::format("{} is a system group", group.name()),
+                  Cause::kReservedName};
     }
     needs_.group(group.name(), access::kSub);
   }
@@ -86,7 +88,9 @@ class Names {
           fmt::format("the header x-mq-client-id must have 1 to {} bytes", kClientIdBytesMax)};
     }
     auto denial = deny(context_, call.method.name, caller, needs_);
-    return denial ? Problem{wire::UNAUTHORIZED, std::move(denial->why)} : problem_;
+    return denial ? Problem{wire::UNAUTHORIZED, std::move(denial->why),
+                            denial->is_proved ? Cause::kNotAllowed : Cause::kNotAuthenticated}
+                  : problem_;
   }
 
  private:

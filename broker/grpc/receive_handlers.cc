@@ -117,7 +117,7 @@ std::size_t append_messages(BrokerContext& context, const Asked& asked, const Po
 
 void answer(Service& service, const CallPtr& call, Asked asked, const PopAnswer& popped) {
   if (popped.code != ResponseCode::kSuccess)
-    return service.fail(call, {popped.code, popped.remark});
+    return service.fail(call, {popped.code, Cause::kUnavailable, popped.remark});
   if (auto data = protocol::build_subscription(asked.topic, asked.expression, {}))
     asked.tags = std::move(data->tags_set);
   wire::ReceiveResponse response;
@@ -149,7 +149,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   const std::string& topic = request.queue().topic().name();
   const auto* const group = find_or_create_group(context, request.group().name());
   if (group == nullptr) {
-    return refuse(ResponseCode::kSubscriptionGroupNotExist,
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("there is no group {0}; `gantry group create {0}` creates it",
                               request.group().name()));
   }

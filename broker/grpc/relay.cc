@@ -40,7 +40,7 @@ const Route* Relay::route_for(const CallPtr& call, const std::string& topic) {
   } else if (route->trouble.empty()) {
     call->refuse(no_topic(topic));
   } else {
-    call->refuse({wire::INTERNAL_SERVER_ERROR, route->trouble});
+    call->refuse({wire::INTERNAL_SERVER_ERROR, route->trouble, Cause::kUnreachable});
   }
   return nullptr;
 }
@@ -51,7 +51,8 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
   if (!call->order.empty() && waiting_orders_.contains(call->order)) {
     again(call,
           {wire::INTERNAL_SERVER_ERROR,
-           fmt::format("an earlier message of the group still waits for the broker set {}", set)});
+           fmt::format("an earlier message of the group still waits for the broker set {}", set),
+           Cause::kNoLeader});
     return false;
   }
   const bool is_own = set == context.config.broker_name;
@@ -70,8 +71,9 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
   }
   if (to.address.empty() || call->hops >= kHopsMax) {
     if (is_own) avoid(set);
-    again(call, {wire::INTERNAL_SERVER_ERROR,
-                 fmt::format("the broker set {} has no leader at the moment", set)});
+    again(call,
+          {wire::INTERNAL_SERVER_ERROR,
+           fmt::format("the broker set {} has no leader at the moment", set), Cause::kNoLeader});
   } else if (passed_bytes_[set] >= kPassedBytesMax) {
     again(call, {wire::TOO_MANY_REQUESTS,
                  fmt::format("too many calls are on their way to the broker set {}", set)});
@@ -143,7 +145,7 @@ void Relay::on_call(Exchange& exchange) {
   if (!address) return exchange.reply(rpc::error_response(address.error()));
   const Method* const method = find_method(header->method);
   if (method == nullptr || method->kind == Method::Kind::kManyRequests) {
-    return exchange.reply(ResponseCode::kRequestCodeNotSupported,
+    return exchange.reply(ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
                           fmt::format("the method {} is not passed on", header->method));
   }
   const CallPtr call =

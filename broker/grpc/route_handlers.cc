@@ -59,7 +59,8 @@ void on_route(Service& service, const CallPtr& call, wire::RouteRequest& request
     }
   }
   if (response.queues().empty())
-    return call->refuse({wire::FORBIDDEN, "the topic may be neither read nor written"});
+    return call->refuse(
+        {wire::FORBIDDEN, "the topic may be neither read nor written", Cause::kNotReadable});
   response.mutable_status()->set_code(wire::OK);
   call->answer(response);
 }
@@ -80,7 +81,7 @@ void on_assignment(Service& service, const CallPtr& call, wire::AssignmentReques
     }
   }
   if (response.assignments().empty())
-    return call->refuse({wire::FORBIDDEN, "the topic has no readable queue"});
+    return call->refuse({wire::FORBIDDEN, "the topic has no readable queue", Cause::kNotReadable});
   response.mutable_status()->set_code(wire::OK);
   call->answer(response);
 }

@@ -70,11 +70,12 @@ std::optional<Place> place_for(Service& service, const CallPtr& call, const wire
   const Route* const route = service.relay.route_for(call, first.topic().name());
   if (route == nullptr) return std::nullopt;
   if (!order_key(first).empty() && !route->trouble.empty()) {
-    service.relay.again(call, {wire::INTERNAL_SERVER_ERROR, route->trouble});
+    service.relay.again(call, {wire::INTERNAL_SERVER_ERROR, route->trouble, Cause::kUnreachable});
     return std::nullopt;
   }
   auto place = choose(service, *route, order_key(first));
-  if (!place) call->refuse({wire::FORBIDDEN, "the topic has no writable queue"});
+  if (!place)
+    call->refuse({wire::FORBIDDEN, "the topic has no writable queue", Cause::kNotWritable});
   return place;
 }
 
@@ -161,7 +162,7 @@ void answer_when_committed(Service& service, const CallPtr& call, LogPosition en
         if (outcome == Outcome::kCommitted) return call->answer(status, std::move(frame));
         service.fail(call, {outcome == Outcome::kFlushTimeout ? ResponseCode::kFlushDiskTimeout
                                                               : ResponseCode::kServiceNotAvailable,
-                            "the message is not known to be stored"});
+                            Cause::kMaybeStored, "the message is not known to be stored"});
       }));
 }
 
@@ -220,7 +221,8 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
     if (!context.storage.state().transactions().all().contains(id->position))
       return call->succeed();
     return service.relay.again(
-        call, {wire::INTERNAL_SERVER_ERROR, "the outcome is not known to be stored"});
+        call, {wire::INTERNAL_SERVER_ERROR, "the outcome is not known to be stored",
+               Cause::kMaybeStored});
   }
   // Not all clients say whether they answer a check, so all outcomes count as such.
   context.transactions->end(
@@ -236,7 +238,8 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
 
 void on_recall(Service& service, const CallPtr& call, wire::RecallRequest& request) {
   const auto handle = protocol::decode_recall_handle(request.handle());
-  if (!handle) return call->refuse({wire::BAD_REQUEST, handle.error().message});
+  if (!handle)
+    return call->refuse({wire::BAD_REQUEST, handle.error().message, Cause::kNotRecalled});
   const std::string& topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, handle->broker_name)) return;
   recall_timer(service.context, topic, request.handle(),

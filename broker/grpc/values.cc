@@ -42,9 +42,61 @@ wire::Code code_of(protocol::ResponseCode code) {
   }
 }
 
+// Nothing for the codes that report no error.
+std::optional<Cause> usual_cause(wire::Code code) {
+  switch (code) {
+    case wire::OK:
+    case wire::MULTIPLE_RESULTS:
+    case wire::MESSAGE_NOT_FOUND:
+      return std::nullopt;
+    case wire::BAD_REQUEST:
+    case wire::ILLEGAL_ACCESS_POINT:
+    case wire::ILLEGAL_INVISIBLE_TIME:
+    case wire::CLIENT_ID_REQUIRED:
+      return Cause::kMalformedRequest;
+    case wire::ILLEGAL_TOPIC:
+    case wire::ILLEGAL_CONSUMER_GROUP:
+    case wire::ILLEGAL_LITE_TOPIC:
+      return Cause::kBadName;
+    case wire::ILLEGAL_MESSAGE_TAG:
+    case wire::ILLEGAL_MESSAGE_KEY:
+    case wire::ILLEGAL_MESSAGE_GROUP:
+    case wire::ILLEGAL_MESSAGE_PROPERTY_KEY:
+    case wire::ILLEGAL_MESSAGE_ID:
+    case wire::MESSAGE_BODY_EMPTY:
+    case wire::MESSAGE_CORRUPTED:
+      return Cause::kBadMessage;
+    case wire::MESSAGE_BODY_TOO_LARGE:
+    case wire::MESSAGE_PROPERTIES_TOO_LARGE:
+      return Cause::kMessageTooLarge;
+    case wire::MESSAGE_PROPERTY_CONFLICT_WITH_TYPE:
+      return Cause::kWrongMessageType;
+    case wire::ILLEGAL_DELIVERY_TIME:
+      return Cause::kBadDeliveryTime;
+    case wire::INVALID_TRANSACTION_ID:
+      return Cause::kNoTransaction;
+    case wire::ILLEGAL_FILTER_EXPRESSION:
+      return Cause::kBadFilter;
+    case wire::INVALID_RECEIPT_HANDLE:
+      return Cause::kBadReceipt;
+    case wire::TOPIC_NOT_FOUND:
+      return Cause::kNoTopic;
+    case wire::NOT_FOUND:
+      return Cause::kNotFound;
+    case wire::PAYLOAD_TOO_LARGE:
+      return Cause::kRequestTooLarge;
+    case wire::TOO_MANY_REQUESTS:
+      return Cause::kBusy;
+    default:
+      return Cause::kUnavailable;
+  }
+}
+
 }  // namespace
 
-Problem problem_of(const Refusal& refusal) { return {code_of(refusal.code), refusal.remark}; }
+Problem problem_of(const Refusal& refusal) {
+  return {code_of(refusal.code), refusal.remark, refusal.cause};
+}
 
 Problem no_topic(std::string_view name) {
   return {wire::TOPIC_NOT_FOUND,
@@ -54,7 +106,9 @@ Problem no_topic(std::string_view name) {
 void set(wire::Status& status, const Problem& problem) {
   constexpr std::size_t kBytesMax = 1024;  // it may quote the request
   status.set_code(problem.code);
-  status.set_message(as_utf8(std::string_view(problem.why).substr(0, kBytesMax)));
+  std::string text(as_utf8(std::string_view(problem.why).substr(0, kBytesMax)));
+  const std::optional<Cause> cause = problem.cause ? problem.cause : usual_cause(problem.code);
+  status.set_message(cause ? numbered(*cause, std::move(text)) : std::move(text));
 }
 
 std::int64_t to_ms(const wire::Time& time) {

@@ -15,6 +15,7 @@ namespace gantry::broker::grpc {
 struct Problem {
   wire::Code code;
   std::string why;
+  std::optional<Cause> cause{};  // only needed if the code does not tell it
 };
 Problem problem_of(const Refusal& refusal);
 Problem no_topic(std::string_view name);

@@ -8,6 +8,7 @@
 
 #include "broker/access/security.h"
 #include "broker/core/context.h"
+#include "broker/http/answers.h"
 #include "broker/http/broker_metrics.h"
 #include "broker/http/exporter_metrics.h"
 #include "broker/http/external_address_http.h"
@@ -25,7 +26,6 @@
 namespace gantry::broker {
 namespace {
 
-constexpr std::chrono::milliseconds kShardTimeout{5000};
 // Scrapes, and tools that ask for the state. Probes take none of them.
 constexpr std::size_t kHttpThreads = 2;
 
@@ -120,8 +120,7 @@ class BrokerHttp::Impl {
           if (sources_) *body = node_status_json(sources_->context, GANTRY_VERSION);
         },
         kShardTimeout);
-    if (!ran || !*body)
-      return {503, "application/json", "{\"error\":\"the broker is not serving\"}"};
+    if (!ran || !*body) return not_serving();
     return {200, "application/json", **body};
   }
 

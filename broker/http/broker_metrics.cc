@@ -11,6 +11,7 @@
 #include "broker/grpc/port.h"
 #include "broker/http/consumer_lag.h"
 #include "broker/http/group_metrics.h"
+#include "broker/http/samples.h"
 #include "broker/pull/pull_service.h"
 #include "broker/schedule/timer_delivery.h"
 #include "broker/transaction/transaction_ender.h"
@@ -38,8 +39,6 @@ std::string lower(std::string_view text) {
 }
 
 std::string flag(bool value) { return value ? "true" : "false"; }
-
-double number(auto value) { return static_cast<double>(value); }
 
 bool is_system_topic(const ScrapeTurn& turn, std::string_view topic) {
   return turn.sources.context.storage.system_topics().is_system_topic(topic);

@@ -8,6 +8,7 @@
 #include "broker/core/stats.h"
 #include "broker/group/group_peers.h"
 #include "broker/http/consumer_lag.h"
+#include "broker/http/samples.h"
 #include "state/name_rules.h"
 
 namespace gantry::broker {
@@ -19,8 +20,6 @@ using metrics::MetricSpec;
 // The exporter joins the addresses of all clients in one label; a large group would make a series
 // of many kilobytes.
 constexpr std::size_t kJoinedMax = 1000;
-
-double number(auto value) { return static_cast<double>(value); }
 
 // cluster and broker: also where the exporter has none, as each broker shows its own part.
 Labels with_broker(const ScrapeTurn& turn, Labels labels) {
@@ -48,7 +47,7 @@ void collect_followers(const ScrapeTurn& turn) {
   }
 }
 
-void collect_broker(const ScrapeTurn& turn) {
+void export_broker(const ScrapeTurn& turn) {
   static constexpr MetricSpec kPuts{.name = "rocketmq_broker_tps",
                                     .help = "Messages stored a second"};
   static constexpr MetricSpec kGets{.name = "rocketmq_broker_qps",
@@ -98,7 +97,7 @@ void collect_reports(const ScrapeTurn& turn, const std::string& group, const Cli
   }
 }
 
-void collect_group(const ScrapeTurn& turn, const std::string& name) {
+void export_group(const ScrapeTurn& turn, const std::string& name) {
   static constexpr MetricSpec kProducers{.name = "rocketmq_producer_count",
                                          .help = "Connected producers of a group"};
   static constexpr MetricSpec kConsumers{.name = "rocketmq_group_count",
@@ -125,8 +124,8 @@ void collect_group(const ScrapeTurn& turn, const std::string& name) {
       number(group->channels.size()));
 }
 
-void collect_deliveries(const ScrapeTurn& turn, const std::string& group, const std::string& topic,
-                        const Labels& labels) {
+void export_deliveries(const ScrapeTurn& turn, const std::string& group, const std::string& topic,
+                       const Labels& labels) {
   static constexpr MetricSpec kMessages{.name = "rocketmq_consumer_tps",
                                         .help = "Messages delivered to a group a second"};
   static constexpr MetricSpec kBytes{.name = "rocketmq_consumer_message_size",
@@ -145,8 +144,8 @@ void collect_deliveries(const ScrapeTurn& turn, const std::string& group, const 
 }
 
 // Where consumers keep their offsets themselves, nothing is known of their lag.
-void collect_group_topic(const ScrapeTurn& turn, const std::string& group,
-                         const std::string& topic) {
+void export_group_topic(const ScrapeTurn& turn, const std::string& group,
+                        const std::string& topic) {
   static constexpr MetricSpec kOffset{.name = "rocketmq_consumer_offset",
                                       .help = "Offsets of a group, added up over the queues"};
   static constexpr MetricSpec kAge{
@@ -161,7 +160,7 @@ void collect_group_topic(const ScrapeTurn& turn, const std::string& group,
   if (!sources.context.storage.leading() || state::is_dlq_topic(topic)) return;
   const Labels labels = with_broker(turn, {{"topic", topic}, {"group", group}});
   const bool retry = state::is_retry_topic(topic);
-  if (!retry) collect_deliveries(turn, group, topic, labels);
+  if (!retry) export_deliveries(turn, group, topic, labels);
   if (!has_lag(sources, group)) return;
   const auto lag = consumer_lag(turn, group, topic);
   if (!lag) return;
@@ -176,7 +175,7 @@ void collect_group_topic(const ScrapeTurn& turn, const std::string& group,
   turn.sink.sample(retry ? kRetryDiff : kDiff, std::move(with_model), number(lag->behind));
 }
 
-void collect_topic(const ScrapeTurn& turn, const std::string& topic) {
+void export_topic(const ScrapeTurn& turn, const std::string& topic) {
   static constexpr MetricSpec kOffset{.name = "rocketmq_producer_offset",
                                       .help = "Ends of a topic's queues, added up"};
   static constexpr MetricSpec kRetryOffset{
@@ -209,9 +208,9 @@ void collect_topic(const ScrapeTurn& turn, const std::string& topic) {
 
 }  // namespace
 
-const MetricSet kExporterMetrics = {.broker = collect_broker,
-                                    .group = collect_group,
-                                    .group_topic = collect_group_topic,
-                                    .topic = collect_topic};
+const MetricSet kExporterMetrics = {.broker = export_broker,
+                                    .group = export_group,
+                                    .group_topic = export_group_topic,
+                                    .topic = export_topic};
 
 }  // namespace gantry::broker

@@ -4,6 +4,7 @@
 
 #include "broker/core/stats.h"
 #include "broker/http/exporter_metrics.h"
+#include "broker/http/samples.h"
 #include "protocol/version.h"
 
 namespace gantry::broker {
@@ -11,8 +12,6 @@ namespace {
 
 using metrics::Labels;
 using metrics::MetricSpec;
-
-double number(auto value) { return static_cast<double>(value); }
 
 // In the order of BrokerStats::put_latency.
 constexpr std::string_view kPutTimeHelp = "Messages stored, by the time that it took";
@@ -124,7 +123,7 @@ constexpr std::array<MetricSpec, 3> kWaits = {{
     {.name = "rocketmq_brokeruntime_query_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
 }};
 
-void collect_log(const ScrapeTurn& turn, const Labels& labels) {
+void export_log(const ScrapeTurn& turn, const Labels& labels) {
   static constexpr MetricSpec kMax{.name = "rocketmq_brokeruntime_commitlog_maxoffset",
                                    .help = "Commit position of the log"};
   static constexpr MetricSpec kMin{.name = "rocketmq_brokeruntime_commitlog_minoffset",
@@ -201,7 +200,7 @@ void collect_exporter_runtime(const ScrapeTurn& turn) {
   for (const MetricSpec& wait : kWaits) {
     turn.sink.sample(wait, labels, number(turn.waited_us) / 1000);
   }
-  collect_log(turn, labels);
+  export_log(turn, labels);
   collect_disks(turn, labels);
 }
 

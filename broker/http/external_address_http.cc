@@ -8,18 +8,13 @@
 #include <utility>
 
 #include "broker/admin/config_admin.h"
+#include "broker/http/answers.h"
 #include "json/parse.h"
 
 namespace gantry::broker {
 namespace {
 
 using Json = nlohmann::json;
-
-constexpr std::chrono::milliseconds kShardTimeout{5000};
-
-http::Response error(int status, std::string_view message) {
-  return {.status = status, .body = Json{{"error", message}}.dump()};
-}
 
 http::Response shown(const BrokerContext& context) {
   return {.body = Json{{"address", context.config.leader_external_address}}.dump()};
@@ -37,11 +32,12 @@ http::Response ExternalAddressHttp::put(const http::Request& request) {
   const Json json = parse_json(request.body);
   if (!json.is_object() || json.size() != 1 || !json.contains("address") ||
       !json["address"].is_string()) {
-    return error(400, R"(body: expected {"address": "host:port"})");
+    return http_error(400, Cause::kMalformedRequest, R"(body: expected {"address": "host:port"})");
   }
   return ask([address = json["address"].get<std::string>()](BrokerContext& context) {
     const auto changed = set_external_address(context, address);
-    return changed ? shown(context) : error(400, changed.error().message);
+    return changed ? shown(context)
+                   : http_error(400, Cause::kMalformedRequest, changed.error().message);
   });
 }
 
@@ -52,7 +48,7 @@ http::Response ExternalAddressHttp::ask(std::function<http::Response(BrokerConte
         if (context_ != nullptr) *answer = question(*context_);
       },
       kShardTimeout);
-  if (!ran || !*answer) return error(503, "the broker is not serving");
+  if (!ran || !*answer) return not_serving();
   return std::move(**answer);
 }
 

@@ -7,7 +7,9 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "broker/http/answers.h"
 #include "broker/http/group_status.h"
+#include "errors/cause.h"
 #include "json/parse.h"
 
 namespace gantry::broker {
@@ -16,28 +18,21 @@ namespace {
 using Json = nlohmann::json;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kShardTimeout{5000};
 constexpr milliseconds kCommitTimeout{10000};
 constexpr milliseconds kTransferTimeout{5000};
 constexpr std::int64_t kWaitingLastsUs = 30'000'000;
 constexpr std::size_t kWaitingMax = 1000;
 
-http::Response error(int status, std::string_view message) {
-  return {status, "application/json", Json{{"error", message}}.dump(), {}};
-}
-
-http::Response not_serving() { return error(503, "the broker is not serving"); }
-
-int status_of(ErrorCode code) {
-  switch (code) {
+http::Response refused(const Error& why) {
+  switch (why.code) {
     case ErrorCode::kInvalidArgument:
-      return 400;
+      return http_error(400, Cause::kBadValue, why.message);
     case ErrorCode::kNotFound:
-      return 404;
+      return http_error(404, Cause::kNoBroker, why.message);
     case ErrorCode::kConflict:
-      return 409;
+      return http_error(409, Cause::kChangeRefused, why.message);
     default:
-      return 503;
+      return http_error(503, Cause::kChangePending, why.message);
   }
 }
 
@@ -58,8 +53,10 @@ std::string target_of(const http::Request& request) {
 
 // 307 to the leader, if there is one that this member is connected with.
 http::Response to_leader(const std::string& leader, const http::Request& request) {
-  if (leader.empty()) return error(503, "the broker set has no leader at the moment");
-  http::Response response = error(307, "the leader of the broker set is at " + leader);
+  if (leader.empty())
+    return http_error(503, Cause::kNoLeader, "the broker set has no leader at the moment");
+  http::Response response =
+      http_error(307, Cause::kNoLeader, "the leader of the broker set is at " + leader);
   response.location = "http://" + leader + target_of(request);
   return response;
 }
@@ -135,7 +132,7 @@ void GroupHttp::mount_members(http::HttpServer& server) {
              [this](const http::Request& request) { return note_waiting(request); });
   server.put("/v1/members", [this](const http::Request& request) {
     const auto join = parse_join(request.body);
-    if (!join) return error(400, join.error().message);
+    if (!join) return http_error(400, Cause::kMalformedRequest, join.error().message);
     return change(request, [join = *join](GroupMembers& members, GroupMembers::Done done) {
       members.join(join.uuid, join.address, std::move(done));
     });
@@ -171,7 +168,8 @@ http::Response GroupHttp::note_waiting(const http::Request& request) {
   if (!json.is_object() || json.size() != 1 || !json.contains("text") ||
       !json["text"].is_string() ||
       json["text"].get_ref<const std::string&>().size() > kWaitingMax) {
-    return error(400, "body: expected {\"text\": …} with at most " + std::to_string(kWaitingMax) +
+    return http_error(400, Cause::kMalformedRequest,
+                      "body: expected {\"text\": …} with at most " + std::to_string(kWaitingMax) +
                           " bytes of text");
   }
   return ask([this, text = json["text"].get<std::string>()](GroupSources& sources) {
@@ -264,10 +262,11 @@ http::Response GroupHttp::change(const http::Request& request, Change change) {
   if (!ran || !outcome->serving) return not_serving();
   if (outcome->redirect) return to_leader(outcome->leader, request);
   if (result.wait_for(kCommitTimeout) != std::future_status::ready) {
-    return error(504, "the change is not committed yet; ask again, it is made only once");
+    return http_error(504, Cause::kChangePending,
+                      "the change is not committed yet; ask again, it is made only once");
   }
   if (const Result<void> done = result.get(); !done) {
-    return error(status_of(done.error().code), done.error().message);
+    return refused(done.error());
   }
   return ask([this](GroupSources& s) { return members(s); });
 }
@@ -297,16 +296,17 @@ http::Response GroupHttp::transfer(const http::Request& request) {
   if (!outcome->leading) return to_leader(outcome->leader_http, request);
   if (leader.wait_for(kTransferTimeout) != std::future_status::ready) return not_serving();
   const Result<raft::MemberId> next = leader.get();
-  if (!next) return error(status_of(next.error().code), next.error().message);
+  if (!next) return refused(next.error());
   if (!target.empty() && *next != target) {
-    return error(503, "the target did not take over in time, member " + *next + " leads");
+    return http_error(503, Cause::kChangePending,
+                      "the target did not take over in time, member " + *next + " leads");
   }
   return {200, "application/json", Json{{"leader", *next}}.dump(), {}};
 }
 
 http::Response GroupHttp::recover(const http::Request& request) {
   const auto recovery = parse_recovery(request.body);
-  if (!recovery) return error(400, recovery.error().message);
+  if (!recovery) return http_error(400, Cause::kMalformedRequest, recovery.error().message);
   auto outcome = std::make_shared<std::optional<Result<void>>>();
   const bool ran = shard_.call(
       [this, outcome, recovery = *recovery] {
@@ -315,7 +315,7 @@ http::Response GroupHttp::recover(const http::Request& request) {
       kShardTimeout);
   if (!ran || !*outcome) return not_serving();
   const Result<void>& done = **outcome;
-  if (!done) return error(status_of(done.error().code), done.error().message);
+  if (!done) return refused(done.error());
   return ask([](GroupSources& s) { return raft_json(s.context, s.peers); });
 }
 

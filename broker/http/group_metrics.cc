@@ -12,7 +12,7 @@ using metrics::MetricSpec;
 using metrics::MetricType;
 using metrics::Sink;
 
-double number(LogPosition position) { return static_cast<double>(position.v); }
+double bytes_of(LogPosition position) { return static_cast<double>(position.v); }
 
 void histogram(Sink& sink, const MetricSpec& spec, const replog::Durations& durations) {
   metrics::HistogramSnapshot snapshot;
@@ -41,11 +41,11 @@ void collect_log(storage::Storage& storage, const replog::Log& log, Sink& sink) 
       .type = MetricType::kHistogram,
       .help = "From the append on the leader until it is committed and visible there",
       .buckets = replog::Durations::kBounds};
-  sink.sample(kBegin, {}, number(log.begin()));
-  sink.sample(kWritten, {}, number(log.written()));
-  sink.sample(kDurable, {}, number(log.durable()));
-  sink.sample(kCommit, {}, number(log.committed()));
-  sink.sample(kApplied, {}, number(storage.state().applied()));
+  sink.sample(kBegin, {}, bytes_of(log.begin()));
+  sink.sample(kWritten, {}, bytes_of(log.written()));
+  sink.sample(kDurable, {}, bytes_of(log.durable()));
+  sink.sample(kCommit, {}, bytes_of(log.committed()));
+  sink.sample(kApplied, {}, bytes_of(storage.state().applied()));
   histogram(sink, kSyncSeconds, log.stats().syncs);
   histogram(sink, kCommitSeconds, log.stats().commits);
 }
@@ -84,7 +84,7 @@ void collect_raft(const replog::Replica& replica, Sink& sink) {
   sink.sample(kChanges, {}, static_cast<double>(replica.stats().leader_changes));
   if (!core.leading()) return;
   for (const auto& [id, progress] : core.progress()) {
-    sink.sample(kMatch, {{"member", id}}, number(progress.written()));
+    sink.sample(kMatch, {{"member", id}}, bytes_of(progress.written()));
     sink.sample(kLag, {{"member", id}}, static_cast<double>(core.end() - progress.written()));
   }
 }

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "broker/http/answers.h"
 #include "broker/http/consumer_lag.h"
 #include "broker/http/scrape.h"
 #include "state/name_rules.h"
@@ -55,7 +56,7 @@ http::Response LagHttp::answer() {
   SeriesLimit unlimited(sum, std::numeric_limits<std::size_t>::max());
   const ScrapeResult result = Scrape(shard_, sources_, kLag, unlimited).run();
   if (!result.begun || result.groups_left_out > 0) {
-    return {503, "application/json", "{\"error\":\"not every group could be counted\"}"};
+    return http_error(503, Cause::kBusy, "not every group could be counted");
   }
   return {200, "application/json", nlohmann::json{{"messages", sum.value()}}.dump()};
 }

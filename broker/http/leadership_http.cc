@@ -6,15 +6,13 @@
 #include <optional>
 #include <utility>
 
+#include "broker/http/answers.h"
+
 namespace gantry::broker {
 namespace {
 
 constexpr int kWaitMillisMax = 10'000;
 constexpr std::chrono::milliseconds kLoopTimeout{1000};
-
-http::Response error(int status, std::string_view message) {
-  return {status, "application/json", nlohmann::json{{"error", message}}.dump(), {}};
-}
 
 std::optional<int> parse_wait(const std::string& text) {
   int value = 0;
@@ -56,15 +54,16 @@ http::Response LeadershipHttp::answer(const http::Request& request) {
   const auto wait = request.query.find("waitMillis");
   const auto wait_ms = wait == request.query.end() ? std::optional(0) : parse_wait(wait->second);
   if (!wait_ms) {
-    return error(400,
-                 "waitMillis: expected a whole number from 0 to " + std::to_string(kWaitMillisMax));
+    return http_error(
+        400, Cause::kMalformedRequest,
+        "waitMillis: expected a whole number from 0 to " + std::to_string(kWaitMillisMax));
   }
   Leadership now = known == request.query.end()
                        ? board_.now()
                        : board_.wait(known->second, std::chrono::milliseconds(*wait_ms));
   if (now.leading && !shard_.call([] {}, kLoopTimeout)) {
     now = board_.now();
-    if (now.leading) return error(503, "the event loop does not answer");
+    if (now.leading) return http_error(503, Cause::kNotReady, "the event loop does not answer");
   }
   return {200,
           "application/json",

@@ -43,4 +43,6 @@ class Samples final : public metrics::Sink {
   std::vector<Shape> histograms_;
 };
 
+double number(auto value) { return static_cast<double>(value); }
+
 }  // namespace gantry::broker

@@ -41,10 +41,11 @@ std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(const Brok
                                                                       std::string_view topic) {
   const auto* const config = context.storage.proposals().find_topic(topic);
   if (config == nullptr) {
-    return refuse(ResponseCode::kTopicNotExist, fmt::format("topic[{}] does not exist", topic));
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("topic[{}] does not exist", topic));
   }
   if (config->has_lites()) return config;
-  return refuse(ResponseCode::kInvalidParameter,
+  return refuse(ResponseCode::kInvalidParameter, Cause::kWrongMessageType,
                 fmt::format("topic[{}] is not of the type LITE", topic));
 }
 
@@ -52,12 +53,12 @@ std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group
     const BrokerContext& context, std::string_view group, std::string_view topic) {
   const auto* const config = context.storage.proposals().find_group(group);
   if (config == nullptr) {
-    return refuse(ResponseCode::kSubscriptionGroupNotExist,
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("group {} does not exist", group));
   }
   const std::string_view bound = lite_topic_of(*config);
   if (!bound.empty() && (topic.empty() || bound == topic)) return config;
-  return refuse(ResponseCode::kInvalidParameter,
+  return refuse(ResponseCode::kInvalidParameter, Cause::kWrongLiteGroup,
                 fmt::format("group {} does not consume the lite topics of {} (lite.bind.topic={})",
                             group, topic.empty() ? "any topic" : topic, bound));
 }

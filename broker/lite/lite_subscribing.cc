@@ -67,7 +67,8 @@ LiteSubscribing::LiteSubscribing(BrokerContext& context, LiteNews& news)
 void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& wanted,
                              const std::shared_ptr<ClientSession>& session, WhenDone done) {
   if (wanted.empty()) {
-    return done(Refusal{ResponseCode::kIllegalOperation, "subscriptionSet is empty"});
+    return done(Refusal{ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
+                        "subscriptionSet is empty"});
   }
   Plan plan;
   for (const protocol::LiteSubscription& entry : wanted) {
@@ -86,7 +87,7 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
       std::min(static_cast<std::size_t>(context_.config.max_lite_subscription_count),
                lites_max(runtime::process_limits().memory_bytes));
   if (plan.added > 0 && now + plan.added > max) {
-    return done(Refusal{ResponseCode::kLiteSubscriptionQuotaExceeded,
+    return done(Refusal{ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
                         fmt::format("{} subscriptions to lite topics and {} new ones: at most {} "
                                     "are taken (maxLiteSubscriptionCount)",
                                     now, plan.added, max)});
@@ -99,24 +100,24 @@ std::optional<Refusal> LiteSubscribing::plan(const protocol::LiteSubscription& w
   const auto* const group = adds ? find_or_create_group(context_, wanted.group)
                                  : context_.storage.proposals().find_group(wanted.group);
   if (adds && (group == nullptr || !group->consume_enable)) {
-    return Refusal{ResponseCode::kIllegalOperation,
+    return Refusal{ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
                    fmt::format("group {} does not exist or must not consume", wanted.group)};
   }
   if (group == nullptr) return std::nullopt;
   if (wanted.offset && wanted.offset->type == protocol::LiteOffsetType::kTimestamp) {
-    return Refusal{ResponseCode::kInvalidParameter,
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kUnsupportedRequest,
                    "offsetOption TIMESTAMP is not supported: POLICY, OFFSET or TAIL_N is expected"};
   }
   for (const std::string& lite : wanted.lites) {
     if (protocol::is_valid_lite_name(lite)) continue;
-    return Refusal{ResponseCode::kInvalidParameter,
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
                    fmt::format("lite topic '{}': 1 to {} letters, digits, '-' and '_' are expected",
                                lite.substr(0, 200), protocol::kLiteNameBytesMax)};
   }
   switch (wanted.action) {
     case LiteAction::kAdd:
       if (has_all_lites(*group)) {
-        return Refusal{ResponseCode::kIllegalOperation,
+        return Refusal{ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
                        fmt::format("group {} consumes all lite topics", wanted.group)};
       }
       plan_adding(wanted, *group, plan);

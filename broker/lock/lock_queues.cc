@@ -18,7 +18,7 @@ constexpr std::size_t kQueuesMax = 5000;
 
 std::optional<Refusal> too_many(const QueuesOfClient& asked) {
   if (asked.queues.size() <= kQueuesMax) return std::nullopt;
-  return Refusal{ResponseCode::kSystemError,
+  return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge,
                  fmt::format("the request names {} queues, at most {} are taken at a time",
                              asked.queues.size(), kQueuesMax)};
 }
@@ -43,7 +43,8 @@ void lock_queues(BrokerContext& context, const QueuesOfClient& wanted, WhenLocke
       wanted.group, wanted.client, std::move(locked), stamp_ms, context.locks->void_before(now_ms),
       [done = std::move(done), held = std::move(held)](const Result<void>& committed) mutable {
         if (committed) return done(std::move(held));
-        done(refuse(ResponseCode::kServiceNotAvailable, committed.error().message));
+        done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                    committed.error().message));
       });
 }
 
@@ -54,7 +55,8 @@ void unlock_queues(BrokerContext& context, const QueuesOfClient& held, WhenDone 
       held.group, held.client, locked_queues(held.queues),
       [done = std::move(done)](const Result<void>& committed) mutable {
         if (committed) return done(std::nullopt);
-        done(Refusal{ResponseCode::kServiceNotAvailable, committed.error().message});
+        done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                     committed.error().message});
       });
 }
 

@@ -70,14 +70,15 @@ std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const Gr
   const auto& [group, topic, queue_id] = queue;
   if (const auto offset = context.storage.offsets().query(group, topic, queue_id)) return *offset;
   if (!context.storage.leading()) {
-    return refuse(ResponseCode::kServiceNotAvailable,
+    return refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
                   "service not available now: this broker has no master at the moment that would "
                   "know whether the group has an offset");
   }
-  if (!may_begin) return refuse(ResponseCode::kQueryNotFound, "Not found, set to zero");
+  if (!may_begin)
+    return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset, "Not found, set to zero");
   if (first_message_in_memory(context, topic, queue_id)) return QueueOffset(0);
   if (const auto begin = begin_of_new_group(context, group, topic, queue_id)) return *begin;
-  return refuse(ResponseCode::kQueryNotFound,
+  return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
                 "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
 }
 
@@ -85,20 +86,21 @@ std::expected<Committed, Refusal> commit_offset(BrokerContext& context, const Gr
                                                 QueueOffset offset) {
   const auto& [group, topic, queue_id] = queue;
   if (context.storage.proposals().find_group(group) == nullptr) {
-    return refuse(ResponseCode::kSubscriptionGroupNotExist,
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("Group {} not exist!", group));
   }
   const protocol::TopicConfig* config = context.storage.proposals().find_topic(topic);
   if (config == nullptr) {
-    return refuse(ResponseCode::kTopicNotExist, fmt::format("Topic {} not exist!", topic));
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("Topic {} not exist!", topic));
   }
   if (!queue_exists(context, *config, queue_id)) {
-    return refuse(ResponseCode::kSystemError,
+    return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
                   fmt::format("topic {} has no queue {}", topic, queue_id));
   }
   if (offset < QueueOffset(0)) {
     return refuse(
-        ResponseCode::kSystemError,
+        ResponseCode::kSystemError, Cause::kBadOffset,
         fmt::format("offset {} of topic {}, queue {}, is negative", offset.v, topic, queue_id));
   }
   switch (context.storage.offsets().commit(group, topic, queue_id, offset)) {
@@ -109,7 +111,7 @@ std::expected<Committed, Refusal> commit_offset(BrokerContext& context, const Gr
     case state::OffsetManager::CommitResult::kNotLeading:
       break;
   }
-  return refuse(ResponseCode::kSystemError, "this broker is not the master");
+  return refuse(ResponseCode::kSystemError, Cause::kNoLeader, "this broker is not the master");
 }
 
 }  // namespace gantry::broker

@@ -17,7 +17,7 @@ class PopLog final : private runtime::TurnHook {
   // When the steps are applied, or with an error when they never will be.
   using Done = std::move_only_function<void(const Result<void>&)>;
 
-  explicit PopLog(BrokerContext& context) : TurnHook(Phase::kLog), context_(context) {}
+  explicit PopLog(BrokerContext& context) : TurnHook(Phase::kAppend), context_(context) {}
   ~PopLog() override { context_.loop.unschedule(*this); }
 
   void add(std::vector<state::PopStep> steps, Done done);

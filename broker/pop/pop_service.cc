@@ -136,7 +136,8 @@ void PopService::hold(HeldPop pop, bool more) {
     return answer(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
   }
   if (!held_.has_room() || woken_.crowded()) {
-    return answer(pop, ResponseCode::kPollingFull, "too many consumers wait for messages");
+    return answer(pop, ResponseCode::kPollingFull,
+                  numbered(Cause::kBusy, "too many consumers wait for messages"));
   }
   pop.was_held = true;
   held_.hold(std::move(pop));
@@ -165,7 +166,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
   if (!applied) {
     const bool led = applied.error().code == ErrorCode::kUnavailable;  // the next leader has them
     return answer(pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
-                  applied.error().message);
+                  numbered(applied.error()));
   }
   if (!whole) {
     for (const PoppedQueue& queue : batch.queues) wake(queue.of);
@@ -257,14 +258,14 @@ void PopService::hide(const state::QueueKey& of, state::PopFinish::Delivery deli
       .popped_ms = std::max(context_.clock.wall_ms(), delivery.popped_ms + 1),
       .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms,
       .suspend = suspend};
-  log_.add({{of, hidden}},
-           lifetime_.guard([this, of, popped_ms = hidden.popped_ms, at_once = invisible_ms <= 0,
-                            done = std::move(done)](const Result<void>& applied) mutable {
-             alarms_.set(of);
-             if (at_once) wake(of);
-             if (applied) return done(popped_ms);
-             done(refuse(ResponseCode::kSystemError, applied.error().message));
-           }));
+  log_.add({{of, hidden}}, lifetime_.guard([this, of, popped_ms = hidden.popped_ms,
+                                            at_once = invisible_ms <= 0, done = std::move(done)](
+                                               const Result<void>& applied) mutable {
+    alarms_.set(of);
+    if (at_once) wake(of);
+    if (applied) return done(popped_ms);
+    done(refuse(ResponseCode::kSystemError, cause_of(applied.error()), applied.error().message));
+  }));
 }
 
 void PopService::renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,

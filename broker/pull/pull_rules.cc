@@ -15,12 +15,13 @@ namespace {
 using protocol::ResponseCode;
 
 std::unexpected<Refusal> no_filter_by(std::string_view type) {
-  return refuse(ResponseCode::kSystemError,
+  return refuse(ResponseCode::kSystemError, Cause::kBadFilter,
                 fmt::format("The broker does not support consumer to filter message by {}", type));
 }
 
 std::unexpected<PullRefusal> forbid(Forbidden what, std::string remark) {
-  return std::unexpected<PullRefusal>({{ResponseCode::kNoPermission, std::move(remark)}, what});
+  return std::unexpected<PullRefusal>(
+      {{ResponseCode::kNoPermission, Cause::kNotReadable, std::move(remark)}, what});
 }
 
 std::expected<MessageFilter, PullRefusal> filter_of(const BrokerContext& context,
@@ -41,7 +42,8 @@ std::expected<MessageFilter, PullRefusal> group_filter(const BrokerContext& cont
   const ConsumerGroup* group = context.clients->consumers(pull.group);
   const state::GroupSubscriptions* known = context.storage.state().subscriptions().find(pull.group);
   if (group == nullptr && known == nullptr) {
-    return refuse(ResponseCode::kSubscriptionNotExist, "the consumer's group info not exist");
+    return refuse(ResponseCode::kSubscriptionNotExist, Cause::kNoSubscription,
+                  "the consumer's group info not exist");
   }
   const protocol::MessageModel model =
       group != nullptr ? group->message_model : known->message_model;
@@ -60,7 +62,8 @@ std::expected<MessageFilter, PullRefusal> group_filter(const BrokerContext& cont
   const auto* online = group == nullptr ? nullptr : group->subscription(pull.topic);
   const auto* replicated = known == nullptr ? nullptr : known->find(pull.topic);
   if (online == nullptr && replicated == nullptr) {
-    return refuse(ResponseCode::kSubscriptionNotExist, "the consumer's subscription not exist");
+    return refuse(ResponseCode::kSubscriptionNotExist, Cause::kNoSubscription,
+                  "the consumer's subscription not exist");
   }
   const bool by_online = online != nullptr && online->sub_version >= pull.sub_version;
   const protocol::SubscriptionData& data =
@@ -73,7 +76,8 @@ std::expected<MessageFilter, PullRefusal> group_filter(const BrokerContext& cont
                                              pull.expression_type == protocol::kExpressionTypeTag);
   if (by_tag) return MessageFilter();
   if (!context.config.enable_property_filter) return no_filter_by(protocol::kExpressionTypeSql92);
-  return refuse(ResponseCode::kSubscriptionNotLatest, "the consumer's subscription not latest");
+  return refuse(ResponseCode::kSubscriptionNotLatest, Cause::kNoSubscription,
+                "the consumer's subscription not latest");
 }
 
 }  // namespace
@@ -87,7 +91,7 @@ std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& con
   auto expression = filter::SqlExpression::parse(data.sub_string);
   if (expression) return *std::move(expression);
   return refuse(
-      ResponseCode::kSubscriptionParseFailed,
+      ResponseCode::kSubscriptionParseFailed, Cause::kBadFilter,
       fmt::format("parse the consumer's subscription failed: {}", expression.error().message));
 }
 
@@ -98,12 +102,12 @@ std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequ
                   fmt::format("the broker[{}] pulling message is forbidden", c.broker_ip1));
   }
   if (pull.lite && !c.lite_pull_message_enable) {
-    return refuse(ResponseCode::kNoPermission,
+    return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
                   fmt::format("the broker[{}] for lite pull consumer is forbidden", c.broker_ip1));
   }
   const auto* group = find_or_create_group(context, pull.group);
   if (group == nullptr) {
-    return refuse(ResponseCode::kSubscriptionGroupNotExist,
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("subscription group [{}] does not exist", pull.group));
   }
   if (!group->consume_enable) {
@@ -111,7 +115,7 @@ std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequ
   }
   const auto* topic = context.storage.proposals().find_topic(pull.topic);
   if (topic == nullptr) {
-    return refuse(ResponseCode::kTopicNotExist,
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("topic[{}] not exist, apply first please!", pull.topic));
   }
   if ((topic->perm & protocol::kPermRead) == 0) {
@@ -119,7 +123,7 @@ std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequ
                   fmt::format("the topic[{}] pulling message is forbidden", pull.topic));
   }
   if (pull.queue_id < 0 || pull.queue_id >= topic->read_queue_nums) {
-    return refuse(ResponseCode::kInvalidParameter,
+    return refuse(ResponseCode::kInvalidParameter, Cause::kNoQueue,
                   fmt::format("queueId[{}] is illegal, topic:[{}] topicConfig.readQueueNums:[{}] "
                               "consumer:[{}]",
                               pull.queue_id, pull.topic, topic->read_queue_nums, pull.group));
@@ -137,7 +141,7 @@ std::expected<MessageFilter, PullRefusal> filter_for(const BrokerContext& contex
     const auto data =
         protocol::build_subscription(pull.topic, pull.subscription, pull.expression_type);
     if (!data) {
-      return refuse(ResponseCode::kSubscriptionParseFailed,
+      return refuse(ResponseCode::kSubscriptionParseFailed, Cause::kBadFilter,
                     "parse the consumer's subscription failed");
     }
     return filter_of(context, *data);

@@ -39,7 +39,8 @@ void read_messages(BrokerContext& context, std::vector<LogPosition> positions,
 std::optional<Refusal> find_by_key(BrokerContext& context, const store::KeyQuery& query,
                                    WhenFound done) {
   if (context.storage.index() == nullptr) {
-    return Refusal{ResponseCode::kSystemError, "the key index is not available"};
+    return Refusal{ResponseCode::kSystemError, Cause::kSwitchedOff,
+                   "the key index is not available"};
   }
   const auto started = context.storage.index()->query_async(
       query, [&context, done = std::move(done)](store::KeyQueryResult found) mutable {
@@ -52,7 +53,7 @@ std::optional<Refusal> find_by_key(BrokerContext& context, const store::KeyQuery
       });
   if (started) return std::nullopt;
   return Refusal{
-      ResponseCode::kSystemBusy,
+      ResponseCode::kSystemBusy, Cause::kBusy,
       "[OVERLOAD]system busy, start flow control for a while: " + started.error().message};
 }
 

@@ -26,7 +26,7 @@ TagQueries::~TagQueries() {
 
 std::optional<Refusal> TagQueries::find(TagQuery query, WhenFound done) {
   if (searches_.size() == kSearchesMax) {
-    return Refusal{protocol::ResponseCode::kSystemBusy,
+    return Refusal{protocol::ResponseCode::kSystemBusy, Cause::kBusy,
                    fmt::format("[OVERLOAD]system busy, start flow control for a while: {} queries "
                                "by tag are waiting",
                                kSearchesMax)};

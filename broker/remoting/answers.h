@@ -15,22 +15,26 @@
 
 namespace gantry::broker {
 
+inline protocol::Command response_of(Refusal refusal) {
+  return rpc::response(refusal.code, refusal.cause, std::move(refusal.remark));
+}
+
 inline void reply(rpc::Exchange& exchange, Refusal refusal) {
-  exchange.reply(refusal.code, std::move(refusal.remark));
+  exchange.reply(response_of(std::move(refusal)));
 }
 
 // `body`: the answer's, if it is done.
 inline WhenDone reply_later(const rpc::Exchange& exchange, std::string body = {}) {
   return [late = exchange.late(), body = std::move(body)](std::optional<Refusal> refusal) mutable {
     if (!refusal) return late.reply(rpc::body_response(std::move(body)));
-    late.reply(refusal->code, std::move(refusal->remark));
+    late.reply(response_of(std::move(*refusal)));
   };
 }
 
 template <class Body>
 protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
   if (result) return rpc::body_response(result->to_json());
-  return rpc::response(result.error().code, result.error().remark);
+  return response_of(result.error());
 }
 
 // With what the last run of `answer` returns. The request is gone by then.

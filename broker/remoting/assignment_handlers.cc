@@ -80,13 +80,17 @@ std::string assign(const BrokerContext& context, const protocol::QueryAssignment
 
 void on_query_assignment(BrokerContext& context, Exchange& exchange) {
   auto asked = protocol::QueryAssignmentRequest::from_json(exchange.request().body);
-  if (!asked) return exchange.reply(ResponseCode::kSystemError, asked.error().message);
+  if (!asked)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          asked.error().message);
   protocol::Command route = make_request(RequestCode::kGetRouteInfoByTopic,
                                          protocol::GetRouteHeader{.topic = asked->topic});
   context.registrar->ask(
       std::move(route), [&context, late = exchange.late(),
                          asked = *std::move(asked)](const Result<protocol::Command>& answer) {
-        if (!answer) return late.reply(ResponseCode::kSystemError, answer.error().message);
+        if (!answer)
+          return late.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                            answer.error().message);
         const auto data = protocol::TopicRouteData::from_json(answer->body);
         if (answer->code != 0 || !data) return late.reply(body_response("{}"));
         late.reply(body_response(assign(context, asked, queues_of(asked.topic, *data))));
@@ -95,18 +99,20 @@ void on_query_assignment(BrokerContext& context, Exchange& exchange) {
 
 void on_set_mode(BrokerContext& context, Exchange& exchange) {
   const auto mode = protocol::SetMessageRequestMode::from_json(exchange.request().body);
-  if (!mode) return exchange.reply(ResponseCode::kSystemError, mode.error().message);
+  if (!mode)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          mode.error().message);
   if (protocol::is_retry_topic(mode->topic)) {
-    return exchange.reply(ResponseCode::kNoPermission,
+    return exchange.reply(ResponseCode::kNoPermission, Cause::kReservedName,
                           "retry topic is not allowed to set message request mode");
   }
   if (context.storage.proposals().find_topic(mode->topic) == nullptr) {
-    return exchange.reply(ResponseCode::kTopicNotExist,
+    return exchange.reply(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                           fmt::format("topic[{}] not exist", mode->topic));
   }
   if (find_or_create_group(context, mode->consumer_group) == nullptr) {
     return exchange.reply(
-        ResponseCode::kSubscriptionGroupNotExist,
+        ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
         fmt::format("subscription group [{}] does not exist", mode->consumer_group));
   }
   context.storage.proposals().put_request_mode(*mode, when_applied(reply_later(exchange)));

@@ -22,10 +22,12 @@ using protocol::ResponseCode;
 
 void on_update_config(BrokerContext& context, Exchange& exchange) {
   auto entries = config::parse_properties(exchange.request().body);
-  if (!entries) return exchange.reply(ResponseCode::kSystemError, entries.error().message);
+  if (!entries)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          entries.error().message);
   update_config(context, *std::move(entries), [late = exchange.late()](auto updated) {
-    if (updated) return late.reply(ResponseCode::kSuccess, *std::move(updated));
-    late.reply(updated.error().code, std::move(updated.error().remark));
+    if (updated) return late.reply(rpc::success_with_remark(*std::move(updated)));
+    late.reply(response_of(std::move(updated.error())));
   });
 }
 
@@ -39,7 +41,7 @@ void on_stats(BrokerContext& context, Exchange& exchange, const protocol::StatsH
   const auto& [name_text, key] = header;
   const auto name = stat_name(name_text);
   if (!name || !context.stats.has_item(*name, key)) {
-    return exchange.reply(ResponseCode::kSystemError,
+    return exchange.reply(ResponseCode::kSystemError, Cause::kNotFound,
                           fmt::format("The stats <{}> <{}> not exist", name_text, key));
   }
   const StatsItem& item = context.stats.item(*name, key);

@@ -25,7 +25,9 @@ using protocol::ResponseCode;
 void on_heartbeat(BrokerContext& context, Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
   auto data = protocol::HeartbeatData::from_json(request.body);
-  if (!data) return exchange.reply(ResponseCode::kSystemError, data.error().message);
+  if (!data)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          data.error().message);
   const net::Connection& connection = exchange.connection();
   ClientChannel client{
       .session = std::make_shared<RemotingSession>(context, connection.id(), request.language),
@@ -55,7 +57,7 @@ void on_consumer_list(BrokerContext& context, Exchange& exchange,
                       const protocol::ConsumerGroupHeader& header) {
   const ConsumerGroup* group = context.clients->consumers(header.group);
   if (group == nullptr || group->channels.empty()) {
-    return exchange.reply(ResponseCode::kSystemError,
+    return exchange.reply(ResponseCode::kSystemError, Cause::kClientOffline,
                           fmt::format("no consumer for this group, {}", header.group));
   }
   protocol::ConsumerList list;
@@ -65,10 +67,13 @@ void on_consumer_list(BrokerContext& context, Exchange& exchange,
 
 void on_check_config(BrokerContext& context, Exchange& exchange) {
   const auto body = protocol::CheckClientRequest::from_json(exchange.request().body);
-  if (!body) return exchange.reply(ResponseCode::kSystemError, body.error().message);
+  if (!body)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          body.error().message);
   const auto& data = body->subscription_data;
   if (!data) {
-    return exchange.reply(ResponseCode::kSystemError, "the body has no subscriptionData");
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          "the body has no subscriptionData");
   }
   if (data->is_tag_type()) return exchange.reply(ResponseCode::kSuccess);
   const auto expression = parse_sql(context, *data);

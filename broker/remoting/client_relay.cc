@@ -32,12 +32,12 @@ void relay(BrokerContext& context, const LateReply& late, Command forward) {
   const ConsumerGroup* group = context.clients->consumers(group_name);
   const ClientChannel* channel = group != nullptr ? group->channel_of(client_id) : nullptr;
   if (channel == nullptr) {
-    return late.reply(ResponseCode::kSystemError,
+    return late.reply(ResponseCode::kSystemError, Cause::kClientOffline,
                       fmt::format("The Consumer <{}> <{}> not online", group_name, client_id));
   }
   if (channel->version < kVersionRelay) {
     return late.reply(
-        ResponseCode::kSystemError,
+        ResponseCode::kSystemError, Cause::kClientDoesNotAnswer,
         fmt::format("The Consumer <{}> Version <{}> too low to finish, please upgrade "
                     "it to V3_1_8_SNAPSHOT",
                     client_id, channel->version));
@@ -48,6 +48,7 @@ void relay(BrokerContext& context, const LateReply& late, Command forward) {
         if (answer) return late.reply(std::move(*answer));
         const bool timed_out = answer.error().code == ErrorCode::kTimeout;
         late.reply(timed_out ? ResponseCode::kConsumeMsgTimeout : ResponseCode::kSystemError,
+                   Cause::kClientDoesNotAnswer,
                    fmt::format("consumer {} {}: {}", who, timed_out ? "timeout" : "failed",
                                answer.error().message));
       });
@@ -76,16 +77,18 @@ void on_consume_directly(BrokerContext& context, Exchange& exchange,
   if (topic != nullptr) forward.with("topicSysFlag", topic->topic_sys_flag);
   if (group != nullptr) forward.with("groupSysFlag", group->group_sys_flag);
   const auto id = protocol::decode_message_id(header.message_id);
-  if (!id) return exchange.reply(ResponseCode::kSystemError, id.error().message);
+  if (!id)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, id.error().message);
   look_up(context.storage.log(), [&context, position = id->position, forward = std::move(forward),
                                   check = context.access->topic_check(exchange),
                                   late = exchange.late()](LogLookup& lookup) {
     const auto stored = lookup.record(position);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
-    if (!record) return late.reply(ResponseCode::kSystemError, record.error().message);
+    if (!record)
+      return late.reply(ResponseCode::kSystemError, Cause::kNoMessage, record.error().message);
     if (check && !check(record->topic, access::kSub)) {
-      return late.reply(ResponseCode::kNoPermission,
+      return late.reply(ResponseCode::kNoPermission, Cause::kNotAllowed,
                         "the message is of a topic that this user may not consume");
     }
     Command with_message = forward;
@@ -109,7 +112,7 @@ void on_consumer_status(BrokerContext& context, Exchange& exchange,
   const ConsumerGroup* group = context.clients->consumers(group_name);
   if (group == nullptr) {
     return exchange.reply(
-        ResponseCode::kSystemError,
+        ResponseCode::kSystemError, Cause::kClientOffline,
         fmt::format("No Any Consumer online in the consumer group: [{}]", group_name));
   }
   auto round = std::make_shared<StatusRound>(StatusRound{exchange.late(), {}, 0});
@@ -117,7 +120,7 @@ void on_consumer_status(BrokerContext& context, Exchange& exchange,
   for (const auto& [id, channel] : group->channels) {
     if (channel.version < kVersionStatus) {
       return exchange.reply(
-          ResponseCode::kSystemError,
+          ResponseCode::kSystemError, Cause::kClientDoesNotAnswer,
           fmt::format("the client does not support this feature. version={}", channel.version));
     }
     if (!wanted.empty() && wanted != channel.client_id) continue;

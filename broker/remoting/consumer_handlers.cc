@@ -32,7 +32,7 @@ void on_consumer_connections(BrokerContext& context, Exchange& exchange,
                              const protocol::ConsumerGroupHeader& header) {
   const ConsumerGroup* group = context.clients->consumers(header.group);
   if (group == nullptr) {
-    return exchange.reply(ResponseCode::kConsumerNotOnline,
+    return exchange.reply(ResponseCode::kConsumerNotOnline, Cause::kClientOffline,
                           fmt::format("the consumer group[{}] not online", header.group));
   }
   protocol::ConsumerConnection body;
@@ -50,7 +50,7 @@ void on_producer_connections(BrokerContext& context, Exchange& exchange,
                              const protocol::ProducerGroupHeader& header) {
   const ProducerGroup* group = context.clients->producers(header.group);
   if (group == nullptr) {
-    return exchange.reply(ResponseCode::kSystemError,
+    return exchange.reply(ResponseCode::kSystemError, Cause::kClientOffline,
                           fmt::format("the producer group[{}] not exist", header.group));
   }
   protocol::ProducerConnection body;

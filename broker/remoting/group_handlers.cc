@@ -22,13 +22,17 @@ using protocol::ResponseCode;
 
 void on_put_group(BrokerContext& context, Exchange& exchange) {
   auto group = protocol::SubscriptionGroupConfig::from_json(exchange.request().body);
-  if (!group) return exchange.reply(ResponseCode::kSystemError, group.error().message);
+  if (!group)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          group.error().message);
   put_groups(context, {*std::move(group)}, reply_later(exchange));
 }
 
 void on_put_group_list(BrokerContext& context, Exchange& exchange) {
   auto list = protocol::SubscriptionGroupList::from_json(exchange.request().body);
-  if (!list) return exchange.reply(ResponseCode::kSystemError, list.error().message);
+  if (!list)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          list.error().message);
   put_groups(context, std::move(list->configs), reply_later(exchange));
 }
 
@@ -52,7 +56,7 @@ void on_group_config(BrokerContext& context, Exchange& exchange,
                      const protocol::GroupHeader& header) {
   const auto* group = find_or_create_group(context, header.group);
   if (group == nullptr) {
-    return exchange.reply(ResponseCode::kSubscriptionGroupNotExist,
+    return exchange.reply(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                           fmt::format("No group in this broker. group: {}", header.group));
   }
   exchange.reply(body_response(group->to_json()));

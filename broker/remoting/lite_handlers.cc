@@ -16,6 +16,7 @@
 #include "broker/lite/lites.h"
 #include "broker/pop/pop_service.h"
 #include "broker/remoting/answers.h"
+#include "broker/remoting/pop_limits.h"
 #include "broker/remoting/remoting_session.h"
 
 namespace gantry::broker {
@@ -24,11 +25,7 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-constexpr std::int32_t kMessagesMax = 32;
 constexpr std::int32_t kListedMax = 10'000;
-constexpr std::int64_t kLateMs = 500;
-constexpr std::int64_t kInvisibleMaxMs = std::int64_t{1} << 42;
-constexpr std::int64_t kReviveQueueInOrder = 999;  // says that a receipt is from such a pop
 
 // How often each message has come before, in their order.
 std::string returns_of(const PopBatch& batch) {
@@ -44,7 +41,7 @@ std::string returns_of(const PopBatch& batch) {
   return text;
 }
 
-bool write(const LateReply& late, std::int64_t invisible_ms, const PopAnswer& answer) {
+bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopAnswer& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return false;
   static const PopBatch kNothing;
@@ -64,12 +61,14 @@ bool write(const LateReply& late, std::int64_t invisible_ms, const PopAnswer& an
 
 std::optional<Refusal> refuses_pop(const BrokerContext& context,
                                    const protocol::PopLiteHeader& header) {
-  if (context.clock.wall_ms() - header.born_ms - header.poll_ms > kLateMs) {
-    return Refusal{ResponseCode::kPollingTimeout, "the client has given up waiting for this"};
+  if (context.clock.wall_ms() - header.born_ms - header.poll_ms > kPopLateMs) {
+    return Refusal{ResponseCode::kPollingTimeout, Cause::kBusy,
+                   "the client has given up waiting for this"};
   }
-  if (header.messages_max < 1 || header.messages_max > kMessagesMax) {
-    return Refusal{ResponseCode::kInvalidParameter, fmt::format("maxMsgNum {}: 1 to {} is expected",
-                                                                header.messages_max, kMessagesMax)};
+  if (header.messages_max < 1 || header.messages_max > kPopMessagesMax) {
+    return Refusal{
+        ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+        fmt::format("maxMsgNum {}: 1 to {} is expected", header.messages_max, kPopMessagesMax)};
   }
   if (const auto topic = find_lite_parent(context, header.topic); !topic) return topic.error();
   if (const auto group = find_lite_group(context, header.group, header.topic); !group) {
@@ -78,7 +77,8 @@ std::optional<Refusal> refuses_pop(const BrokerContext& context,
   return std::nullopt;
 }
 
-void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopLiteHeader& header) {
+void on_lite_pop(BrokerContext& context, Exchange& exchange,
+                 const protocol::PopLiteHeader& header) {
   if (auto refusal = refuses_pop(context, header)) return reply(exchange, *std::move(refusal));
   const auto* const group = context.storage.proposals().find_group(header.group);
   context.lites->subscribing.note_alive({std::string(header.group), std::string(header.client_id)});
@@ -98,7 +98,7 @@ void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopLiteH
         {protocol::to_int(RequestCode::kPopLiteMessage), protocol::to_int(answer.code),
          answer.was_held, RpcLatency::Result::kSuccess},
         context.clock.steady_us() - began_us);
-    return write(late, invisible_ms, answer);
+    return write_lite_pop(late, invisible_ms, answer);
   };
   const auto accepted = context.pops->pop(std::move(request), {}, {}, popped);
   if (!accepted) reply(exchange, accepted.error());
@@ -106,10 +106,13 @@ void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopLiteH
 
 void on_subscribe(BrokerContext& context, Exchange& exchange) {
   if (exchange.request().body.empty()) {
-    return exchange.reply(ResponseCode::kIllegalOperation, "the request has no subscriptionSet");
+    return exchange.reply(ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
+                          "the request has no subscriptionSet");
   }
   const auto body = protocol::LiteSubscriptionRequest::from_json(exchange.request().body);
-  if (!body) return exchange.reply(ResponseCode::kSystemError, body.error().message);
+  if (!body)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          body.error().message);
   const auto session = std::make_shared<RemotingSession>(context, exchange.connection().id(),
                                                          exchange.request().language);
   context.lites->subscribing.change(body->subscriptions, session, reply_later(exchange));
@@ -165,10 +168,10 @@ void on_dispatch(BrokerContext& context, Exchange& exchange,
   exchange.reply(ResponseCode::kSuccess);
 }
 
-constexpr RequestTraits kTakes{
+constexpr RequestTraits kTakesLite{
     .decides = Decides::kLeader, .at_fast_port = false, .frequent = true, .needs = needs::consumes};
 constexpr auto kRows = std::to_array<Row>({
-    {RequestCode::kPopLiteMessage, typed<on_pop>, kTakes, true},
+    {RequestCode::kPopLiteMessage, typed<on_lite_pop>, kTakesLite, true},
     {RequestCode::kLiteSubscriptionCtl, on_subscribe, leader_serves(needs::subscribe_lites)},
     {RequestCode::kGetBrokerLiteInfo, on_broker_info, leader_serves(needs::cluster<access::kGet>)},
     {RequestCode::kGetParentTopicInfo, typed<on_parent_info>,

@@ -23,18 +23,21 @@ Result<QueuesOfClient> read_queues(const Exchange& exchange) {
 
 void on_lock(BrokerContext& context, Exchange& exchange) {
   const auto wanted = read_queues(exchange);
-  if (!wanted) return exchange.reply(ResponseCode::kSystemError, wanted.error().message);
-  lock_queues(context, *wanted, [late = exchange.late()](auto held) {
-    if (!held) return late.reply(held.error().code, std::move(held.error().remark));
-    protocol::LockBatchResponse body;
-    body.lock_ok_mq_set = *std::move(held);
+  if (!wanted)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          wanted.error().message);
+  lock_queues(context, *wanted, [late = exchange.late()](const auto& held) {
+    if (!held) return late.reply(response_of(held.error()));
+    const protocol::LockBatchResponse body{.lock_ok_mq_set = *held};
     late.reply(body_response(body.to_json()));
   });
 }
 
 void on_unlock(BrokerContext& context, Exchange& exchange) {
   const auto held = read_queues(exchange);
-  if (!held) return exchange.reply(ResponseCode::kSystemError, held.error().message);
+  if (!held)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          held.error().message);
   unlock_queues(context, *held, reply_later(exchange));
 }
 

@@ -34,7 +34,7 @@ void on_update_offset(BrokerContext& context, Exchange& exchange,
   auto committed = commit_offset(context, group_queue(header.of), QueueOffset(header.offset));
   if (!committed) return reply(exchange, std::move(committed).error());
   const bool reset = *committed == Committed::kResetMeanwhile;
-  exchange.reply(ResponseCode::kSuccess, reset ? "Offset has been previously reset" : "");
+  exchange.reply(rpc::success_with_remark(reset ? "Offset has been previously reset" : ""));
 }
 
 void on_max_offset(BrokerContext& context, Exchange& exchange,

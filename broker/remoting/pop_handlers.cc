@@ -12,6 +12,7 @@
 #include "broker/core/stats.h"
 #include "broker/pop/pop_service.h"
 #include "broker/remoting/answers.h"
+#include "broker/remoting/pop_limits.h"
 #include "protocol/lite.h"
 #include "protocol/pop_receipt.h"
 #include "state/name_rules.h"
@@ -22,13 +23,7 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-constexpr std::int32_t kMessagesMax = 32;
 constexpr std::size_t kAcksMax = 10'000;
-constexpr std::int64_t kLateMs = 500;
-constexpr std::int64_t kInvisibleMaxMs = std::int64_t{1} << 42;
-// Says which kind of pop a receipt is from.
-constexpr std::int64_t kReviveQueue = 0;
-constexpr std::int64_t kReviveQueueInOrder = 999;
 
 // --- taking --------------------------------------------------------------------------------------
 
@@ -87,7 +82,7 @@ struct Asked {
 };
 
 // The fields are there in every answer: without them, clients fail.
-bool write(const LateReply& late, const Asked& asked, const PopAnswer& answer) {
+bool write_pop(const LateReply& late, const Asked& asked, const PopAnswer& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return false;
   static const PopBatch kNothing;
@@ -112,23 +107,23 @@ bool write(const LateReply& late, const Asked& asked, const PopAnswer& answer) {
 
 // The client has given up waiting for it.
 bool too_late(const BrokerContext& context, const protocol::NotificationHeader& wanted) {
-  return context.clock.wall_ms() - wanted.born_ms - wanted.poll_ms > kLateMs;
+  return context.clock.wall_ms() - wanted.born_ms - wanted.poll_ms > kPopLateMs;
 }
 
 void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeader& header) {
   const std::string& address = context.config.broker_ip1;
   const protocol::NotificationHeader& wanted = header.wanted;
   if (too_late(context, wanted)) {
-    return exchange.reply(ResponseCode::kPollingTimeout,
+    return exchange.reply(ResponseCode::kPollingTimeout, Cause::kBusy,
                           fmt::format("the broker[{}] pop message is timeout too much", address));
   }
-  if (header.messages_max > kMessagesMax || header.messages_max < 1) {
+  if (header.messages_max > kPopMessagesMax || header.messages_max < 1) {
     return exchange.reply(
-        ResponseCode::kInvalidParameter,
+        ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
         header.messages_max < 1
             ? fmt::format("maxMsgNums {}: at least 1 is expected", header.messages_max)
             : fmt::format("the broker[{}] pop message's num is greater than {}", address,
-                          kMessagesMax));
+                          kPopMessagesMax));
   }
   PopRequest request = pop_request(wanted, exchange);
   request.messages_max = static_cast<std::uint32_t>(header.messages_max);
@@ -140,7 +135,7 @@ void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeade
     context.stats.rpc.record(
         {code, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
         context.clock.steady_us() - began_us);
-    return write(late, asked, answer);
+    return write_pop(late, asked, answer);
   };
   const auto accepted =
       context.pops->pop(std::move(request), wanted.expression_type, wanted.expression, popped);
@@ -167,12 +162,14 @@ void on_notification(BrokerContext& context, Exchange& exchange,
 void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHeader& header) {
   PopRequest request = pop_request(header.of, exchange);
   request.messages_max =
-      static_cast<std::uint32_t>(std::clamp(header.messages_max, 1, kMessagesMax));
+      static_cast<std::uint32_t>(std::clamp(header.messages_max, 1, kPopMessagesMax));
   request.only_asks = true;
   const auto accepted = context.pops->pop(
       std::move(request), {}, {}, [late = exchange.late()](const PopAnswer& answer) {
-        if (answer.batch != nullptr && answer.batch->messages > 0) return write(late, {}, answer);
-        late.reply(ResponseCode::kPullNotFound, "there is no message to look at");
+        if (answer.batch != nullptr && answer.batch->messages > 0)
+          return write_pop(late, {}, answer);
+        late.reply(ResponseCode::kPullNotFound, Cause::kNoMessage,
+                   "there is no message to look at");
         return true;
       });
   if (!accepted) reply(exchange, accepted.error());
@@ -193,19 +190,19 @@ std::optional<Refusal> check_queue(const BrokerContext& context, const state::Qu
   const std::string_view name = lite ? lite->topic : of.topic;
   const auto* topic = context.storage.proposals().find_topic(name);
   if (topic == nullptr) {
-    return Refusal{ResponseCode::kTopicNotExist,
+    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
                    fmt::format("topic[{}] not exist, apply first please!", name)};
   }
   const auto queue = queue_bounds(context, of.topic, of.queue_id);
   const std::int32_t queues = lite ? 1 : topic->read_queue_nums;
   if (of.queue_id < 0 || (of.queue_id >= queues && !queue)) {
-    return Refusal{ResponseCode::kMessageIllegal,
+    return Refusal{ResponseCode::kMessageIllegal, Cause::kNoQueue,
                    fmt::format("queueId[{}] is illegal, topic:[{}] topicConfig.readQueueNums:[{}]",
                                of.queue_id, of.topic, queues)};
   }
   const auto [min, max] = queue.value_or(QueueBounds{});
   if (offset >= min && offset < max) return std::nullopt;
-  return Refusal{ResponseCode::kNoMessage,
+  return Refusal{ResponseCode::kNoMessage, Cause::kBadOffset,
                  fmt::format("offset is illegal, key:{}@{}, commit:{}, store:{}~{}", of.topic,
                              of.queue_id, offset.v, min.v, max.v)};
 }
@@ -220,7 +217,9 @@ state::QueueKey queue_of(const protocol::AckHeader& header) {
 
 void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeader& header) {
   const auto receipt = protocol::PopReceipt::parse(header.receipt);
-  if (!receipt) return exchange.reply(ResponseCode::kInvalidParameter, receipt.error().message);
+  if (!receipt)
+    return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadReceipt,
+                          receipt.error().message);
   const state::QueueKey of = queue_of(header);
   const QueueOffset offset(header.offset);
   if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
@@ -229,15 +228,20 @@ void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeade
 
 void on_batch_ack(BrokerContext& context, Exchange& exchange) {
   if (exchange.request().body.empty()) {
-    return exchange.reply(ResponseCode::kNoMessage, "the request names no messages");
+    return exchange.reply(ResponseCode::kNoMessage, Cause::kMalformedRequest,
+                          "the request names no messages");
   }
   const auto body = protocol::BatchAckRequest::from_json(exchange.request().body);
-  if (!body) return exchange.reply(ResponseCode::kSystemError, body.error().message);
+  if (!body)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          body.error().message);
   std::vector<PopService::Finished> all;
   std::size_t messages = 0;
   for (const protocol::BatchAck& ack : body->acks) {
     const auto offsets = ack.offsets();
-    if (!offsets) return exchange.reply(ResponseCode::kInvalidParameter, offsets.error().message);
+    if (!offsets)
+      return exchange.reply(ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+                            offsets.error().message);
     std::string topic = ack.retry == "1" ? state::pop_retry_topic(ack.consumer_group, ack.topic)
                         : ack.retry == "2"
                             ? state::pop_retry_topic_v2(ack.consumer_group, ack.topic)
@@ -249,7 +253,7 @@ void on_batch_ack(BrokerContext& context, Exchange& exchange) {
     messages += offsets->size();
     if (messages > kAcksMax) {
       return exchange.reply(
-          ResponseCode::kInvalidParameter,
+          ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
           fmt::format("at most {} messages are acknowledged at a time", kAcksMax));
     }
     all.push_back(std::move(finished));
@@ -260,7 +264,9 @@ void on_batch_ack(BrokerContext& context, Exchange& exchange) {
 void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
                               const protocol::ChangeInvisibleTimeHeader& header) {
   const auto receipt = protocol::PopReceipt::parse(header.ack.receipt);
-  if (!receipt) return exchange.reply(ResponseCode::kInvalidParameter, receipt.error().message);
+  if (!receipt)
+    return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadReceipt,
+                          receipt.error().message);
   const state::QueueKey of = queue_of(header.ack);
   const QueueOffset offset(header.ack.offset);
   if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
@@ -270,7 +276,7 @@ void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
       of, {offset, receipt->popped_ms}, invisible_ms, header.suspend,
       [late = exchange.late(), invisible_ms,
        revive_queue = receipt->revive_queue_id](std::expected<std::int64_t, Refusal> popped_ms) {
-        if (!popped_ms) return late.reply(popped_ms.error().code, popped_ms.error().remark);
+        if (!popped_ms) return late.reply(response_of(popped_ms.error()));
         late.reply(body_response({})
                        .with("popTime", *popped_ms)
                        .with("invisibleTime", invisible_ms)

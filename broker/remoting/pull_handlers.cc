@@ -6,6 +6,7 @@
 #include "broker/core/requests.h"
 #include "broker/core/stats.h"
 #include "broker/pull/pull_service.h"
+#include "broker/remoting/answers.h"
 #include "protocol/request_headers.h"
 
 namespace gantry::broker {
@@ -36,7 +37,7 @@ PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exc
           .can_go_away = request.version > kVersionBeforeGoAway};
 }
 
-void write(const LateReply& late, const PullAnswer& answer) {
+void write_pull(const LateReply& late, const PullAnswer& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return;
   std::string& out = connection->output();
@@ -60,14 +61,15 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
         {code, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
         context.clock.steady_us() - began_us);
     if (answer.code == ResponseCode::kGoAway) {
-      return late.reply(answer.code, "another member leads, at the leader's address");
+      return late.reply(answer.code, Cause::kNoLeader,
+                        "another member leads, at the leader's address");
     }
-    write(late, answer);
+    write_pull(late, answer);
   };
   const auto accepted = context.pulls->pull(pull_request(header, exchange), pulled);
   if (accepted) return;
   const PullRefusal& refusal = accepted.error();
-  protocol::Command response = rpc::response(refusal.code, refusal.remark);
+  protocol::Command response = response_of(refusal);
   if (refusal.forbidden != Forbidden::kNothing) {
     response.with("forbiddenType", static_cast<std::int64_t>(refusal.forbidden));
   }

@@ -22,7 +22,7 @@ using protocol::ResponseCode;
 
 void answer(const rpc::LateReply& late, const FoundMessages& found) {
   protocol::Command response =
-      found.records.empty() ? rpc::response(ResponseCode::kQueryNotFound,
+      found.records.empty() ? rpc::response(ResponseCode::kQueryNotFound, Cause::kNoMessage,
                                             "can not find message, maybe time range not correct")
                             : body_response(found.records);
   late.reply(std::move(response)
@@ -40,7 +40,9 @@ void on_query(BrokerContext& context, Exchange& exchange,
   LogPosition below = store::kLogPositionMax;
   if (!header.last_key.empty()) {
     const auto last = protocol::parse_last_key(header.last_key, {header.topic, type, header.key});
-    if (!last) return exchange.reply(ResponseCode::kQueryNotFound, last.error().message);
+    if (!last)
+      return exchange.reply(ResponseCode::kQueryNotFound, Cause::kMalformedRequest,
+                            last.error().message);
     below = *last;
   }
   const std::int32_t wanted =
@@ -84,7 +86,7 @@ void on_view(BrokerContext& context, Exchange& exchange,
         if (record && (topic.empty() || is_of_topic(*record, topic))) {
           return late.reply(body_response(*record));
         }
-        late.reply(ResponseCode::kSystemError,
+        late.reply(ResponseCode::kSystemError, Cause::kNoMessage,
                    fmt::format("can not find message by the offset, {}", position.v));
       });
 }
@@ -95,8 +97,8 @@ void on_query_queue(BrokerContext& context, Exchange& exchange,
   auto contents = queue_contents(context, topic, queue_id, QueueOffset(index), count, group);
   if (!contents) return reply(exchange, std::move(contents).error());
   if (contents->queue_data.empty()) {
-    return exchange.reply(ResponseCode::kSuccess,
-                          fmt::format("Index {} of {}@{} is not exist!", index, queue_id, topic));
+    return exchange.reply(rpc::success_with_remark(
+        fmt::format("Index {} of {}@{} is not exist!", index, queue_id, topic)));
   }
   exchange.reply(body_response(contents->to_json()));
 }

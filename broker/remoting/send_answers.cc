@@ -111,7 +111,7 @@ void SendAnswers::refuse_waiting(std::string_view why) {
     net::Connection* connection = context_.connections.find(answer.connection);
     if (connection == nullptr || answer.flush_timeout_sent) continue;
     protocol::Command response =
-        rpc::response(ResponseCode::kServiceNotAvailable, std::string(why));
+        rpc::response(ResponseCode::kServiceNotAvailable, Cause::kMaybeStored, std::string(why));
     response.opaque = answer.opaque;
     connection->send(response);
   }

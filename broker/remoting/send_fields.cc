@@ -57,7 +57,7 @@ bool number(std::string_view text, T& out) {
   return error == std::errc{} && end == text.data() + text.size();
 }
 
-bool assign(SendRequest& r, Field field, std::string_view value) {
+bool set_field(SendRequest& r, Field field, std::string_view value) {
   switch (field) {
     case kProducerGroup:
       r.producer_group = value;
@@ -110,7 +110,7 @@ Result<SendRequest> read_send(const protocol::CommandView& request) {
   for (const protocol::ExtField& ext : request.ext.all()) {
     const Field field = field_of(ext.key, letters);
     if (field == kUnknown) continue;
-    if (!assign(r, field, ext.value)) {
+    if (!set_field(r, field, ext.value)) {
       return make_error(
           ErrorCode::kInvalidArgument,
           fmt::format("header field <{}> is not a number: '{}'", kNames[field], ext.value));

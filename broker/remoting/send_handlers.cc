@@ -45,7 +45,7 @@ constexpr auto kRows = std::to_array<Row>({
 std::span<const Row> send_requests() { return kRows; }
 
 void SendHandlers::refuse(Exchange& exchange, Refusal refusal) const {
-  exchange.reply(rpc::response(refusal.code, std::move(refusal.remark))
+  exchange.reply(response_of(std::move(refusal))
                      .with("MSG_REGION", context_.config.region_id)
                      .with("TRACE_ON", context_.config.trace_on ? "true" : "false"));
 }
@@ -66,7 +66,9 @@ const protocol::RecordHost& SendHandlers::born_host(const Exchange& exchange) {
 
 void SendHandlers::on_send(Exchange& exchange) {
   auto send = read_send(exchange.request());
-  if (!send) return refuse(exchange, {ResponseCode::kSystemError, send.error().message});
+  if (!send)
+    return refuse(exchange,
+                  {ResponseCode::kSystemError, Cause::kMalformedRequest, send.error().message});
   send->born_host = born_host(exchange);
   auto sent = context_.sender->send(*send);
   if (!sent) return refuse(exchange, std::move(sent).error());
@@ -75,12 +77,13 @@ void SendHandlers::on_send(Exchange& exchange) {
 
 void SendHandlers::on_reply(Exchange& exchange) {
   auto reply = read_send(exchange.request());
-  if (!reply) return exchange.reply(ResponseCode::kSystemError, reply.error().message);
+  if (!reply)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          reply.error().message);
   reply->born_host = born_host(exchange);
   send_reply(context_, *reply, [late = exchange.late()](ReplySent sent) mutable {
-    protocol::Command answer = sent.undelivered
-                                   ? rpc::response(sent.undelivered->code, sent.undelivered->remark)
-                                   : body_response({});
+    protocol::Command answer =
+        sent.undelivered ? response_of(*sent.undelivered) : body_response({});
     late.reply(std::move(answer)
                    .with("msgId", sent.message_id)
                    .with("queueId", sent.queue_id)
@@ -90,7 +93,9 @@ void SendHandlers::on_reply(Exchange& exchange) {
 
 void SendHandlers::on_send_back(Exchange& exchange) {
   const auto header = protocol::read_fields<protocol::SendBackHeader>(exchange.request());
-  if (!header) return exchange.reply(ResponseCode::kSystemError, header.error().message);
+  if (!header)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          header.error().message);
   GivenBack message{.group = std::string(header->group),
                     .position = LogPosition(header->position),
                     .delay_level = header->delay_level,

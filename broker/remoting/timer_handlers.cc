@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/core/requests.h"
+#include "broker/remoting/answers.h"
 #include "broker/schedule/timer_delivery.h"
 #include "broker/schedule/timer_recall.h"
 
@@ -20,7 +21,7 @@ void on_checkpoint(BrokerContext& context, Exchange& exchange) {
 void on_metrics(BrokerContext& context, Exchange& exchange) {
   context.timers->census().ask([late = exchange.late()](const auto& metrics) {
     if (metrics) return late.reply(body_response(metrics->to_json()));
-    late.reply(metrics.error().code, metrics.error().remark);
+    late.reply(response_of(metrics.error()));
   });
 }
 
@@ -28,7 +29,7 @@ void on_recall(BrokerContext& context, Exchange& exchange, const protocol::Recal
   recall_timer(context, header.topic, header.handle,
                [late = exchange.late()](std::expected<std::string, Refusal> recalled) mutable {
                  if (recalled) return late.reply(body_response({}).with("msgId", *recalled));
-                 late.reply(recalled.error().code, std::move(recalled.error().remark));
+                 late.reply(response_of(std::move(recalled.error())));
                });
 }
 

@@ -21,7 +21,9 @@ using protocol::ResponseCode;
 void on_create_topic(BrokerContext& context, Exchange& exchange,
                      const protocol::CreateTopicHeader& header) {
   const auto filter = protocol::topic_filter_type_from_name(header.filter_type);
-  if (!filter) return exchange.reply(ResponseCode::kSystemError, filter.error().message);
+  if (!filter)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          filter.error().message);
   protocol::TopicConfig config;
   config.topic_name = header.topic;
   config.read_queue_nums = header.read_queue_nums;
@@ -35,7 +37,9 @@ void on_create_topic(BrokerContext& context, Exchange& exchange,
 
 void on_create_topic_list(BrokerContext& context, Exchange& exchange) {
   auto list = protocol::TopicConfigList::from_json(exchange.request().body);
-  if (!list) return exchange.reply(ResponseCode::kSystemError, list.error().message);
+  if (!list)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          list.error().message);
   std::vector<TopicChange> changes;
   for (protocol::TopicConfig& config : list->configs) {
     std::string attributes = state::attribute_text(config.attributes);
@@ -63,7 +67,7 @@ void on_topic_config(BrokerContext& context, Exchange& exchange,
                      const protocol::TopicHeader& header) {
   const auto* config = context.storage.proposals().find_topic(header.topic);
   if (config == nullptr) {
-    return exchange.reply(ResponseCode::kTopicNotExist,
+    return exchange.reply(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                           fmt::format("No topic in this broker. topic: {}", header.topic));
   }
   exchange.reply(body_response(config->to_json()));

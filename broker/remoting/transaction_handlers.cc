@@ -36,7 +36,7 @@ void on_end(BrokerContext& context, Exchange& exchange,
       request.how = TransactionEnd::kRollback;
       break;
     default:
-      return exchange.reply(ResponseCode::kSystemError,
+      return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                             fmt::format("commitOrRollback field wrong: {}", header.how));
   }
   context.transactions->end(std::move(request), reply_later(exchange));
@@ -46,7 +46,7 @@ void on_resume(BrokerContext& context, Exchange& exchange,
                const protocol::ResumeTransactionHeader& header) {
   const auto id = protocol::decode_message_id(header.message_id);
   if (!id) {
-    return exchange.reply(ResponseCode::kSystemError,
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           fmt::format("msgId {} is no offset id of a message", header.message_id));
   }
   context.transactions->resume(id->position, context.access->topic_check(exchange),

@@ -24,7 +24,9 @@ template <ChangeUser Change>
 void on_change_user(BrokerContext& context, Exchange& exchange,
                     const protocol::UserHeader& header) {
   auto user = protocol::UserInfo::from_json(exchange.request().body);
-  if (!user) return exchange.reply(ResponseCode::kSystemError, user.error().message);
+  if (!user)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          user.error().message);
   user->username = header.name;
   Change(context, *user, by_super(context, exchange), reply_later(exchange));
 }
@@ -36,7 +38,8 @@ void on_delete_user(BrokerContext& context, Exchange& exchange,
 
 void on_get_user(BrokerContext& context, Exchange& exchange, const protocol::UserHeader& header) {
   if (header.name.empty()) {
-    return exchange.reply(ResponseCode::kInvalidParameter, "the username is blank");
+    return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
+                          "the username is blank");
   }
   for (const protocol::UserInfo& user : users(context, header.name, by_super(context, exchange))) {
     if (user.username == header.name) return exchange.reply(body_response(user.to_json()));
@@ -53,7 +56,9 @@ void on_list_users(BrokerContext& context, Exchange& exchange,
 void on_put_rules(BrokerContext& context, Exchange& exchange,
                   const protocol::SubjectHeader& header) {
   auto acl = protocol::AclInfo::from_json(exchange.request().body);
-  if (!acl) return exchange.reply(ResponseCode::kSystemError, acl.error().message);
+  if (!acl)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          acl.error().message);
   if (acl->subject.empty()) acl->subject = header.subject;
   put_rules(context, *acl, reply_later(exchange));
 }

@@ -20,7 +20,8 @@ constexpr std::int64_t kEntriesAtOnce = 1024;  // most of them may have been del
 }  // namespace
 
 void TimerCensus::begin() {
-  answer(refuse(ResponseCode::kServiceNotAvailable, "the leader has changed, ask again"));
+  answer(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                "the leader has changed, ask again"));
   metrics_ = {};
   next_ = QueueOffset(0);
   counted_below_ = LogPosition(0);
@@ -30,7 +31,7 @@ void TimerCensus::begin() {
 
 void TimerCensus::ask(Done done) {
   if (!timers_.delivers()) {
-    return done(refuse(ResponseCode::kServiceNotAvailable,
+    return done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
                        "only the leader knows which messages wait for their time"));
   }
   if (complete_) return done(metrics_);
@@ -49,12 +50,15 @@ void TimerCensus::read_on() {
 
 void TimerCensus::read_piece(LogLookup& lookup) {
   if (!timers_.delivers()) {
-    return answer(refuse(ResponseCode::kServiceNotAvailable, "the leader has changed, ask again"));
+    return answer(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                         "the leader has changed, ask again"));
   }
   const QueueOffset before = next_;
   const auto piece =
       timers_.next_stored(next_, store::kLogPositionMax, kRecordsAtOnce, kEntriesAtOnce);
-  if (!piece) return answer(refuse(ResponseCode::kSystemError, piece.error().message));
+  if (!piece)
+    return answer(
+        refuse(ResponseCode::kSystemError, cause_of(piece.error()), piece.error().message));
   std::vector<std::string> topics;
   for (const StoredTimer& stored : *piece) {
     const std::string bytes = lookup.record(stored.timer.key.position).value_or("");

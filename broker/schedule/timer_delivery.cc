@@ -25,8 +25,8 @@ using std::chrono::milliseconds;
 using storage::TimerEntry;
 
 constexpr Logger kLog("schedule");
-constexpr int kDeliveriesPerRun = 512;
-constexpr milliseconds kRetryAfter{200};
+constexpr int kTimersPerRun = 512;
+constexpr milliseconds kRetryTimersAfter{200};
 constexpr std::int64_t kWaitMaxMs = 1000;  // a machine that was suspended looks again soon
 constexpr std::int32_t kTimerQueue = 0;    // the only one of the timer topic
 constexpr std::size_t kMovesAtOnce = 64;
@@ -109,7 +109,7 @@ Scheduler::Source::Next TimerDelivery::run() {
     uncommitted_from_ms_ = std::min(uncommitted_from_ms_, out_ms);
     return true;
   });
-  for (int i = 0; i < kDeliveriesPerRun; ++i) {
+  for (int i = 0; i < kTimersPerRun; ++i) {
     if (const auto wait = take_first()) return wait->next;
   }
   armed_for_ms_ = 0;
@@ -132,7 +132,7 @@ TimerDelivery::Wait TimerDelivery::wait_for_part() {
   const auto filled = window_.fill(context_.storage.state().timers());
   if (filled) return {kAtOnce};
   kLog.error("reading the index of timers failed: {}", filled.error().message);
-  return {kRetryAfter};
+  return {kRetryTimersAfter};
 }
 
 std::optional<TimerDelivery::Wait> TimerDelivery::take_first() {
@@ -209,7 +209,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
     if (const auto appended = context_.appender->append(message); !appended) {
       static RateLimit limit(10000);
       kLog.warn(limit, "delivering messages that are due waits: {}", appended.error().message);
-      return Wait{kRetryAfter};
+      return Wait{kRetryTimersAfter};
     }
     ++counts_[std::string(target->topic)].delivered;
   }

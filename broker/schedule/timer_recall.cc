@@ -24,16 +24,18 @@ std::int64_t out_ms_of(const protocol::RecallHandle& handle) { return handle.del
 std::optional<Refusal> refuses_all(const BrokerContext& context, std::string_view topic) {
   const config::BrokerConfig& config = context.config;
   if (!config.recall_message_enable) {
-    return Refusal{ResponseCode::kNoPermission, "recall failed, operation is forbidden"};
+    return Refusal{ResponseCode::kNoPermission, Cause::kSwitchedOff,
+                   "recall failed, operation is forbidden"};
   }
   if (context.refuses_messages ||
       context.clock.wall_ms() < config.start_accept_send_request_time_stamp ||
       (config.broker_permission & protocol::kPermWrite) == 0) {
     return Refusal{ResponseCode::kServiceNotAvailable,
+                   context.refuses_messages ? Cause::kNotServing : Cause::kNotWritable,
                    "recall failed, broker service not available"};
   }
   if (context.storage.proposals().find_topic(std::string(topic)) == nullptr) {
-    return Refusal{ResponseCode::kTopicNotExist,
+    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
                    fmt::format("recall failed, the topic[{}] not exist", topic)};
   }
   return std::nullopt;
@@ -43,7 +45,8 @@ std::expected<protocol::RecallHandle, Refusal> read_handle(const BrokerContext& 
                                                            std::string_view topic,
                                                            std::string_view text) {
   const auto refuse_it = [](std::string_view why) {
-    return refuse(ResponseCode::kIllegalOperation, fmt::format("recall failed, {}", why));
+    return refuse(ResponseCode::kIllegalOperation, Cause::kNotRecalled,
+                  fmt::format("recall failed, {}", why));
   };
   auto handle = protocol::decode_recall_handle(text);
   if (!handle) return refuse_it(handle.error().message);
@@ -80,7 +83,8 @@ void recall_timer(BrokerContext& context, std::string_view topic, std::string_vi
       appended->end, [done = std::move(done), key = std::move(handle->unique_key)](
                          MessageAppender::Outcome outcome) mutable {
         if (outcome != MessageAppender::Outcome::kStopped) return done(std::move(key));
-        done(refuse(ResponseCode::kServiceNotAvailable, "recall failed, the broker is stopping"));
+        done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                    "recall failed, the broker is stopping"));
       });
 }
 

@@ -16,7 +16,7 @@ using protocol::ResponseCode;
 constexpr std::int64_t kMsPerSecond = 1000;
 
 // A time far away rather than an overflow.
-std::optional<std::int64_t> milliseconds(std::string_view text, std::int64_t unit_ms) {
+std::optional<std::int64_t> parse_ms(std::string_view text, std::int64_t unit_ms) {
   std::int64_t value = 0;
   const char* const end = text.data() + text.size();
   const auto [rest, error] = std::from_chars(text.data(), end, value);
@@ -36,21 +36,21 @@ std::int64_t timer_out_ms(const config::BrokerConfig& config, std::int64_t deliv
 std::expected<std::int64_t, Refusal> wait_ms(const config::BrokerConfig& config,
                                              const TimerProperties& timer, std::int64_t wall_ms) {
   if (!config.timer_wheel_enable) {
-    return refuse(ResponseCode::kSystemError,
+    return refuse(ResponseCode::kSystemError, Cause::kSwitchedOff,
                   "accurate timer message is not enabled, timerWheelEnable is false");
   }
   std::optional<std::int64_t> wait;
   if (!timer.delay_sec.empty()) {
-    wait = milliseconds(timer.delay_sec, kMsPerSecond);
+    wait = parse_ms(timer.delay_sec, kMsPerSecond);
   } else if (!timer.delay_ms.empty()) {
-    wait = milliseconds(timer.delay_ms, 1);
-  } else if ((wait = milliseconds(timer.deliver_ms, 1))) {
+    wait = parse_ms(timer.delay_ms, 1);
+  } else if ((wait = parse_ms(timer.deliver_ms, 1))) {
     *wait -= wall_ms;
   }
   if (wait && *wait <= config.timer_max_delay_sec * kMsPerSecond) {
     return std::max<std::int64_t>(*wait, 0);
   }
-  return refuse(ResponseCode::kMessageIllegal,
+  return refuse(ResponseCode::kMessageIllegal, Cause::kBadDeliveryTime,
                 fmt::format("timer message illegal, the delay time should be a number and not be "
                             "bigger than the max delay {}ms (timerMaxDelaySec)",
                             config.timer_max_delay_sec * kMsPerSecond));

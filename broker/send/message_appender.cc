@@ -28,22 +28,23 @@ Refusal put_failure(const Error& error) {
   using protocol::ResponseCode;
   switch (error.code) {
     case ErrorCode::kInvalidArgument:
-      return {ResponseCode::kMessageIllegal,
+      return {ResponseCode::kMessageIllegal, Cause::kMessageTooLarge,
               "the message is illegal, maybe msg body or properties length not matched. msg body "
               "length limit 4M, msg properties length limit 32k: " +
                   error.message};
     case ErrorCode::kDiskFull:
-      return {ResponseCode::kServiceNotAvailable,
+      return {ResponseCode::kServiceNotAvailable, Cause::kDiskFull,
               "service not available now. It may be caused by one of the following reasons: the "
               "broker's disk is full: " +
                   error.message};
     case ErrorCode::kBusy:
-      return {ResponseCode::kSystemBusy,
+      return {ResponseCode::kSystemBusy, Cause::kBusy,
               "[PC_SYNCHRONIZED]broker busy, start flow control for a while: " + error.message};
     case ErrorCode::kUnavailable:
-      return {ResponseCode::kServiceNotAvailable, "service not available now: " + error.message};
+      return {ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+              "service not available now: " + error.message};
     default:
-      return {ResponseCode::kSystemError, error.message};
+      return {ResponseCode::kSystemError, cause_of(error), error.message};
   }
 }
 

@@ -42,12 +42,12 @@ protocol::Properties properties_of(const protocol::RecordView& record) {
 std::expected<MessageReturns::Rules, Refusal> MessageReturns::rules_for(const GivenBack& message) {
   const auto* config = find_or_create_group(context_, message.group);
   if (config == nullptr) {
-    return refuse(ResponseCode::kSubscriptionGroupNotExist,
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("subscription group not exist, {}", message.group));
   }
   if ((context_.config.broker_permission & protocol::kPermWrite) == 0) {
     return refuse(
-        ResponseCode::kNoPermission,
+        ResponseCode::kNoPermission, Cause::kNotWritable,
         fmt::format("the broker[{}] sending message is forbidden", context_.config.broker_ip1));
   }
   const bool popped = !message.popped_topic.empty();
@@ -60,10 +60,11 @@ std::expected<MessageReturns::Rules, Refusal> MessageReturns::rules_for(const Gi
       popped ? topics_.pop_retry_topic(message.group, message.popped_topic)
              : topics_.retry_topic(message.group, rules.queues, message.unit_mode);
   if (topic == nullptr) {
-    return refuse(ResponseCode::kSystemError, fmt::format("topic[{}] not exist", rules.topic));
+    return refuse(ResponseCode::kSystemError, Cause::kNoTopic,
+                  fmt::format("topic[{}] not exist", rules.topic));
   }
   if ((topic->perm & protocol::kPermWrite) == 0) {
-    return refuse(ResponseCode::kNoPermission,
+    return refuse(ResponseCode::kNoPermission, Cause::kNotWritable,
                   fmt::format("the topic[{}] sending message is forbidden", topic->topic_name));
   }
   return rules;
@@ -92,11 +93,11 @@ void MessageReturns::read_and_store(GivenBack message, Rules rules, WhenDone don
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
     if (record && message.check && !message.check(record->topic, access::kSub)) {
-      return done(Refusal{ResponseCode::kNoPermission,
+      return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
                           "the message is of a topic that this user may not consume"});
     }
     if (record) return store(message, rules, *record, std::move(done));
-    done(Refusal{ResponseCode::kSystemError,
+    done(Refusal{ResponseCode::kSystemError, Cause::kNoMessage,
                  fmt::format("look message by offset failed, {}", message.position.v)});
   });
 }
@@ -110,7 +111,7 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
   if (dead) {
     const protocol::TopicConfig* dlq = topics_.dlq_topic(message.group);
     if (dlq == nullptr) {
-      return done(Refusal{ResponseCode::kSystemError,
+      return done(Refusal{ResponseCode::kSystemError, Cause::kNoTopic,
                           fmt::format("topic[{}] not exist", state::dlq_topic(message.group))});
     }
     topic = dlq->topic_name;
@@ -133,16 +134,18 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
   again.properties = text;
   ++again.reconsume_times;
   const auto appended = context_.appender->append(again);
-  if (!appended) return done(Refusal{ResponseCode::kSystemError, appended.error().message});
+  if (!appended)
+    return done(
+        Refusal{ResponseCode::kSystemError, cause_of(appended.error()), appended.error().message});
   GroupTopicStats& stats = context_.stats.group_topic(record.topic, message.group);
   ++stats.send_back_messages;
   if (dead) ++stats.dead_letters;
   context_.appender->when_committed(
       appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
         if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
-        done(Refusal{ResponseCode::kSystemError, outcome == MessageAppender::Outcome::kFlushTimeout
-                                                     ? "FLUSH_DISK_TIMEOUT"
-                                                     : "SERVICE_NOT_AVAILABLE"});
+        done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
+                     outcome == MessageAppender::Outcome::kFlushTimeout ? "FLUSH_DISK_TIMEOUT"
+                                                                        : "SERVICE_NOT_AVAILABLE"});
       });
 }
 

@@ -56,11 +56,11 @@ std::int32_t MessageSender::choose_queue(const SendRequest& send,
 std::optional<Refusal> MessageSender::refuses_all() const {
   const std::int64_t gate = context_.config.start_accept_send_request_time_stamp;
   if (gate > 0 && context_.clock.wall_ms() < gate) {
-    return Refusal{ResponseCode::kSystemError,
+    return Refusal{ResponseCode::kSystemError, Cause::kNotWritable,
                    fmt::format("broker unable to service, until {}", gate)};
   }
   if (context_.refuses_messages) {
-    return Refusal{ResponseCode::kServiceNotAvailable,
+    return Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,
                    "service not available now: this broker is in maintenance"};
   }
   return std::nullopt;
@@ -74,16 +74,16 @@ std::expected<Sent, Refusal> MessageSender::send(const SendRequest& send) {
   const protocol::TopicConfig& config = **topic;
   if (config.order && (context_.config.broker_permission & protocol::kPermWrite) == 0) {
     return refuse(
-        ResponseCode::kNoPermission,
+        ResponseCode::kNoPermission, Cause::kNotWritable,
         fmt::format("the broker[{}] sending message is forbidden", context_.config.broker_ip1));
   }
   if (send.queue_id >= std::max(config.write_queue_nums, config.read_queue_nums)) {
-    return refuse(ResponseCode::kInvalidParameter,
+    return refuse(ResponseCode::kInvalidParameter, Cause::kNoQueue,
                   fmt::format("request queueId[{}] is illegal, {} Producer: {}", send.queue_id,
                               config.to_json(), send.born_host.text()));
   }
   if (static_cast<std::int64_t>(send.body.size()) > context_.config.max_message_size) {
-    return refuse(ResponseCode::kMessageIllegal,
+    return refuse(ResponseCode::kMessageIllegal, Cause::kMessageTooLarge,
                   fmt::format("the message is illegal, maybe msg body or properties length not "
                               "matched. msg body of {} bytes, limit {}",
                               send.body.size(), context_.config.max_message_size));
@@ -95,7 +95,7 @@ std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
   const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
   const auto* config = find_or_create_group(context_, group);
   if (config == nullptr) {
-    return refuse(ResponseCode::kSubscriptionGroupNotExist,
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("subscription group not exist, {}", group));
   }
   if (send.reconsume_times <= send.max_reconsume_times.value_or(config->retry_max_times) &&
@@ -104,7 +104,8 @@ std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
   }
   const protocol::TopicConfig* dlq = topics_.dlq_topic(group);
   if (dlq == nullptr) {
-    return refuse(ResponseCode::kSystemError, "dead letter topic cannot be created");
+    return refuse(ResponseCode::kSystemError, Cause::kNoTopic,
+                  "dead letter topic cannot be created");
   }
   dlq_topic_ = dlq->topic_name;
   return true;
@@ -112,21 +113,21 @@ std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
 
 std::optional<Refusal> MessageSender::refuses_half() const {
   if (context_.config.reject_transaction_message) {
-    return Refusal{ResponseCode::kNoPermission,
+    return Refusal{ResponseCode::kNoPermission, Cause::kSwitchedOff,
                    fmt::format("the broker[{}] sending transaction message is forbidden",
                                context_.config.broker_ip1)};
   }
   const std::int32_t level = context_.storage.proposals().feature_level();
   if (level < state::kTransactionsLevel) {
     return Refusal{
-        ResponseCode::kSystemError,
+        ResponseCode::kSystemError, Cause::kOldMember,
         fmt::format("transactional messages need feature level {}, the broker set is at level "
                     "{}: a member runs an older release or is not connected",
                     state::kTransactionsLevel, level)};
   }
   if (context_.storage.state().transactions().all().size() >= open_transactions_max_) {
     return Refusal{
-        ResponseCode::kSystemBusy,
+        ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
         fmt::format("{} transactions are open, more are not taken", open_transactions_max_)};
   }
   return std::nullopt;
@@ -136,21 +137,21 @@ std::optional<Refusal> MessageSender::refuses_lite(std::string_view topic,
                                                    std::string_view lite) const {
   if (!protocol::is_valid_lite_name(lite)) {
     return Refusal{
-        ResponseCode::kMessageIllegal,
+        ResponseCode::kMessageIllegal, Cause::kBadName,
         fmt::format("__LITE_TOPIC '{}': 1 to {} letters, digits, '-' and '_' are expected",
                     lite.substr(0, 200), protocol::kLiteNameBytesMax)};
   }
   const std::int32_t level = context_.storage.proposals().feature_level();
   if (level < state::kLiteLevel) {
     return Refusal{
-        ResponseCode::kSystemError,
+        ResponseCode::kSystemError, Cause::kOldMember,
         fmt::format("lite topics need feature level {}, the broker set is at level {}: a "
                     "member runs an older release or is not connected",
                     state::kLiteLevel, level)};
   }
   const state::LiteTable& lites = context_.storage.state().lites();
   if (lites.size() < lites_max_ || lites.find(topic, lite) != nullptr) return std::nullopt;
-  return Refusal{ResponseCode::kLmqQuotaExceeded,
+  return Refusal{ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
                  fmt::format("there are {} lite topics, more do not fit into the memory of this "
                              "broker; see lite.topic.expiration",
                              lites.size())};
@@ -166,7 +167,7 @@ std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
   const std::int32_t level = context_.storage.proposals().feature_level();
   if (level >= state::kTimersLevel) return context_.timers->out_ms_in(*wait);
   return refuse(
-      ResponseCode::kSystemError,
+      ResponseCode::kSystemError, Cause::kOldMember,
       fmt::format("messages with a delivery time need feature level {}, the broker set is "
                   "at level {}: a member runs an older release or is not connected",
                   state::kTimersLevel, level));
@@ -203,7 +204,7 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
   if (half) {
     if (auto refusal = refuses_half()) return std::unexpected(*std::move(refusal));
     if (properties.timer.waits()) {
-      return refuse(ResponseCode::kMessageIllegal,
+      return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
                     "a message of a transaction cannot have a delivery time of its own (TIMER_*)");
     }
   }
@@ -251,15 +252,16 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
 std::expected<Sent, Refusal> MessageSender::send_batch(const SendRequest& send,
                                                        const protocol::TopicConfig& topic) {
   if (send.topic.size() > protocol::kTopicBytesMaxV1) {
-    return refuse(ResponseCode::kMessageIllegal,
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadName,
                   fmt::format("message topic length too long {}", send.topic.size()));
   }
   if (state::is_retry_topic(send.topic)) {
-    return refuse(ResponseCode::kMessageIllegal,
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
                   "batch request does not support retry group " + std::string(send.topic));
   }
   const auto items = protocol::decode_batch(send.body);
-  if (!items) return refuse(ResponseCode::kMessageIllegal, items.error().message);
+  if (!items)
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage, items.error().message);
   const std::string topic_name = topic.topic_name;
   const Target target{topic_name, choose_queue(send, topic)};
   message_ids_.clear();

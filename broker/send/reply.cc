@@ -19,7 +19,9 @@ namespace property = protocol::property;
 using protocol::ResponseCode;
 constexpr Logger kLog("send");
 
-Refusal undelivered(std::string why) { return {ResponseCode::kSystemError, std::move(why)}; }
+Refusal undelivered(std::string why) {
+  return {ResponseCode::kSystemError, Cause::kReplyNotDelivered, std::move(why)};
+}
 
 }  // namespace
 

@@ -30,17 +30,18 @@ std::expected<const protocol::TopicConfig*, Refusal> TopicResolver::for_send(
   const state::Proposals& proposals = context_.storage.proposals();
   if (const protocol::TopicConfig* found = proposals.find_topic(topic)) {
     if (state::is_forbidden_send_target(topic)) {
-      return std::unexpected(
-          Refusal{ResponseCode::kNoPermission, state::send_forbidden_remark(topic)});
+      return std::unexpected(Refusal{ResponseCode::kNoPermission, Cause::kReservedName,
+                                     state::send_forbidden_remark(topic)});
     }
     return found;
   }
   if (const auto valid = state::validate_topic_name(topic); !valid) {
-    return std::unexpected(Refusal{ResponseCode::kInvalidParameter, valid.error().message});
+    return std::unexpected(
+        Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message});
   }
   if (state::is_forbidden_send_target(topic)) {
-    return std::unexpected(
-        Refusal{ResponseCode::kNoPermission, state::send_forbidden_remark(topic)});
+    return std::unexpected(Refusal{ResponseCode::kNoPermission, Cause::kReservedName,
+                                   state::send_forbidden_remark(topic)});
   }
   const std::int32_t sys_flag = !unit_mode                     ? 0
                                 : state::is_retry_topic(topic) ? protocol::kTopicSysFlagUnitSub
@@ -58,7 +59,7 @@ std::expected<const protocol::TopicConfig*, Refusal> TopicResolver::for_send(
   }
   if (created == nullptr) {
     return std::unexpected(Refusal{
-        ResponseCode::kTopicNotExist,
+        ResponseCode::kTopicNotExist, Cause::kNoTopic,
         fmt::format("topic[{}] not exist, apply first please!See "
                     "https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.",
                     topic)});

@@ -22,7 +22,7 @@ constexpr const char* kNotFound = "Find prepared transaction message failed";
 
 void EndRequests::take(EndRequest request, WhenDone done) {
   if (context_.refuses_messages) {
-    return done(Refusal{ResponseCode::kServiceNotAvailable,
+    return done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,
                         "service not available now: this broker is in maintenance"});
   }
   const replog::Log& log = context_.storage.log();
@@ -36,7 +36,7 @@ void EndRequests::take(EndRequest request, WhenDone done) {
         if (outcome == MessageAppender::Outcome::kCommitted) {
           return find_half(std::move(request), std::move(done));
         }
-        done(Refusal{ResponseCode::kServiceNotAvailable,
+        done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
                      "service not available now: the half message is not committed"});
       });
 }
@@ -47,7 +47,7 @@ void EndRequests::find_half(EndRequest request, WhenDone done) {
     const auto bytes = lookup.record(request.half);
     if (!lookup.complete()) return;
     const auto half = bytes ? protocol::decode_record(*bytes) : std::unexpected(bytes.error());
-    if (!half) return done(Refusal{ResponseCode::kSystemError, kNotFound});
+    if (!half) return done(Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound});
     end(request, *half, std::move(done));
   });
 }
@@ -55,11 +55,11 @@ void EndRequests::find_half(EndRequest request, WhenDone done) {
 std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
                                             const protocol::RecordView& half) const {
   if (half.topic != state::kTransHalfTopic || half.queue_id != storage::kTransactionQueue) {
-    return Refusal{ResponseCode::kSystemError, kNotFound};
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound};
   }
   const auto topic = protocol::find_property(half.properties, protocol::property::kRealTopic);
   if (request.check && !request.check(topic.value_or(""), access::kPub)) {
-    return Refusal{ResponseCode::kNoPermission,
+    return Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
                    "the message is for a topic to which this user may not send"};
   }
   // Beyond the time that the producer has asked for, only answers to checks count.
@@ -67,22 +67,24 @@ std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
   const std::int64_t age_ms =
       context_.storage.store_time().now_ms(half.position) - half.born_timestamp_ms;
   if (!request.from_check && immunity >= 0 && age_ms > immunity) {
-    return Refusal{ResponseCode::kIllegalOperation,
+    return Refusal{ResponseCode::kIllegalOperation, Cause::kNoTransaction,
                    fmt::format("the message is {} ms old, its {} are over: wait for the check",
                                age_ms, protocol::property::kCheckImmunityTime)};
   }
   const auto group = protocol::find_property(half.properties, protocol::property::kProducerGroup);
   if (!group || *group != request.producer_group) {
-    return Refusal{ResponseCode::kSystemError, "The producer group wrong"};
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, "The producer group wrong"};
   }
   if (half.queue_offset != request.half_offset) {
-    return Refusal{ResponseCode::kSystemError, "The transaction state table offset wrong"};
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
+                   "The transaction state table offset wrong"};
   }
   if (half.position != request.half) {
-    return Refusal{ResponseCode::kSystemError, "The commit log offset wrong"};
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
+                   "The commit log offset wrong"};
   }
   if (ender_.find(half.position) == nullptr) {
-    return Refusal{ResponseCode::kSystemError,
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
                    fmt::format("{}: the transaction has ended already", kNotFound)};
   }
   return std::nullopt;
@@ -99,11 +101,11 @@ void EndRequests::end(const EndRequest& request, const protocol::RecordView& hal
             done(Refusal{outcome == MessageAppender::Outcome::kFlushTimeout
                              ? ResponseCode::kFlushDiskTimeout
                              : ResponseCode::kServiceNotAvailable,
-                         "the outcome is not known to be stored"});
+                         Cause::kMaybeStored, "the outcome is not known to be stored"});
           });
     }
     refused = appended.error().code == ErrorCode::kNotFound
-                  ? Refusal{ResponseCode::kTopicNotExist, appended.error().message}
+                  ? Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic, appended.error().message}
                   : put_failure(appended.error());
   }
   static RateLimit limit(10000);

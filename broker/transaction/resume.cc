@@ -24,7 +24,7 @@ std::string original_properties(const protocol::RecordView& record) {
 std::optional<Refusal> store_half(BrokerContext& context, const protocol::RecordView& record,
                                   WhenDone& done) {
   if (record.topic != state::kTransCheckMaxTimeTopic) {
-    return Refusal{ResponseCode::kSystemError,
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
                    fmt::format("the message at {} is in topic {}, not in {}", record.position.v,
                                record.topic, state::kTransCheckMaxTimeTopic)};
   }
@@ -39,7 +39,7 @@ std::optional<Refusal> store_half(BrokerContext& context, const protocol::Record
   context.appender->when_committed(
       appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
         if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
-        done(Refusal{ResponseCode::kSystemError,
+        done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
                      "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed."});
       });
   return std::nullopt;
@@ -54,12 +54,12 @@ void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done)
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
     if (!record) {
-      return done(Refusal{ResponseCode::kSystemError,
+      return done(Refusal{ResponseCode::kSystemError, Cause::kNoMessage,
                           fmt::format("there is no message at {}", given_up.v)});
     }
     const auto topic = protocol::find_property(record->properties, protocol::property::kRealTopic);
     if (check && !check(topic.value_or(record->topic), access::kUpdate)) {
-      return done(Refusal{ResponseCode::kNoPermission,
+      return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
                           "the message is for a topic that this user may not update"});
     }
     if (auto refusal = store_half(context_, *record, done)) done(std::move(refusal));

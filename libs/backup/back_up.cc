@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "backup/record_check.h"
+#include "errors/cause.h"
 #include "protocol/backup_headers.h"
 #include "raft/membership.h"
 
@@ -33,7 +34,7 @@ Result<void> check_continues(Source& source, const Source::Extent& extent, const
   }
   if (continues) return {};
   return make_error(
-      ErrorCode::kConflict,
+      ErrorCode::kConflict, Cause::kOtherBackup,
       fmt::format("the log of {} does not continue the backup that is there", source.address()));
 }
 

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "base/bytes.h"
+#include "errors/cause.h"
 #include "protocol/record.h"
 
 namespace gantry::backup {
@@ -37,8 +38,9 @@ Result<void> RecordCheck::add(std::int64_t position, std::string_view piece) {
       skipped_until_ = file_end;
       rest_.clear();
       if (verified) return {};
-      return make_error(ErrorCode::kCorrupt, fmt::format("the log is damaged at {}: {}", position,
-                                                         verified.error().message));
+      return make_error(
+          ErrorCode::kCorrupt, Cause::kDamagedLog,
+          fmt::format("the log is damaged at {}: {}", position, verified.error().message));
     }
     left.remove_prefix(size);
     position += size;

@@ -15,7 +15,7 @@
 namespace gantry::backup {
 namespace {
 
-constexpr int kAttempts = 5;
+constexpr int kS3Attempts = 5;
 constexpr std::chrono::milliseconds kFirstPause{200};
 constexpr std::chrono::seconds kTimeout{60};
 
@@ -152,7 +152,7 @@ class S3Archive final : public Archive {
     request.body = body;
     auto answer = ask_once(request);
     for (int attempt = 1;
-         attempt < kAttempts && !answer && answer.error().code == ErrorCode::kUnavailable &&
+         attempt < kS3Attempts && !answer && answer.error().code == ErrorCode::kUnavailable &&
          pause_(kFirstPause * (1 << attempt));
          ++attempt) {
       answer = ask_once(request);

@@ -20,7 +20,8 @@ std::size_t merge_groups(SubscriptionGroupTable& into, SubscriptionGroupTable&& 
   return count;
 }
 
-protocol::GroupQueueHeader header_of(std::string_view group, const protocol::MessageQueue& queue) {
+protocol::GroupQueueHeader group_header_of(std::string_view group,
+                                           const protocol::MessageQueue& queue) {
   return {.group = group, .queue = {.topic = queue.topic, .queue_id = queue.queue_id}};
 }
 
@@ -98,7 +99,7 @@ Result<std::optional<std::int64_t>> Broker::consumer_offset(std::string_view gro
                                                             const protocol::MessageQueue& queue) {
   auto answer = connections_.call(
       address_, make_request(RequestCode::kQueryConsumerOffset,
-                             protocol::QueryOffsetHeader{.of = header_of(group, queue),
+                             protocol::QueryOffsetHeader{.of = group_header_of(group, queue),
                                                          .zero_if_not_found = false}));
   if (!answer) return std::unexpected(std::move(answer).error());
   if (has_code(*answer, protocol::ResponseCode::kQueryNotFound)) {
@@ -112,9 +113,9 @@ Result<std::optional<std::int64_t>> Broker::consumer_offset(std::string_view gro
 
 Result<void> Broker::commit_offset(std::string_view group, const protocol::MessageQueue& queue,
                                    std::int64_t offset) {
-  auto answer = ask(
-      make_request(RequestCode::kUpdateConsumerOffset,
-                   protocol::UpdateOffsetHeader{.of = header_of(group, queue), .offset = offset}));
+  auto answer = ask(make_request(
+      RequestCode::kUpdateConsumerOffset,
+      protocol::UpdateOffsetHeader{.of = group_header_of(group, queue), .offset = offset}));
   if (!answer) return std::unexpected(std::move(answer).error());
   return {};
 }

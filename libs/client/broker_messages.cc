@@ -6,6 +6,7 @@
 #include "client/broker.h"
 #include "client/broker_calls.h"
 #include "client/connections.h"
+#include "errors/cause.h"
 #include "protocol/query_page.h"
 
 namespace gantry::client {
@@ -122,7 +123,7 @@ Result<Message> Broker::message_of_queue(const protocol::MessageQueue& queue, st
   if (!pulled) return std::unexpected(std::move(pulled).error());
   const auto found = std::ranges::find(pulled->messages, offset, &Message::queue_offset);
   if (found != pulled->messages.end()) return std::move(*found);
-  return make_error(ErrorCode::kNotFound,
+  return make_error(ErrorCode::kNotFound, Cause::kBadOffset,
                     fmt::format("queue {}:{} of topic {} has no message at offset {}, it holds "
                                 "offsets {} to {}",
                                 queue.broker_name, queue.queue_id, queue.topic, offset,

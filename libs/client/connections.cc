@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "errors/cause.h"
 #include "net/remoting_client.h"
 
 namespace gantry::client {
@@ -18,7 +19,8 @@ Result<protocol::Command> Connections::call(const std::string& address, protocol
   if (known == clients_.end()) {
     auto client =
         net::BlockingClient::connect(address, options_.connect_timeout, options_.security);
-    if (!client) return std::unexpected(std::move(client).error());
+    if (!client)
+      return make_error(client.error().code, Cause::kUnreachable, client.error().message);
     known = clients_.emplace(address, std::move(*client)).first;
   }
   auto answer = known->second->call(std::move(request), timeout.value_or(options_.call_timeout));
@@ -29,7 +31,7 @@ Result<protocol::Command> Connections::call(const std::string& address, protocol
     if (error.message.find(address) == std::string::npos) {
       error.message = fmt::format("{}: {}", address, error.message);
     }
-    return std::unexpected(std::move(error));
+    return make_error(error.code, Cause::kUnreachable, std::move(error.message));
   }
   return answer;
 }

@@ -5,6 +5,7 @@
 
 #include "client/answer.h"
 #include "client/connections.h"
+#include "errors/cause.h"
 #include "net/connection.h"
 #include "protocol/codes.h"
 #include "protocol/command.h"
@@ -63,7 +64,8 @@ Result<protocol::TopicRouteData> NameServer::route(std::string_view topic) {
                        protocol::GetRouteHeader{.topic = topic, .standard_json = true}));
   if (!answered) return std::unexpected(std::move(answered).error());
   if (has_code(answered->answer, protocol::ResponseCode::kTopicNotExist)) {
-    return make_error(ErrorCode::kNotFound, fmt::format("topic {} does not exist", topic));
+    return make_error(ErrorCode::kNotFound, Cause::kNoTopic,
+                      fmt::format("topic {} does not exist", topic));
   }
   GANTRY_TRY(require_success(answered->answer, answered->who));
   return protocol::TopicRouteData::from_json(answered->answer.body);

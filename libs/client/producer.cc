@@ -7,6 +7,7 @@
 
 #include "client/connections.h"
 #include "client/name_server.h"
+#include "errors/cause.h"
 
 namespace gantry::client {
 namespace {
@@ -42,7 +43,7 @@ Result<Producer::Route*> Producer::route(const std::string& topic) {
   if (queues.empty()) {
     routes_.erase(topic);
     return make_error(
-        ErrorCode::kUnavailable,
+        ErrorCode::kUnavailable, Cause::kNotWritable,
         fmt::format("topic {} has no writable queue on a broker with a master", topic));
   }
   // Producers that start together begin with different queues.

@@ -23,7 +23,7 @@ constexpr auto kRefused = std::to_array<RefusedValue>({
     {"enableControllerMode", "true", kOwnReplication},
 });
 
-const Program<BrokerConfig>& program() {
+const Program<BrokerConfig>& broker_program() {
   using enum KeyOwner;
   static const Program<BrokerConfig> instance{
       .options = broker_bindings(),
@@ -173,8 +173,8 @@ void check_access(const BrokerConfig& config, std::vector<std::string>& errors) 
   check("authorizationWhitelist", config.authorization_whitelist);
 }
 
-void check_together(BrokerConfig& config, std::vector<std::string>& errors,
-                    std::vector<std::string>& warnings) {
+void check_broker(BrokerConfig& config, std::vector<std::string>& errors,
+                  std::vector<std::string>& warnings) {
   limit_values(config, warnings);
   check_names(config, errors);
   check_ports(config, errors);
@@ -206,11 +206,11 @@ void fill_defaults(BrokerConfig& config, const HostFacts& host) {
 
 Result<Loaded<BrokerConfig>> load(const Inputs& inputs, const Result<std::vector<Entry>>& entries,
                                   const HostFacts& host) {
-  return load_with<BrokerConfig>(program(), inputs, entries,
+  return load_with<BrokerConfig>(broker_program(), inputs, entries,
                                  [&host](BrokerConfig& config, std::vector<std::string>& errors,
                                          std::vector<std::string>& warnings) {
                                    fill_defaults(config, host);
-                                   check_together(config, errors, warnings);
+                                   check_broker(config, errors, warnings);
                                  });
 }
 
@@ -227,11 +227,11 @@ Result<void> check_broker_file(const Inputs& inputs, std::string_view text) {
 }
 
 std::string to_properties_text(const BrokerConfig& config) {
-  return properties_text_of(program(), config);
+  return properties_text_of(broker_program(), config);
 }
 
 Result<std::vector<Updated>> update(BrokerConfig& config, std::span<const Entry> changes) {
-  return update_with<BrokerConfig>(program(), config, changes, check_together);
+  return update_with<BrokerConfig>(broker_program(), config, changes, check_broker);
 }
 
 Result<Updated> update(BrokerConfig& config, std::string_view key, std::string_view value) {
@@ -242,7 +242,7 @@ Result<Updated> update(BrokerConfig& config, std::string_view key, std::string_v
 }
 
 Reread take_over(BrokerConfig& running, const BrokerConfig& read) {
-  return take_over_with(program(), running, read);
+  return take_over_with(broker_program(), running, read);
 }
 
 }  // namespace gantry::config

@@ -5,12 +5,11 @@
 
 #include <array>
 
+#include "config/log_choices.h"
+
 namespace gantry::config {
 namespace {
 
-constexpr std::array<std::string_view, 6> kLogLevels{"trace", "debug", "info",
-                                                     "warn",  "error", "off"};
-constexpr std::array<std::string_view, 2> kLogFormats{"text", "json"};
 // In the order of FlushDiskType.
 constexpr std::array<std::string_view, 2> kFlushDiskTypes{"ASYNC_FLUSH", "SYNC_FLUSH"};
 // In the order of BrokerRole.
@@ -20,7 +19,7 @@ constexpr std::array<std::string_view, 2> kRequestModes{"PULL", "POP"};
 
 using B = BrokerConfig;
 
-constexpr auto kOptions = std::to_array<Binding<BrokerConfig>>({
+constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     // Identity and network.
     row<&B::broker_name>(
         {.key = "brokerName",
@@ -750,7 +749,7 @@ constexpr auto kFixedKeys = std::to_array<FixedKey>({
 
 }  // namespace
 
-std::span<const Binding<BrokerConfig>> broker_bindings() { return kOptions; }
+std::span<const Binding<BrokerConfig>> broker_bindings() { return kRows; }
 
 std::span<const FixedKey> broker_fixed_keys() { return kFixedKeys; }
 

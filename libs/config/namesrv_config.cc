@@ -9,7 +9,7 @@
 namespace gantry::config {
 namespace {
 
-const Program<NamesrvConfig>& program() {
+const Program<NamesrvConfig>& namesrv_program() {
   using enum KeyOwner;
   static const Program<NamesrvConfig> instance{
       .options = namesrv_bindings(),
@@ -20,8 +20,8 @@ const Program<NamesrvConfig>& program() {
   return instance;
 }
 
-void check_together(NamesrvConfig& config, std::vector<std::string>& errors,
-                    std::vector<std::string>& /*warnings*/) {
+void check_namesrv(NamesrvConfig& config, std::vector<std::string>& errors,
+                   std::vector<std::string>& /*warnings*/) {
   if (!is_ip_address(config.bind_address)) {
     errors.push_back("key \"bindAddress\" has the value \"" + config.bind_address +
                      "\": expected an IP address");
@@ -44,21 +44,21 @@ void check_together(NamesrvConfig& config, std::vector<std::string>& errors,
 
 Result<Loaded<NamesrvConfig>> load_namesrv_config(const Inputs& inputs, const HostFacts& host) {
   return load_with<NamesrvConfig>(
-      program(), inputs, entries_of(inputs),
+      namesrv_program(), inputs, entries_of(inputs),
       [&host](NamesrvConfig& config, std::vector<std::string>& errors,
               std::vector<std::string>& warnings) {
         fill_path(config.kv_config_path, "${user.home}/namesrv/kvConfig.json", host.home);
         fill_path(config.config_store_path, "${user.home}/namesrv/namesrv.properties", host.home);
-        check_together(config, errors, warnings);
+        check_namesrv(config, errors, warnings);
       });
 }
 
 std::string to_properties_text(const NamesrvConfig& config) {
-  return properties_text_of(program(), config);
+  return properties_text_of(namesrv_program(), config);
 }
 
 Result<std::vector<Updated>> update(NamesrvConfig& config, std::span<const Entry> changes) {
-  return update_with<NamesrvConfig>(program(), config, changes, check_together);
+  return update_with<NamesrvConfig>(namesrv_program(), config, changes, check_namesrv);
 }
 
 Result<Updated> update(NamesrvConfig& config, std::string_view key, std::string_view value) {
@@ -69,7 +69,7 @@ Result<Updated> update(NamesrvConfig& config, std::string_view key, std::string_
 }
 
 Reread take_over(NamesrvConfig& running, const NamesrvConfig& read) {
-  return take_over_with(program(), running, read);
+  return take_over_with(namesrv_program(), running, read);
 }
 
 }  // namespace gantry::config

@@ -5,16 +5,14 @@
 
 #include <array>
 
+#include "config/log_choices.h"
+
 namespace gantry::config {
 namespace {
 
-constexpr std::array<std::string_view, 6> kLogLevels{"trace", "debug", "info",
-                                                     "warn",  "error", "off"};
-constexpr std::array<std::string_view, 2> kLogFormats{"text", "json"};
-
 using N = NamesrvConfig;
 
-constexpr auto kOptions = std::to_array<Binding<NamesrvConfig>>({
+constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
     // Network.
     row<&N::bind_address>({.key = "bindAddress",
                            .type = OptionType::kString,
@@ -182,7 +180,7 @@ constexpr auto kOptions = std::to_array<Binding<NamesrvConfig>>({
 
 }  // namespace
 
-std::span<const Binding<NamesrvConfig>> namesrv_bindings() { return kOptions; }
+std::span<const Binding<NamesrvConfig>> namesrv_bindings() { return kRows; }
 
 std::span<const OptionSpec> namesrv_options() {
   static const auto specs = specs_of(namesrv_bindings());

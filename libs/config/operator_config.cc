@@ -9,7 +9,7 @@
 namespace gantry::config {
 namespace {
 
-const Program<OperatorConfig>& program() {
+const Program<OperatorConfig>& operator_program() {
   static const Program<OperatorConfig> instance{.options = operator_bindings(),
                                                 .accepted = owners_of({}),
                                                 .shown = owners_of({}),
@@ -17,7 +17,7 @@ const Program<OperatorConfig>& program() {
   return instance;
 }
 
-void check_together(OperatorConfig& config, std::vector<std::string>& errors,
+void check_operator(OperatorConfig& config, std::vector<std::string>& errors,
                     std::vector<std::string>& /*warnings*/) {
   if (config.cluster_resource.empty()) {
     errors.emplace_back("key \"clusterResource\" is missing: expected the name of a GantryCluster");
@@ -59,11 +59,11 @@ void check_together(OperatorConfig& config, std::vector<std::string>& errors,
 }  // namespace
 
 Result<Loaded<OperatorConfig>> load_operator_config(const Inputs& inputs) {
-  return load_with<OperatorConfig>(program(), inputs, entries_of(inputs), check_together);
+  return load_with<OperatorConfig>(operator_program(), inputs, entries_of(inputs), check_operator);
 }
 
 std::string to_properties_text(const OperatorConfig& config) {
-  return properties_text_of(program(), config);
+  return properties_text_of(operator_program(), config);
 }
 
 }  // namespace gantry::config

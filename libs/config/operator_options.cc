@@ -4,16 +4,14 @@
 
 #include <array>
 
+#include "config/log_choices.h"
+
 namespace gantry::config {
 namespace {
 
-constexpr std::array<std::string_view, 6> kLogLevels{"trace", "debug", "info",
-                                                     "warn",  "error", "off"};
-constexpr std::array<std::string_view, 2> kLogFormats{"text", "json"};
-
 using O = OperatorConfig;
 
-constexpr auto kOptions = std::to_array<Binding<OperatorConfig>>({
+constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
     // The cluster that it looks after.
     row<&O::cluster_resource>({.key = "clusterResource",
                                .type = OptionType::kString,
@@ -133,7 +131,7 @@ constexpr auto kOptions = std::to_array<Binding<OperatorConfig>>({
 
 }  // namespace
 
-std::span<const Binding<OperatorConfig>> operator_bindings() { return kOptions; }
+std::span<const Binding<OperatorConfig>> operator_bindings() { return kRows; }
 
 std::span<const OptionSpec> operator_options() {
   static const auto specs = specs_of(operator_bindings());

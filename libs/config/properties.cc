@@ -11,10 +11,10 @@
 namespace gantry::config {
 namespace {
 
-constexpr std::string_view kBlank = " \t\f";
+constexpr std::string_view kBlankInLine = " \t\f";
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
-bool is_blank(char c) { return kBlank.find(c) != std::string_view::npos; }
+bool is_blank(char c) { return kBlankInLine.find(c) != std::string_view::npos; }
 
 // Hands out the natural lines of a text: ended by \n, \r or \r\n.
 class Lines {
@@ -38,7 +38,7 @@ class Lines {
 };
 
 std::string_view without_leading_blanks(std::string_view line) {
-  line.remove_prefix(std::min(line.find_first_not_of(kBlank), line.size()));
+  line.remove_prefix(std::min(line.find_first_not_of(kBlankInLine), line.size()));
   return line;
 }
 

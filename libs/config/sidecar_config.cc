@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kLabelNameMax = 63;
 constexpr std::size_t kLabelPrefixMax = 253;
 
-const Program<SidecarConfig>& program() {
+const Program<SidecarConfig>& sidecar_program() {
   static const Program<SidecarConfig> instance{.options = sidecar_bindings(),
                                                .accepted = owners_of({}),
                                                .shown = owners_of({}),
@@ -55,8 +55,8 @@ bool is_address_template(std::string text) {
   return is_host_port(text) && !text.contains('$');
 }
 
-void check_together(SidecarConfig& config, std::vector<std::string>& errors,
-                    std::vector<std::string>& /*warnings*/) {
+void check_sidecar(SidecarConfig& config, std::vector<std::string>& errors,
+                   std::vector<std::string>& /*warnings*/) {
   if (const auto broker = host_port_of(config.broker_http_address); !broker) {
     errors.push_back("key \"brokerHttpAddress\" has the value \"" + config.broker_http_address +
                      "\": " + broker.error().message);
@@ -95,11 +95,11 @@ bool is_label_key(std::string_view text) {
 }
 
 Result<Loaded<SidecarConfig>> load_sidecar_config(const Inputs& inputs) {
-  return load_with<SidecarConfig>(program(), inputs, entries_of(inputs), check_together);
+  return load_with<SidecarConfig>(sidecar_program(), inputs, entries_of(inputs), check_sidecar);
 }
 
 std::string to_properties_text(const SidecarConfig& config) {
-  return properties_text_of(program(), config);
+  return properties_text_of(sidecar_program(), config);
 }
 
 }  // namespace gantry::config

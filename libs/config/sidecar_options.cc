@@ -4,16 +4,14 @@
 
 #include <array>
 
+#include "config/log_choices.h"
+
 namespace gantry::config {
 namespace {
 
-constexpr std::array<std::string_view, 6> kLogLevels{"trace", "debug", "info",
-                                                     "warn",  "error", "off"};
-constexpr std::array<std::string_view, 2> kLogFormats{"text", "json"};
-
 using S = SidecarConfig;
 
-constexpr auto kOptions = std::to_array<Binding<SidecarConfig>>({
+constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     // Network.
     row<&S::broker_http_address>({.key = "brokerHttpAddress",
                                   .type = OptionType::kString,
@@ -133,7 +131,7 @@ constexpr auto kOptions = std::to_array<Binding<SidecarConfig>>({
 
 }  // namespace
 
-std::span<const Binding<SidecarConfig>> sidecar_bindings() { return kOptions; }
+std::span<const Binding<SidecarConfig>> sidecar_bindings() { return kRows; }
 
 std::span<const OptionSpec> sidecar_options() {
   static const auto specs = specs_of(sidecar_bindings());

@@ -7,9 +7,10 @@
 #include "protocol/properties.h"
 
 namespace gantry::filter {
-namespace {
 
 using Kind = SqlExpression::Kind;
+
+namespace {
 
 // Three-valued: nullopt is unknown. What is neither TRUE nor NULL is false.
 std::optional<bool> truth(const SqlValue& value) {

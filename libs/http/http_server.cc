@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "errors/cause.h"
 #include "http/router.h"
 #include "http/socket_loop.h"
 #include "http/worker_pool.h"
@@ -173,7 +174,8 @@ class HttpServer::Impl {
       kAccess.warn(refusals_, "{} {} refused: no valid token from={}", in.method, in.path,
                    request.remote_address);
       out.set_header("WWW-Authenticate", "Bearer");
-      return error(401, "this changes something: expected the token of httpTokenFile");
+      return error(401, numbered(Cause::kNoToken,
+                                 "this changes something: expected the token of httpTokenFile"));
     }
     Response response = (*match.handler)({.method = in.method,
                                           .path = in.path,

@@ -15,7 +15,7 @@ using Json = nlohmann::json;
 constexpr std::size_t kForeignTextMax = 200;
 constexpr std::int64_t kRetryAfterSecondsMax = 3600;  // the client has its own, lower limit
 
-std::string text_at(const Json& object, const char* key) {
+std::string text_member(const Json& object, const char* key) {
   const auto found = object.find(key);
   return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
@@ -45,7 +45,7 @@ std::string_view to_string(Failure failure) {
 Status parse_status(std::string_view body) {
   const Json json = parse_json(body);
   if (!json.is_object()) return {.message = std::string(body.substr(0, kForeignTextMax))};
-  Status status{.reason = text_at(json, "reason"), .message = text_at(json, "message")};
+  Status status{.reason = text_member(json, "reason"), .message = text_member(json, "message")};
   const auto details = json.find("details");
   if (details == json.end() || !details->is_object()) return status;
   const auto after = details->find("retryAfterSeconds");

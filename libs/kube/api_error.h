@@ -11,6 +11,10 @@
 
 namespace gantry::kube {
 
+inline constexpr int kHttpNotFound = 404;
+inline constexpr int kHttpConflict = 409;
+inline constexpr int kHttpGone = 410;
+
 enum class Failure : std::uint8_t {
   kCredentials,  // no readable token or certificate of the service account; nothing was sent
   kTls,          // the API server is not the one the service account trusts
@@ -43,7 +47,7 @@ struct ApiError {
 
   bool is_status(int code) const { return failure == Failure::kStatus && http_status == code; }
   // The object is not the one that the request meant: another version or another uid.
-  bool is_conflict() const { return is_status(409) || is_status(422); }
+  bool is_conflict() const { return is_status(kHttpConflict) || is_status(422); }
 
   // "GET /api/v1/…: 403 Forbidden: pods "a" is forbidden: …"
   std::string describe() const;

@@ -18,9 +18,7 @@ using Json = nlohmann::json;
 
 // What newer API servers take.
 constexpr std::size_t kMessageMax = 1024;
-constexpr std::size_t kNameMax = 253;
-constexpr int kHttpNotFound = 404;
-constexpr int kHttpConflict = 409;
+constexpr std::size_t kEventNameMax = 253;
 
 // FNV-1a: the same in every build, unlike std::hash.
 std::uint64_t hash_of(std::initializer_list<std::string_view> parts) {
@@ -42,7 +40,7 @@ std::string_view cut(std::string_view text, std::size_t bytes_max) {
 }
 
 // Messages quote what other servers say, which may be any bytes.
-std::string text_of(const Json& json) {
+std::string json_text(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
@@ -66,7 +64,7 @@ std::string kube_time(std::int64_t unix_ms) {
 std::string event_name(const ObjectReference& about, const Event& event) {
   const std::string end =
       fmt::format(".{:016x}", hash_of({about.uid, to_string(event.type), event.reason}));
-  std::string name = about.name.substr(0, kNameMax - end.size());
+  std::string name = about.name.substr(0, kEventNameMax - end.size());
   while (name.ends_with('-') || name.ends_with('.')) name.pop_back();
   return name + end;
 }
@@ -74,7 +72,7 @@ std::string event_name(const ObjectReference& about, const Event& event) {
 std::string event_json(const ObjectReference& about, const Event& event, const Reporter& reporter,
                        std::int64_t now_ms) {
   const std::string now = kube_time(now_ms);
-  return text_of(
+  return json_text(
       {{"apiVersion", "v1"},
        {"kind", "Event"},
        {"metadata", {{"name", event_name(about, event)}, {"namespace", about.name_space}}},
@@ -99,7 +97,7 @@ std::string event_patch(const Event& event, std::optional<std::int64_t> count,
                         std::int64_t now_ms) {
   Json patch{{"message", cut(event.message, kMessageMax)}, {"lastTimestamp", kube_time(now_ms)}};
   if (count) patch["count"] = *count;
-  return text_of(patch);
+  return json_text(patch);
 }
 
 Result<std::int64_t> parse_event_count(std::string_view text) {

@@ -22,7 +22,6 @@ using std::chrono::milliseconds;
 using Json = nlohmann::json;
 
 constexpr Logger kLog("kube");
-constexpr int kHttpNotFound = 404;
 constexpr const char* kHolder = "/spec/holderIdentity";
 
 // Of a Lease: with six digits behind the second, which no other type has.

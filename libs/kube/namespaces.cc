@@ -12,9 +12,9 @@ ApiResult<bool> is_ending(ApiClient& client, const std::string& name_space,
   const auto body =
       client.call({.method = "GET", .path = "/api/v1/namespaces/" + name_space}, stop);
   if (!body) return std::unexpected(body.error());
-  using Json = nlohmann::json;
-  const Json json = parse_json(*body);
-  return json.is_object() && json.contains(Json::json_pointer("/metadata/deletionTimestamp"));
+  const nlohmann::json json = parse_json(*body);
+  return json.is_object() &&
+         json.contains(nlohmann::json::json_pointer("/metadata/deletionTimestamp"));
 }
 
 }  // namespace gantry::kube

@@ -17,8 +17,6 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr Logger kLog("kube");
-constexpr int kHttpNotFound = 404;
-constexpr int kHttpGone = 410;
 // More than the server lets a watch be silent.
 constexpr milliseconds kGrace{15'000};
 

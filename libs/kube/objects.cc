@@ -18,8 +18,7 @@ using Json = nlohmann::json;
 constexpr int kPageMax = 500;
 // A list whose next page has expired begins again; so often.
 constexpr int kListsMax = 5;
-constexpr int kHttpNotFound = 404, kHttpGone = 410;
-constexpr std::chrono::seconds kGrace{5};  // an API server ends a watch itself
+constexpr std::chrono::seconds kWatchGrace{5};  // an API server ends a watch itself
 
 ApiError malformed(const ApiRequest& request, std::string message) {
   return {.failure = Failure::kMalformed,
@@ -187,7 +186,7 @@ ApiResult<void> Objects::follow_to_end(const std::string& name, const std::strin
     }
     return !gone;
   };
-  const auto watched = client_.stream(request, patience + kGrace, take, stop);
+  const auto watched = client_.stream(request, patience + kWatchGrace, take, stop);
   if (gone) return {};
   // A watch may end at any time.
   const auto there = get(name, stop);

@@ -48,7 +48,6 @@ ApiResult<Secret> read_secret(ApiClient& client, const std::string& name_space,
 }
 
 ApiResult<bool> create_secret(ApiClient& client, const Secret& secret) {
-  constexpr int kHttpConflict = 409;
   nlohmann::json body{{"apiVersion", "v1"},
                       {"kind", "Secret"},
                       {"metadata",

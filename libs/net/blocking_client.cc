@@ -17,7 +17,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::size_t kReadBufferBytes = 64U << 10;
+constexpr std::size_t kAnswerBufferBytes = 64U << 10;
 
 // Runs `start` on the shard with a function that takes the result, and waits for it. What runs on
 // the shard always comes to a result: dialling and calls have time limits of their own.
@@ -38,7 +38,7 @@ Result<T> await(runtime::Shard& shard, Start start) {
 struct BlockingClient::Impl {
   explicit Impl(ClientSecurity security) : sign(std::move(security.sign)) {
     ConnectionLimits limits;
-    limits.read_buffer_bytes = kReadBufferBytes;
+    limits.read_buffer_bytes = kAnswerBufferBytes;
     limits.layer = std::move(security.layer);
     set = std::make_shared<ConnectionSet>(shard, refuse, limits);  // the shard does not run yet
     shard.start();

@@ -10,7 +10,7 @@ namespace gantry::net {
 namespace {
 
 constexpr Logger kLog("net");
-constexpr std::size_t kReadBufferBytes = 512U << 10;
+constexpr std::size_t kFrameBufferBytes = 512U << 10;
 
 }  // namespace
 
@@ -80,9 +80,9 @@ void FrameSet::shut_down(std::string_view reason) {
 
 std::span<char> FrameSet::read_buffer() {
   if (read_buffer_ == nullptr) {
-    read_buffer_ = std::make_unique_for_overwrite<char[]>(kReadBufferBytes);
+    read_buffer_ = std::make_unique_for_overwrite<char[]>(kFrameBufferBytes);
   }
-  return {read_buffer_.get(), kReadBufferBytes};
+  return {read_buffer_.get(), kFrameBufferBytes};
 }
 
 void FrameSet::mark_dirty(std::shared_ptr<TcpFrameChannel> channel) {

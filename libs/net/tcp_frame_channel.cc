@@ -18,8 +18,8 @@ constexpr Logger kLog("net");
 
 constexpr std::size_t kLengthsBytes = 8;
 // Bytes one channel may read before others have their turn.
-constexpr std::size_t kReadBytesPerTurn = 4U << 20;
-constexpr std::size_t kLargeFrameStep = 256U << 10;
+constexpr std::size_t kChannelBytesPerTurn = 4U << 20;
+constexpr std::size_t kChannelFrameStep = 256U << 10;
 constexpr std::size_t kChunkBytes = 256U << 10;
 constexpr std::size_t kChunksPerWrite = 64;
 
@@ -34,7 +34,7 @@ TcpFrameChannel::TcpFrameChannel(FrameSet& set, std::uint64_t id,
       peer_(std::move(peer)),
       dialled_(std::move(dialled)),
       gone_(std::move(gone)),
-      input_(kLargeFrameStep) {}
+      input_(kChannelFrameStep) {}
 
 void TcpFrameChannel::start() {
   kLog.debug("channel open peer={} id={} dialled=\"{}\"", peer_.text(), id_, dialled_);
@@ -105,7 +105,7 @@ void TcpFrameChannel::arm_read() {
 }
 
 void TcpFrameChannel::on_readable() {
-  input_.read(*this, set_->read_buffer(), kReadBytesPerTurn);
+  input_.read(*this, set_->read_buffer(), kChannelBytesPerTurn);
   if (input_.memory() > 0) input_moved_ = Time::clock::now();
   note_buffers();
   arm_read();  // after a full read the socket is still readable: that only ends this turn's share

@@ -34,10 +34,9 @@ std::optional<int> Server::parse(int argc, char** argv) {
   return std::nullopt;
 }
 
-int Server::fail(std::string_view message, int code) const {
-  std::fprintf(stderr, "%s: %.*s\n", name_.c_str(), static_cast<int>(message.size()),
-               message.data());
-  return code;
+int Server::fail(Cause cause, std::string message) const {
+  std::fprintf(stderr, "%s: %s\n", name_.c_str(), numbered(cause, std::move(message)).c_str());
+  return kFailed;
 }
 
 int Server::print(const std::string& text) const {

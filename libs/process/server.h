@@ -10,7 +10,6 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -18,6 +17,7 @@
 #include "base/result.h"
 #include "config/changes.h"
 #include "config/load.h"
+#include "errors/cause.h"
 #include "process/signals.h"
 #include "process/threads.h"
 
@@ -37,7 +37,7 @@ class Server {
   const config::Inputs& inputs() const { return inputs_; }
 
   // Says on stderr why the process ends.
-  int fail(std::string_view message, int code = kFailed) const;
+  int fail(Cause cause, std::string message) const;
 
   // From the configuration to the end of the process. `load` reads the configuration, again at each
   // SIGHUP. `make_app` makes the server of one: it has start(), stop() and `port`, kThreads, how
@@ -47,13 +47,15 @@ class Server {
   template <class Load, class Config, class MakeApp, class Port>
   int run(Load load, std::string Config::* address, MakeApp make_app, Port port) const {
     Result<config::Loaded<Config>> loaded = load();
-    if (!loaded) return fail(loaded.error().message);
+    if (!loaded) return fail(Cause::kBadConfiguration, loaded.error().message);
     if (print_config_) return print(to_properties_text(loaded->config));
     const sigset_t signals = begin(loaded->config.log_level, loaded->config.log_format);
     tell(loaded->warnings);
     const std::string host = loaded->config.*address;
     auto app = make_app(std::move(loaded->config));
-    if (const auto started = start(*app); !started) return fail(started.error().message);
+    if (const auto started = start(*app); !started) {
+      return fail(cause_of_failed_start(started.error()), started.error().message);
+    }
     say_ready(host, std::invoke(port, *app));
     while (asked_to_read_again(signals)) read_again(*app, load());
     stop(*app);
@@ -69,7 +71,7 @@ class Server {
     try {
       return app.start();
     } catch (const std::system_error& error) {  // others have taken the threads meanwhile
-      return make_error(ErrorCode::kUnavailable, error.what());
+      return make_error(ErrorCode::kUnavailable, Cause::kSystemFailure, error.what());
     }
   }
   template <class App>

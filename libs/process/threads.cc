@@ -10,6 +10,8 @@
 #include <thread>
 #include <vector>
 
+#include "errors/cause.h"
+
 namespace gantry::process {
 namespace {
 
@@ -43,7 +45,7 @@ Result<void> check_threads(int count) {
   all_tried.count_down();
   for (std::thread& thread : threads) thread.join();
   if (failed.empty()) return {};
-  return make_error(ErrorCode::kUnavailable,
+  return make_error(ErrorCode::kUnavailable, Cause::kSystemFailure,
                     "only " + std::to_string(made) + " of the " + std::to_string(count) +
                         " threads that this program needs can be made (" + failed +
                         "); raise the limit of processes: " + limits());

@@ -17,7 +17,7 @@ const char* skip_digits(const char* p, const char* end) {
 }
 
 // from_chars reports too large and too small with one code; only too large is an error here.
-bool too_large(const char* p, const char* end) {
+bool overflows(const char* p, const char* end) {
   double value = 0;
   const auto [stop, error] = std::from_chars(p, end, value);
   if (error != std::errc::result_out_of_range) return false;
@@ -78,7 +78,7 @@ JsonNumber scan_json_number(const char* p, const char* end) {
     p = skip_digits(p, end);
   }
   const auto size = static_cast<std::size_t>(p - begin);
-  if ((exponent || size > kSafeDigits) && too_large(begin, p)) {
+  if ((exponent || size > kSafeDigits) && overflows(begin, p)) {
     number.what = "number too large";
     return number;
   }

@@ -55,7 +55,7 @@ class PackedReader {
   std::string_view bytes_;
 };
 
-std::unexpected<Error> broken(std::string_view what) {
+std::unexpected<Error> broken_body(std::string_view what) {
   return make_error(ErrorCode::kCorrupt, "RegisterBrokerBody: " + std::string(what));
 }
 
@@ -76,18 +76,18 @@ bool take_number(std::string_view& line, std::int32_t& out) {
 Result<TopicConfig> parse_topic_line(std::string_view line) {
   TopicConfig config;
   config.topic_name = take_word(line);
-  if (config.topic_name.empty()) return broken("topic line without a name");
+  if (config.topic_name.empty()) return broken_body("topic line without a name");
   if (!take_number(line, config.read_queue_nums) || !take_number(line, config.write_queue_nums) ||
       !take_number(line, config.perm)) {
-    return broken("wrong number in the line of topic " + config.topic_name);
+    return broken_body("wrong number in the line of topic " + config.topic_name);
   }
   const Result<TopicFilterType> type = topic_filter_type_from_name(take_word(line));
-  if (!type) return broken("topic " + config.topic_name + ": " + type.error().message);
+  if (!type) return broken_body("topic " + config.topic_name + ": " + type.error().message);
   config.topic_filter_type = *type;
   if (!line.empty() && line != "null") {
     auto attributes = decode_body<decltype(config.attributes)>("attributes", line);
     if (!attributes)
-      return broken("topic " + config.topic_name + ": " + attributes.error().message);
+      return broken_body("topic " + config.topic_name + ": " + attributes.error().message);
     config.attributes = std::move(*attributes);
   }
   return config;
@@ -95,14 +95,14 @@ Result<TopicConfig> parse_topic_line(std::string_view line) {
 
 Result<void> unpack_topics(PackedReader& in, TopicConfigTable& table) {
   std::size_t count = 0;
-  if (!in.take_count(count)) return broken("topic count cut off");
+  if (!in.take_count(count)) return broken_body("topic count cut off");
   if (count > kRegisterTopicsMax) {
-    return broken(std::to_string(count) + " topics, at most " + std::to_string(kRegisterTopicsMax) +
-                  " are taken");
+    return broken_body(std::to_string(count) + " topics, at most " +
+                       std::to_string(kRegisterTopicsMax) + " are taken");
   }
   for (std::size_t i = 0; i < count; ++i) {
     std::string_view line;
-    if (!in.take_text(line)) return broken("topic line cut off");
+    if (!in.take_text(line)) return broken_body("topic line cut off");
     Result<TopicConfig> config = parse_topic_line(line);
     if (!config) return std::unexpected(std::move(config).error());
     std::string name = config->topic_name;
@@ -113,10 +113,11 @@ Result<void> unpack_topics(PackedReader& in, TopicConfigTable& table) {
 
 Result<void> unpack_mappings(PackedReader& in, TopicConfigTable& table) {
   std::size_t count = 0;
-  if (!in.take_count(count) || count > kRegisterTopicsMax) return broken("wrong mapping count");
+  if (!in.take_count(count) || count > kRegisterTopicsMax)
+    return broken_body("wrong mapping count");
   for (std::size_t i = 0; i < count; ++i) {
     std::string_view text;
-    if (!in.take_text(text)) return broken("mapping cut off");
+    if (!in.take_text(text)) return broken_body("mapping cut off");
     Result<TopicQueueMappingInfo> info = TopicQueueMappingInfo::from_json(text);
     if (!info) return std::unexpected(std::move(info).error());
     std::string topic = info->topic;
@@ -151,12 +152,12 @@ Result<RegisterBrokerBody> unpack_register_broker(std::string_view packed, std::
   RegisterBrokerBody body;
   PackedReader in(packed);
   std::string_view text;
-  if (!in.take_text(text)) return broken("DataVersion cut off");
+  if (!in.take_text(text)) return broken_body("DataVersion cut off");
   Result<DataVersion> data_version = DataVersion::from_json(text);
   if (!data_version) return std::unexpected(std::move(data_version).error());
   body.topic_configs.data_version = *data_version;
   GANTRY_TRY(unpack_topics(in, body.topic_configs));
-  if (!in.take_text(text)) return broken("filterServerList cut off");
+  if (!in.take_text(text)) return broken_body("filterServerList cut off");
   auto servers = decode_body<std::vector<std::string>>("filterServerList", text);
   if (!servers) return std::unexpected(std::move(servers).error());
   body.filter_server_list = std::move(*servers);

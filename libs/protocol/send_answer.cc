@@ -11,11 +11,11 @@
 namespace gantry::protocol {
 namespace {
 
-constexpr std::size_t kLengths = 8;    // the length field, and serialize type with header length
-constexpr std::size_t kTailMax = 320;  // everything behind the message ids but the unique key
+constexpr std::size_t kLengthFields = 8;  // the length field, and serialize type with header length
+constexpr std::size_t kTailMax = 320;     // everything behind the message ids but the unique key
 constexpr std::string_view kMessageIds = "\"msgId\":\"";
 
-char* put(char* p, std::string_view text) {
+char* put_part(char* p, std::string_view text) {
   if (!text.empty()) std::memcpy(p, text.data(), text.size());
   return p + text.size();
 }
@@ -61,15 +61,16 @@ void SendAnswerWriter::write(const SendAnswer& answer, std::string& out) const {
       head_.size() + answer.message_ids.size() + answer.uniq_key.size() + kTailMax;
   out.resize_and_overwrite(begin + room, [&](char* data, std::size_t) {
     char* const frame = data + begin;
-    char* p = put(frame, head_);
-    p = put(p, answer.message_ids);
-    p = put_number(put(p, "\",\"queueId\":\""), answer.queue_id);
-    p = put_number(put(p, "\",\"queueOffset\":\""), answer.queue_offset.v);
-    if (!answer.uniq_key.empty()) p = put(put(p, "\",\"transactionId\":\""), answer.uniq_key);
-    p = put_number(put(p, "\"},\"flag\":1,\"language\":\"CPP\",\"opaque\":"), answer.opaque);
-    p = put_number(put(p, ",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":"), kVersion);
-    p = put(p, "}");
-    const auto header = static_cast<std::uint32_t>(p - frame) - kLengths;
+    char* p = put_part(frame, head_);
+    p = put_part(p, answer.message_ids);
+    p = put_number(put_part(p, "\",\"queueId\":\""), answer.queue_id);
+    p = put_number(put_part(p, "\",\"queueOffset\":\""), answer.queue_offset.v);
+    if (!answer.uniq_key.empty())
+      p = put_part(put_part(p, "\",\"transactionId\":\""), answer.uniq_key);
+    p = put_number(put_part(p, "\"},\"flag\":1,\"language\":\"CPP\",\"opaque\":"), answer.opaque);
+    p = put_number(put_part(p, ",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":"), kVersion);
+    p = put_part(p, "}");
+    const auto header = static_cast<std::uint32_t>(p - frame) - kLengthFields;
     store_be(frame, static_cast<std::uint32_t>(4 + header));
     store_be(frame + 4, static_cast<std::uint32_t>(header));  // type JSON is 0
     return static_cast<std::size_t>(p - data);

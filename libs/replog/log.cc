@@ -17,7 +17,7 @@ constexpr std::string_view kNotAccepting = "leadership of the broker set is chan
 }  // namespace
 
 Log::Log(runtime::Loop& loop, io::FileSystem& fs, LogOptions options, Clock& clock)
-    : TurnHook(Phase::kLog),
+    : TurnHook(Phase::kAppend),
       loop_(loop),
       fs_(fs),
       options_(std::move(options)),

@@ -9,14 +9,20 @@ using protocol::Command;
 using protocol::ResponseCode;
 using protocol::to_int;
 
-Command response(ResponseCode code, std::string remark) {
-  return Command::response(to_int(code), std::move(remark));
+Command response(ResponseCode code) { return Command::response(to_int(code)); }
+
+Command response(ResponseCode code, Cause cause, std::string remark) {
+  return Command::response(to_int(code), numbered(cause, std::move(remark)));
+}
+
+Command success_with_remark(std::string remark) {
+  return Command::response(to_int(ResponseCode::kSuccess), std::move(remark));
 }
 
 Command error_response(const Error& error) {
   const auto code =
       error.code == ErrorCode::kBusy ? ResponseCode::kSystemBusy : ResponseCode::kSystemError;
-  return response(code, error.message);
+  return response(code, cause_of(error), error.message);
 }
 
 Command body_response(std::string body) {
@@ -45,8 +51,10 @@ void LateReply::reply(Result<Command> response) const {
   reply(response ? *std::move(response) : error_response(response.error()));
 }
 
-void LateReply::reply(ResponseCode code, std::string remark) const {
-  reply(response(code, std::move(remark)));
+void LateReply::reply(ResponseCode code) const { reply(response(code)); }
+
+void LateReply::reply(ResponseCode code, Cause cause, std::string remark) const {
+  reply(response(code, cause, std::move(remark)));
 }
 
 void Exchange::reply(Command response) {
@@ -61,8 +69,10 @@ void Exchange::reply(Result<Command> response) {
   reply(response ? *std::move(response) : error_response(response.error()));
 }
 
-void Exchange::reply(ResponseCode code, std::string remark) {
-  reply(response(code, std::move(remark)));
+void Exchange::reply(ResponseCode code) { reply(response(code)); }
+
+void Exchange::reply(ResponseCode code, Cause cause, std::string remark) {
+  reply(response(code, cause, std::move(remark)));
 }
 
 void Exchange::reply_body(std::string_view body) {

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "errors/cause.h"
 #include "net/connection.h"
 #include "protocol/codes.h"
 #include "protocol/command.h"
@@ -38,7 +39,8 @@ class LateReply {
  public:
   void reply(protocol::Command response) const;
   void reply(Result<protocol::Command> response) const;
-  void reply(protocol::ResponseCode code, std::string remark = {}) const;
+  void reply(protocol::ResponseCode code) const;
+  void reply(protocol::ResponseCode code, Cause cause, std::string remark) const;
 
   net::ConnectionId connection_id() const { return connection_; }
   net::Connection* connection() const { return hooks_->find(connection_); }
@@ -78,7 +80,8 @@ class Exchange {
   // Exactly one of these. A one-way request gets no bytes, whatever is called.
   void reply(protocol::Command response);
   void reply(Result<protocol::Command> response);
-  void reply(protocol::ResponseCode code, std::string remark = {});
+  void reply(protocol::ResponseCode code);
+  void reply(protocol::ResponseCode code, Cause cause, std::string remark);
   void reply_body(std::string_view body);  // success, no fields
   LateReply late() const { return {hooks_, connection_.id(), request_, began_us_}; }
 
@@ -101,7 +104,10 @@ class Exchange {
 // SYSTEM_BUSY for kBusy, SYSTEM_ERROR for everything else; the message is the remark.
 protocol::Command error_response(const Error& error);
 
-protocol::Command response(protocol::ResponseCode code, std::string remark = {});
+protocol::Command response(protocol::ResponseCode code);
+// A refusal. Its remark gets the number of the cause.
+protocol::Command response(protocol::ResponseCode code, Cause cause, std::string remark);
+protocol::Command success_with_remark(std::string remark);
 protocol::Command body_response(std::string body);
 
 }  // namespace gantry::rpc

@@ -48,7 +48,10 @@ struct HeaderOf<Handle> {
 template <auto Handle, class Services>
 void typed(Services& services, Exchange& exchange) {
   const auto header = protocol::read_fields<typename HeaderOf<Handle>::type>(exchange.request());
-  if (!header) return exchange.reply(error_response(header.error()));
+  if (!header) {
+    return exchange.reply(protocol::ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          header.error().message);
+  }
   if constexpr (HeaderOf<Handle>::returns_answer) {
     exchange.reply(Handle(services, exchange, *header));
   } else {
@@ -82,7 +85,7 @@ class RequestTable {
     const Row* const row = find(exchange.request().code);
     if (row == nullptr) {
       return exchange.reply(
-          protocol::ResponseCode::kRequestCodeNotSupported,
+          protocol::ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
           " request type " + std::to_string(exchange.request().code) + " not supported");
     }
     for (const Filter filter : filters_) {

@@ -19,7 +19,7 @@ namespace gantry::runtime {
 
 class TurnHook {
  public:
-  enum class Phase : std::uint8_t { kLog = 0, kCommit = 1, kNet = 2, kSockets = 3 };
+  enum class Phase : std::uint8_t { kAppend = 0, kCommit = 1, kNet = 2, kSockets = 3 };
   explicit TurnHook(Phase phase) : phase_(phase) {}
   virtual ~TurnHook() = default;
   TurnHook(const TurnHook&) = delete;

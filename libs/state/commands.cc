@@ -10,8 +10,8 @@
 namespace gantry::state {
 namespace {
 
-EncodedCommand finish(proto::Command& command, const CommandStamp& stamp,
-                      std::int32_t level = kBaseFeatureLevel) {
+EncodedCommand seal(proto::Command& command, const CommandStamp& stamp,
+                    std::int32_t level = kBaseFeatureLevel) {
   EncodedCommand out;
   out.feature_level = level;
   command.set_feature_level(out.feature_level);
@@ -32,7 +32,7 @@ ByTopic group_offsets(std::span<const OffsetEntry> offsets) {
   return grouped;
 }
 
-void fill(proto::QueueOffsets& out, const ByTopic::value_type& in) {
+void fill_entry(proto::QueueOffsets& out, const ByTopic::value_type& in) {
   out.set_group(std::string(in.first.first));
   out.set_topic(std::string(in.first.second));
   for (const auto& [queue_id, offset] : in.second) {
@@ -41,13 +41,13 @@ void fill(proto::QueueOffsets& out, const ByTopic::value_type& in) {
   }
 }
 
-void fill(proto::Forbidden& out, const ForbiddenEntry& in) {
+void fill_entry(proto::Forbidden& out, const ForbiddenEntry& in) {
   out.set_group(in.group);
   out.set_topic(in.topic);
   out.set_bits(in.bits);
 }
 
-void fill(proto::DelayOffset& out, const DelayOffsetEntry& in) {
+void fill_entry(proto::DelayOffset& out, const DelayOffsetEntry& in) {
   out.set_level(in.level);
   out.set_offset(in.next.v);
 }
@@ -87,7 +87,7 @@ class ImportPacker {
       part.set_part_count(static_cast<std::int32_t>(parts_.size()));
       proto::Command command;
       command.mutable_import_state()->Swap(&part);
-      out.push_back(finish(command, stamp, level_of(command.import_state())));
+      out.push_back(seal(command, stamp, level_of(command.import_state())));
     }
     return out;
   }
@@ -111,7 +111,7 @@ EncodedCommand put_topics_command(const CommandStamp& stamp,
   proto::Command command;
   command.mutable_put_topics();
   for (const auto& topic : topics) to_proto(topic, *command.mutable_put_topics()->add_topics());
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand delete_topics_command(const CommandStamp& stamp,
@@ -119,7 +119,7 @@ EncodedCommand delete_topics_command(const CommandStamp& stamp,
   proto::Command command;
   command.mutable_delete_topics();
   for (const std::string& name : names) command.mutable_delete_topics()->add_names(name);
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand put_groups_command(const CommandStamp& stamp,
@@ -127,7 +127,7 @@ EncodedCommand put_groups_command(const CommandStamp& stamp,
   proto::Command command;
   command.mutable_put_groups();
   for (const auto& group : groups) to_proto(group, *command.mutable_put_groups()->add_groups());
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand delete_group_command(const CommandStamp& stamp, std::string_view name,
@@ -135,7 +135,7 @@ EncodedCommand delete_group_command(const CommandStamp& stamp, std::string_view 
   proto::Command command;
   command.mutable_delete_group()->set_name(std::string(name));
   command.mutable_delete_group()->set_clean_offsets(clean == CleanOffsets::kYes);
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand commit_offsets_command(const CommandStamp& stamp,
@@ -152,8 +152,8 @@ EncodedCommand commit_offsets_command(const CommandStamp& stamp,
     set.set_topic(std::string(names.second));
     for (const std::int32_t queue_id : queue_ids) set.add_queue_ids(queue_id);
   }
-  for (const auto& entry : group_offsets(offsets)) fill(*commit.add_offsets(), entry);
-  return finish(command, stamp);
+  for (const auto& entry : group_offsets(offsets)) fill_entry(*commit.add_offsets(), entry);
+  return seal(command, stamp);
 }
 
 EncodedCommand reset_offsets_command(const CommandStamp& stamp,
@@ -161,8 +161,8 @@ EncodedCommand reset_offsets_command(const CommandStamp& stamp,
   proto::Command command;
   proto::ResetOffsets& reset = *command.mutable_reset_offsets();
   reset.set_pending(pending == PendingReset::kYes);
-  for (const auto& entry : group_offsets(offsets)) fill(*reset.add_offsets(), entry);
-  return finish(command, stamp);
+  for (const auto& entry : group_offsets(offsets)) fill_entry(*reset.add_offsets(), entry);
+  return seal(command, stamp);
 }
 
 EncodedCommand delete_offsets_command(const CommandStamp& stamp, std::string_view group,
@@ -170,7 +170,7 @@ EncodedCommand delete_offsets_command(const CommandStamp& stamp, std::string_vie
   proto::Command command;
   command.mutable_delete_offsets()->set_group(std::string(group));
   command.mutable_delete_offsets()->set_topic(std::string(topic));
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand clone_offsets_command(const CommandStamp& stamp, std::string_view source_group,
@@ -179,7 +179,7 @@ EncodedCommand clone_offsets_command(const CommandStamp& stamp, std::string_view
   command.mutable_clone_offsets()->set_source_group(std::string(source_group));
   command.mutable_clone_offsets()->set_target_group(std::string(target_group));
   command.mutable_clone_offsets()->set_topic(std::string(topic));
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand set_forbidden_command(const CommandStamp& stamp,
@@ -187,9 +187,9 @@ EncodedCommand set_forbidden_command(const CommandStamp& stamp,
   proto::Command command;
   command.mutable_set_forbidden();
   for (const ForbiddenEntry& entry : entries) {
-    fill(*command.mutable_set_forbidden()->add_entries(), entry);
+    fill_entry(*command.mutable_set_forbidden()->add_entries(), entry);
   }
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand set_delay_offsets_command(const CommandStamp& stamp,
@@ -197,21 +197,21 @@ EncodedCommand set_delay_offsets_command(const CommandStamp& stamp,
   proto::Command command;
   command.mutable_set_delay_offsets();
   for (const DelayOffsetEntry& entry : offsets) {
-    fill(*command.mutable_set_delay_offsets()->add_offsets(), entry);
+    fill_entry(*command.mutable_set_delay_offsets()->add_offsets(), entry);
   }
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand set_feature_level_command(const CommandStamp& stamp, std::int32_t level) {
   proto::Command command;
   command.mutable_set_feature_level()->set_level(level);
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand trim_log_command(const CommandStamp& stamp, LogPosition position) {
   proto::Command command;
   command.mutable_trim_log()->set_position(position.v);
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand lock_queues_command(const CommandStamp& stamp, std::string_view group,
@@ -223,7 +223,7 @@ EncodedCommand lock_queues_command(const CommandStamp& stamp, std::string_view g
   lock.set_client(std::string(client));
   lock.set_expired_before_ms(expired_before_ms);
   for (const LockedQueue& queue : queues) to_proto(queue, *lock.add_queues());
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand unlock_queues_command(const CommandStamp& stamp, std::string_view group,
@@ -233,21 +233,21 @@ EncodedCommand unlock_queues_command(const CommandStamp& stamp, std::string_view
   unlock.set_group(std::string(group));
   unlock.set_client(std::string(client));
   for (const LockedQueue& queue : queues) to_proto(queue, *unlock.add_queues());
-  return finish(command, stamp);
+  return seal(command, stamp);
 }
 
 EncodedCommand compare_state_command(const CommandStamp& stamp, const StateDigest& last) {
   proto::Command command;
   command.mutable_compare_state()->set_position(last.position.v);
   command.mutable_compare_state()->set_digest(last.digest);
-  return finish(command, stamp, kCompareStateLevel);
+  return seal(command, stamp, kCompareStateLevel);
 }
 
 EncodedCommand put_subscriptions_command(const CommandStamp& stamp, std::string_view group,
                                          const GroupSubscriptions& subscriptions) {
   proto::Command command;
   to_proto(group, subscriptions, *command.mutable_put_subscriptions()->mutable_subscriptions());
-  return finish(command, stamp, kSubscriptionsLevel);
+  return seal(command, stamp, kSubscriptionsLevel);
 }
 
 EncodedCommand count_checks_command(const CommandStamp& stamp,
@@ -257,7 +257,7 @@ EncodedCommand count_checks_command(const CommandStamp& stamp,
   for (const LogPosition position : positions) {
     command.mutable_count_checks()->add_positions(position.v);
   }
-  return finish(command, stamp, kTransactionsLevel);
+  return seal(command, stamp, kTransactionsLevel);
 }
 
 EncodedCommand step_clock_command(const CommandStamp& stamp, const ClockStep& step) {
@@ -265,7 +265,7 @@ EncodedCommand step_clock_command(const CommandStamp& stamp, const ClockStep& st
   command.mutable_step_clock()->set_before(step.before.v);
   command.mutable_step_clock()->set_by_ms(step.by_ms);
   command.mutable_step_clock()->set_ahead_ms(step.ahead_ms);
-  return finish(command, stamp, kClockStepsLevel);
+  return seal(command, stamp, kClockStepsLevel);
 }
 
 EncodedCommand set_topic_begins_command(const CommandStamp& stamp,
@@ -277,7 +277,7 @@ EncodedCommand set_topic_begins_command(const CommandStamp& stamp,
     out.set_topic(entry.topic);
     out.set_begin(entry.begin.v);
   }
-  return finish(command, stamp, kTopicBeginsLevel);
+  return seal(command, stamp, kTopicBeginsLevel);
 }
 
 EncodedCommand set_queue_ends_command(const CommandStamp& stamp, std::span<const QueueEnd> ends,
@@ -291,21 +291,21 @@ EncodedCommand set_queue_ends_command(const CommandStamp& stamp, std::span<const
     out.set_queue_id(entry.queue_id);
     out.set_end(entry.end.v);
   }
-  return finish(command, stamp, kQueueEndsLevel);
+  return seal(command, stamp, kQueueEndsLevel);
 }
 
 EncodedCommand pop_command(const CommandStamp& stamp, std::span<const PopStep> steps) {
   proto::Command command;
   command.mutable_pop();
   for (const PopStep& step : steps) to_proto(step, *command.mutable_pop()->add_steps());
-  return finish(command, stamp, kPopLevel);
+  return seal(command, stamp, kPopLevel);
 }
 
 EncodedCommand put_request_mode_command(const CommandStamp& stamp,
                                         const protocol::SetMessageRequestMode& mode) {
   proto::Command command;
   to_proto(mode, *command.mutable_put_request_mode()->mutable_mode());
-  return finish(command, stamp, kPopLevel);
+  return seal(command, stamp, kPopLevel);
 }
 
 EncodedCommand change_lite_subscriptions_command(const CommandStamp& stamp,
@@ -315,7 +315,7 @@ EncodedCommand change_lite_subscriptions_command(const CommandStamp& stamp,
   for (const LiteSubscriptionChange& change : changes) {
     to_proto(change, *command.mutable_change_lite_subscriptions()->add_changes());
   }
-  return finish(command, stamp, kLiteLevel);
+  return seal(command, stamp, kLiteLevel);
 }
 
 EncodedCommand delete_lites_command(const CommandStamp& stamp, std::string_view topic,
@@ -325,25 +325,25 @@ EncodedCommand delete_lites_command(const CommandStamp& stamp, std::string_view 
   body.set_topic(std::string(topic));
   for (const std::string& lite : lites) body.add_names(lite);
   body.set_before(before.v);
-  return finish(command, stamp, kLiteLevel);
+  return seal(command, stamp, kLiteLevel);
 }
 
 EncodedCommand change_user_command(const CommandStamp& stamp, const UserChange& change) {
   proto::Command command;
   to_proto(change, *command.mutable_change_user());
-  return finish(command, stamp, kUsersLevel);
+  return seal(command, stamp, kUsersLevel);
 }
 
 EncodedCommand delete_user_command(const CommandStamp& stamp, std::string_view name) {
   proto::Command command;
   command.mutable_delete_user()->set_name(std::string(name));
-  return finish(command, stamp, kUsersLevel);
+  return seal(command, stamp, kUsersLevel);
 }
 
 EncodedCommand change_rules_command(const CommandStamp& stamp, const RulesChange& change) {
   proto::Command command;
   to_proto(change, *command.mutable_change_rules());
-  return finish(command, stamp, kUsersLevel);
+  return seal(command, stamp, kUsersLevel);
 }
 
 std::vector<EncodedCommand> import_state_commands(const CommandStamp& stamp,
@@ -361,17 +361,17 @@ std::vector<EncodedCommand> import_state_commands(const CommandStamp& stamp,
   }
   for (const ForbiddenEntry& entry : imported.forbidden) {
     proto::Forbidden item;
-    fill(item, entry);
+    fill_entry(item, entry);
     packer.part_for(item.ByteSizeLong()).add_forbidden()->Swap(&item);
   }
   for (const auto& entry : group_offsets(imported.offsets)) {
     proto::QueueOffsets item;
-    fill(item, entry);
+    fill_entry(item, entry);
     packer.part_for(item.ByteSizeLong()).add_offsets()->Swap(&item);
   }
   for (const DelayOffsetEntry& entry : imported.delay_offsets) {
     proto::DelayOffset item;
-    fill(item, entry);
+    fill_entry(item, entry);
     packer.part_for(item.ByteSizeLong()).add_delay_offsets()->Swap(&item);
   }
   for (const OpenTransaction& open : imported.transactions) {

@@ -5,16 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "state/completion.h"
+
 namespace gantry::state {
-namespace {
-
-Error not_leading() { return Error{ErrorCode::kUnavailable, "this member is not the leader"}; }
-
-void finish(OffsetManager::Done& done, Result<void> result) {
-  if (done) done(std::move(result));
-}
-
-}  // namespace
 
 OffsetManager::OffsetManager(StateMachine& machine, replog::CommandLog& log, Clock& clock)
     : machine_(machine), log_(log), clock_(clock) {

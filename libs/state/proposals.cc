@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/string_hash.h"
+#include "state/completion.h"
 
 namespace gantry::state {
 namespace {
@@ -20,12 +21,6 @@ struct Pending {
 // Changes on their way, by name: oldest first, never an empty list.
 template <class Config>
 using Overlay = StringMap<std::vector<Pending<Config>>>;
-
-Error not_leading() { return Error{ErrorCode::kUnavailable, "this member is not the leader"}; }
-
-void finish(Proposals::Done& done, Result<void> result) {
-  if (done) done(std::move(result));
-}
 
 // nullptr: nothing is on its way for `name`; else the newest change.
 template <class Config>

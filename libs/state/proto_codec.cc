@@ -66,7 +66,7 @@ void derive_tags(protocol::SubscriptionData& data) {
   data.code_set = built->code_set;
 }
 
-void to_proto(const protocol::SubscriptionData& in, proto::TopicSubscription& out) {
+void subscription_to_proto(const protocol::SubscriptionData& in, proto::TopicSubscription& out) {
   out.set_topic(in.topic);
   out.set_sub_string(in.sub_string);
   out.set_expression_type(in.expression_type);
@@ -84,7 +84,7 @@ void to_proto(const protocol::SubscriptionData& in, proto::TopicSubscription& ou
   for (const std::int32_t code : in.code_set) tags.add_codes(code);
 }
 
-protocol::SubscriptionData from_proto(const proto::TopicSubscription& in) {
+protocol::SubscriptionData subscription_from_proto(const proto::TopicSubscription& in) {
   protocol::SubscriptionData out;
   out.topic = in.topic();
   out.sub_string = in.sub_string();
@@ -218,7 +218,7 @@ void to_proto(std::string_view group, const GroupSubscriptions& in,
   out.set_group(std::string(group));
   out.set_consume_type(static_cast<std::uint32_t>(in.consume_type));
   out.set_message_model(static_cast<std::uint32_t>(in.message_model));
-  for (const auto& [topic, data] : in.topics) to_proto(data, *out.add_topics());
+  for (const auto& [topic, data] : in.topics) subscription_to_proto(data, *out.add_topics());
 }
 
 Result<GroupSubscriptions> from_proto(const proto::GroupSubscriptions& in) {
@@ -233,7 +233,7 @@ Result<GroupSubscriptions> from_proto(const proto::GroupSubscriptions& in) {
   out.consume_type = static_cast<protocol::ConsumeType>(in.consume_type());
   out.message_model = static_cast<protocol::MessageModel>(in.message_model());
   for (const proto::TopicSubscription& topic : in.topics()) {
-    protocol::SubscriptionData data = from_proto(topic);
+    protocol::SubscriptionData data = subscription_from_proto(topic);
     out.topics.insert_or_assign(topic.topic(), std::move(data));
   }
   return out;

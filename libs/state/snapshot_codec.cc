@@ -183,7 +183,7 @@ void request_modes_to_proto(const protocol::MessageRequestModeTable& table, prot
   }
 }
 
-Error corrupt(std::string message) {
+Error bad_snapshot(std::string message) {
   return Error{ErrorCode::kCorrupt, "state snapshot: " + std::move(message)};
 }
 
@@ -283,7 +283,7 @@ Result<void> StateMachine::load_snapshot(std::string_view body) {
   proto::Snapshot in;
   if (body.size() > std::numeric_limits<int>::max() ||
       !in.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
-    return std::unexpected(corrupt("does not decode"));
+    return std::unexpected(bad_snapshot("does not decode"));
   }
   if (in.feature_level() > supported_level_) {
     return make_error(ErrorCode::kUnsupported,
@@ -327,10 +327,10 @@ Result<void> StateMachine::load_snapshot(std::string_view body) {
 Result<void> StateMachine::load_configs(const proto::Snapshot& in) {
   for (const proto::TopicConfig& topic : in.topics()) {
     auto config = from_proto(topic);
-    if (!config) return std::unexpected(corrupt(config.error().message));
+    if (!config) return std::unexpected(bad_snapshot(config.error().message));
     if (topic.begin() < 0 || topic.begin() > in.applied()) {
       return std::unexpected(
-          corrupt(fmt::format("topic {} cannot begin at {}", topic.name(), topic.begin())));
+          bad_snapshot(fmt::format("topic {} cannot begin at {}", topic.name(), topic.begin())));
     }
     topics_.put(*std::move(config), LogPosition(topic.begin()));
     for (const proto::QueueEnd& entry : topic.queue_ends()) {
@@ -341,7 +341,7 @@ Result<void> StateMachine::load_configs(const proto::Snapshot& in) {
   topics_.mutable_version() = from_proto(in.topics_version());
   for (const proto::GroupConfig& group : in.groups()) {
     auto config = from_proto(group);
-    if (!config) return std::unexpected(corrupt(config.error().message));
+    if (!config) return std::unexpected(bad_snapshot(config.error().message));
     groups_.put(*std::move(config));
   }
   for (const proto::Forbidden& entry : in.forbidden()) {
@@ -350,7 +350,7 @@ Result<void> StateMachine::load_configs(const proto::Snapshot& in) {
   groups_.mutable_version() = from_proto(in.groups_version());
   for (const proto::GroupSubscriptions& entry : in.subscriptions()) {
     auto subscriptions = from_proto(entry);
-    if (!subscriptions) return std::unexpected(corrupt(subscriptions.error().message));
+    if (!subscriptions) return std::unexpected(bad_snapshot(subscriptions.error().message));
     subscriptions_.put(entry.group(), *std::move(subscriptions));
   }
   return {};
@@ -359,9 +359,9 @@ Result<void> StateMachine::load_configs(const proto::Snapshot& in) {
 Result<void> StateMachine::load_progress(const proto::Snapshot& in) {
   for (const proto::QueueOffsets& offsets : in.offsets()) {
     if (offsets.queue_ids_size() != offsets.offsets_size()) {
-      return std::unexpected(
-          corrupt(fmt::format("offsets of {}@{}: {} queue ids but {} offsets", offsets.topic(),
-                              offsets.group(), offsets.queue_ids_size(), offsets.offsets_size())));
+      return std::unexpected(bad_snapshot(
+          fmt::format("offsets of {}@{}: {} queue ids but {} offsets", offsets.topic(),
+                      offsets.group(), offsets.queue_ids_size(), offsets.offsets_size())));
     }
     for (int i = 0; i < offsets.queue_ids_size(); ++i) {
       offsets_.commit(offsets.group(), offsets.topic(), offsets.queue_ids(i),
@@ -372,8 +372,8 @@ Result<void> StateMachine::load_progress(const proto::Snapshot& in) {
     for (const std::int32_t queue_id : set.queue_ids()) {
       const auto offset = offsets_.committed(set.group(), set.topic(), queue_id);
       if (!offset) {
-        return std::unexpected(corrupt(fmt::format("pending reset of {}@{} queue {} has no offset",
-                                                   set.topic(), set.group(), queue_id)));
+        return std::unexpected(bad_snapshot(fmt::format(
+            "pending reset of {}@{} queue {} has no offset", set.topic(), set.group(), queue_id)));
       }
       offsets_.reset(set.group(), set.topic(), queue_id, *offset, true);
     }
@@ -385,14 +385,15 @@ Result<void> StateMachine::load_progress(const proto::Snapshot& in) {
   delays_.mutable_version() = from_proto(in.delay_version());
   for (const proto::QueueLock& lock : in.locks()) {
     if (lock.client().empty()) {
-      return std::unexpected(corrupt(fmt::format("a queue lock of {} has no owner", lock.group())));
+      return std::unexpected(
+          bad_snapshot(fmt::format("a queue lock of {} has no owner", lock.group())));
     }
     locks_.put(lock.group(), from_proto(lock.queue()), {lock.client(), lock.renewed_ms()});
   }
   for (const proto::OpenTransaction& open : in.transactions()) {
     if (!transactions_.put(from_proto(open))) {
       return std::unexpected(
-          corrupt(fmt::format("the open transaction at {} is out of order", open.position())));
+          bad_snapshot(fmt::format("the open transaction at {} is out of order", open.position())));
     }
   }
   for (const proto::StepClock& entry : in.clock_steps()) {
@@ -408,16 +409,16 @@ Result<void> StateMachine::load_progress(const proto::Snapshot& in) {
   last_import_ = LogPosition(in.last_import());
   for (const proto::Epoch& epoch : in.epochs()) {
     if (!epochs_.append(Epoch{Term(epoch.term()), LogPosition(epoch.start()), epoch.flags()})) {
-      return std::unexpected(corrupt(
+      return std::unexpected(bad_snapshot(
           fmt::format("epoch of term {} at {} is out of order", epoch.term(), epoch.start())));
     }
   }
   if (in.applied() < 0 || in.trim() < 0 || in.import_next_part() < 0 || in.last_import() < 0) {
-    return std::unexpected(corrupt("negative position"));
+    return std::unexpected(bad_snapshot("negative position"));
   }
   if (in.has_membership()) {
     auto members = raft::Membership::decode(in.membership().members());
-    if (!members) return std::unexpected(corrupt(members.error().message));
+    if (!members) return std::unexpected(bad_snapshot(members.error().message));
     membership_ = {LogPosition(in.membership().start()), LogPosition(in.membership().end()),
                    std::move(*members)};
   }
@@ -431,12 +432,12 @@ Result<void> StateMachine::load_progress(const proto::Snapshot& in) {
 Result<void> StateMachine::load_pops(const proto::Snapshot& in) {
   for (const proto::PopWindow& window : in.pop_windows()) {
     auto held = from_proto(window);
-    if (!held) return std::unexpected(corrupt(held.error().message));
+    if (!held) return std::unexpected(bad_snapshot(held.error().message));
     pops_.restore(*std::move(held));
   }
   for (const proto::RequestMode& entry : in.request_modes()) {
     auto mode = from_proto(entry);
-    if (!mode) return std::unexpected(corrupt(mode.error().message));
+    if (!mode) return std::unexpected(bad_snapshot(mode.error().message));
     request_modes_.modes[mode->topic].insert_or_assign(mode->consumer_group, *mode);
   }
   return {};
@@ -478,7 +479,7 @@ bool StateMachine::load_lites(const proto::LiteTopics& page) {
 Result<void> StateMachine::load_lites(const proto::Snapshot& in) {
   for (const proto::LiteTopics& page : in.lites()) {
     if (!load_lites(page)) {
-      return std::unexpected(corrupt(
+      return std::unexpected(bad_snapshot(
           fmt::format("lite topics of {}, {} bytes of names", page.topic(), page.names().size())));
     }
   }
@@ -495,7 +496,7 @@ Result<void> StateMachine::load_lites(const proto::Snapshot& in) {
 Result<void> StateMachine::load_users(const proto::Snapshot& in) {
   for (const proto::User& entry : in.users()) {
     auto user = from_proto(entry);
-    if (!user) return std::unexpected(corrupt(user.error().message));
+    if (!user) return std::unexpected(bad_snapshot(user.error().message));
     users_.put(*std::move(user));
   }
   return {};

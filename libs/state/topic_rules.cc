@@ -11,7 +11,7 @@
 namespace gantry::state {
 namespace {
 
-std::unexpected<Error> refuse(std::string remark) {
+std::unexpected<Error> refuse_topic(std::string remark) {
   return make_error(ErrorCode::kInvalidArgument, std::move(remark));
 }
 
@@ -22,7 +22,7 @@ Result<protocol::TopicConfig> inherit_topic(const protocol::TopicConfig& topic_t
   const bool template_off =
       topic_template.topic_name == kAutoCreateTopic && !options.auto_create_topic_enable;
   if ((topic_template.perm & protocol::kPermInherit) == 0 || template_off) {
-    return refuse(
+    return refuse_topic(
         fmt::format("topic {} may not be created from {}", topic, topic_template.topic_name));
   }
   protocol::TopicConfig config;
@@ -56,7 +56,7 @@ protocol::TopicConfig make_dlq_topic(std::string_view group) {
 
 Result<void> validate_queue_nums(std::int32_t queues) {
   if (queues >= 0 && queues <= kTopicQueuesMax) return {};
-  return refuse(
+  return refuse_topic(
       fmt::format("a topic has 0 to {} queues on a broker, not {}", kTopicQueuesMax, queues));
 }
 

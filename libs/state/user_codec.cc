@@ -10,7 +10,7 @@
 namespace gantry::state {
 namespace {
 
-void to_proto(const access::Rule& in, proto::AccessRule& out) {
+void rule_to_proto(const access::Rule& in, proto::AccessRule& out) {
   out.set_resource(in.resource.text());
   out.set_actions(in.actions);
   for (const std::string& source : in.sources) out.add_sources(source);
@@ -24,7 +24,7 @@ Result<access::Resource> resource_of(const std::string& text) {
   return make_error(ErrorCode::kCorrupt, fmt::format("a rule is for '{}', no resource", text));
 }
 
-Result<access::Rule> from_proto(const proto::AccessRule& in) {
+Result<access::Rule> rule_from_proto(const proto::AccessRule& in) {
   access::Rule rule;
   auto resource = resource_of(in.resource());
   if (!resource) return std::unexpected(std::move(resource).error());
@@ -43,14 +43,14 @@ void to_proto(const access::User& in, proto::User& out) {
   out.set_password(in.password);
   out.set_is_super(in.is_super);
   out.set_disabled(!in.enabled);
-  for (const access::Rule& rule : in.rules) to_proto(rule, *out.add_rules());
+  for (const access::Rule& rule : in.rules) rule_to_proto(rule, *out.add_rules());
 }
 
 Result<access::User> from_proto(const proto::User& in) {
   access::User user{in.name(), in.password(), in.is_super(), !in.disabled(), {}};
   if (user.name.empty()) return make_error(ErrorCode::kCorrupt, "a user has no name");
   for (const proto::AccessRule& entry : in.rules()) {
-    auto rule = from_proto(entry);
+    auto rule = rule_from_proto(entry);
     if (!rule) return std::unexpected(std::move(rule).error());
     user.rules.push_back(*std::move(rule));
   }
@@ -78,7 +78,7 @@ Result<UserChange> from_proto(const proto::ChangeUser& in) {
 
 void to_proto(const RulesChange& in, proto::ChangeRules& out) {
   out.set_user(in.user);
-  for (const access::Rule& rule : in.put) to_proto(rule, *out.add_put());
+  for (const access::Rule& rule : in.put) rule_to_proto(rule, *out.add_put());
   out.set_remove_all(in.remove_all);
   if (!in.remove) return;
   out.set_remove(in.remove->resource.text());
@@ -94,7 +94,7 @@ Result<RulesChange> from_proto(const proto::ChangeRules& in) {
     change.remove = RulesChange::Which{*std::move(resource), in.remove_default()};
   }
   for (const proto::AccessRule& entry : in.put()) {
-    auto rule = from_proto(entry);
+    auto rule = rule_from_proto(entry);
     if (!rule) return std::unexpected(std::move(rule).error());
     change.put.push_back(*std::move(rule));
   }

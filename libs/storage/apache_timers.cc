@@ -25,7 +25,7 @@ constexpr Logger kLog("storage");
 constexpr const char* kCheckpoint = "config/timercheck";
 constexpr std::int64_t kPrecisionMs = 1000;
 constexpr std::string_view kRollTimes = "TIMER_ROLL_TIMES";
-constexpr std::size_t kCheckpointBytes = 4096;  // of the file, a page
+constexpr std::size_t kTimerCheckpointBytes = 4096;  // of the file, a page
 
 // RocketMQ has delivered the timers up to a time, if it had taken them from their queue.
 struct Progress {
@@ -135,7 +135,7 @@ Result<void> leave_timers_to_apache(io::FileSystem& files, const std::string& st
                                              .masters_queue_offset = from.v,
                                              .version = {}};
   std::string bytes = checkpoint.encode();
-  bytes.resize(kCheckpointBytes);
+  bytes.resize(kTimerCheckpointBytes);
   const std::string path = store_root + "/" + kCheckpoint;
   GANTRY_TRY(files.create_directories(io::parent_directory(path)));
   return io::write_file_atomically(files, path, bytes);

@@ -11,7 +11,7 @@ namespace gantry::storage {
 namespace {
 
 constexpr Logger kLog("storage");
-constexpr std::chrono::milliseconds kPeriod{5000};
+constexpr std::chrono::milliseconds kCheckpointPeriod{5000};
 // Of the shard's time, encoding the state for timed checkpoints takes at most one part in so many.
 constexpr std::int64_t kEncodingShare = 50;
 constexpr std::int64_t kLongEncodingUs = 200'000;
@@ -42,7 +42,7 @@ Checkpoints::~Checkpoints() {
 
 void Checkpoints::start() {
   upkeep_ = parts_.loop.make_worker("upkeep");
-  timer_ = parts_.loop.every(kPeriod, [this] {
+  timer_ = parts_.loop.every(kCheckpointPeriod, [this] {
     if (parts_.clock.steady_us() >= next_timed_us_) take();
   });
 }

@@ -15,7 +15,7 @@ namespace {
 
 constexpr Logger kLog("keyindex");
 
-constexpr std::size_t kNameDigits = 17;  // yyyyMMddHHmmssSSS
+constexpr std::size_t kTimeDigits = 17;  // yyyyMMddHHmmssSSS
 constexpr std::size_t kHeaderBytes = 40;
 constexpr std::size_t kSlotBytes = 4;
 constexpr std::size_t kEntryBytes = 20;
@@ -39,11 +39,11 @@ struct Entry {
 };
 
 bool is_index_name(std::string_view name) {
-  return name.size() == kNameDigits &&
+  return name.size() == kTimeDigits &&
          std::ranges::all_of(name, [](char c) { return c >= '0' && c <= '9'; });
 }
 
-std::unexpected<Error> corrupt(const std::string& path, std::string message) {
+std::unexpected<Error> corrupt_file(const std::string& path, std::string message) {
   return make_error(ErrorCode::kCorrupt, fmt::format("{}: {}", path, message));
 }
 
@@ -74,7 +74,7 @@ class ApacheIndex::IndexFile {
     if (!number) return std::unexpected(std::move(number).error());
     for (int links = 0; *number != 0; ++links) {
       if (search.full()) return {};
-      if (links == kChainMax) return corrupt(path(), "a chain of entries is too long");
+      if (links == kChainMax) return corrupt_file(path(), "a chain of entries is too long");
       const auto entry = read_entry(*number);
       if (!entry) return std::unexpected(entry.error());
       const std::int64_t at_ms = header_.begin_ms + entry->seconds * kMillisPerSecond;
@@ -84,7 +84,7 @@ class ApacheIndex::IndexFile {
       }
       // Links lead to older entries, which have lower numbers; so this ends.
       if (entry->previous < 0 || entry->previous >= *number) {
-        return corrupt(path(), fmt::format("entry {} links to {}", *number, entry->previous));
+        return corrupt_file(path(), fmt::format("entry {} links to {}", *number, entry->previous));
       }
       if (search.before(at_ms + kMillisPerSecond - 1)) return {};
       number = entry->previous;
@@ -99,8 +99,8 @@ class ApacheIndex::IndexFile {
     const std::uint64_t expected = kHeaderBytes + std::uint64_t{slots_} * kSlotBytes +
                                    std::uint64_t{entries_max_} * kEntryBytes;
     if (static_cast<std::uint64_t>(*bytes) != expected) {
-      return corrupt(path(), fmt::format("{} bytes, expected {} for {} slots and {} entries",
-                                         *bytes, expected, slots_, entries_max_));
+      return corrupt_file(path(), fmt::format("{} bytes, expected {} for {} slots and {} entries",
+                                              *bytes, expected, slots_, entries_max_));
     }
     std::array<char, kHeaderBytes> raw{};
     GANTRY_TRY(read(0, raw));
@@ -116,7 +116,7 @@ class ApacheIndex::IndexFile {
                            header_.begin_ms >= 0 && header_.end_ms >= 0 &&
                            header_.begin_ms < std::numeric_limits<std::int64_t>::max() / 2;
     if (!counted || (!empty() && !plausible)) {
-      return corrupt(
+      return corrupt_file(
           path(), fmt::format("header with {} entries, positions {} to {}, times {} to {}",
                               header_.index_count, header_.begin.v, header_.end.v, header_.begin_ms,
                               header_.end_ms));
@@ -128,7 +128,7 @@ class ApacheIndex::IndexFile {
   Result<void> read(std::int64_t offset, std::span<char> out) const {
     const auto n = file_->read_at(offset, out);
     if (!n) return std::unexpected(n.error());
-    if (*n != out.size()) return corrupt(path(), "cut short");
+    if (*n != out.size()) return corrupt_file(path(), "cut short");
     return {};
   }
 

@@ -11,7 +11,7 @@
 namespace gantry::store {
 namespace {
 
-constexpr std::int64_t kEntry = QueueEntry::kBytes;
+constexpr std::int64_t kEntrySize = QueueEntry::kBytes;
 
 }  // namespace
 
@@ -19,7 +19,7 @@ QueueView::QueueView(io::FileSystem& files, Content content)
     : files_(&files), content_(std::move(content)) {}
 
 Result<std::span<QueueEntry>> QueueView::read_before(QueueOffset end, std::span<QueueEntry> out) {
-  const std::int64_t per_file = content_.file_bytes / kEntry;
+  const std::int64_t per_file = content_.file_bytes / kEntrySize;
   const QueueOffset last = end - 1;
   const bool in_memory = last >= content_.written;
   const QueueOffset begin =
@@ -29,7 +29,7 @@ Result<std::span<QueueEntry>> QueueView::read_before(QueueOffset end, std::span<
   std::span<const char> bytes;
   if (in_memory) {
     bytes = std::span(content_.in_memory)
-                .subspan(static_cast<std::size_t>((from - content_.written) * kEntry));
+                .subspan(static_cast<std::size_t>((from - content_.written) * kEntrySize));
   } else {
     read_.resize(out.size() * QueueEntry::kBytes);
     GANTRY_TRY(read_file(from, read_));
@@ -42,7 +42,7 @@ Result<std::span<QueueEntry>> QueueView::read_before(QueueOffset end, std::span<
 }
 
 Result<void> QueueView::read_file(QueueOffset from, std::span<char> out) {
-  const std::int64_t at = from.v * kEntry;
+  const std::int64_t at = from.v * kEntrySize;
   const std::int64_t start = at - at % content_.file_bytes;
   if (start != file_start_) {
     auto file = files_->open(content_.directory + "/" + replog::position_file_name(start),

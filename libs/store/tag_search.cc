@@ -11,7 +11,7 @@ namespace gantry::store {
 namespace {
 
 constexpr Logger kLog("storage");
-constexpr std::size_t kEntriesPerStep = 1024;
+constexpr std::size_t kTagsPerStep = 1024;
 
 // How far a queue has been walked.
 struct Walk {
@@ -22,7 +22,7 @@ struct Walk {
 
 // Looks at the next older entries and adds the hits to `found`.
 Result<void> step(Walk& walk, const TagSearch& search, std::vector<LogPosition>& found) {
-  std::array<QueueEntry, kEntriesPerStep> entries;
+  std::array<QueueEntry, kTagsPerStep> entries;
   const auto read = walk.queue->read_before(walk.next, entries);
   if (!read) return std::unexpected(read.error());
   walk.next = walk.next - static_cast<std::int64_t>(read->size());

@@ -15,7 +15,7 @@ using protocol::Command;
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-Command disabled() { return response(ResponseCode::kSystemError, "disable"); }
+Command disabled() { return response(ResponseCode::kSystemError, Cause::kSwitchedOff, "disable"); }
 
 Command get_cluster_info(Services& s, Exchange& exchange) {
   return body_response(s.routes.cluster_info(view_of(exchange)).to_json());
@@ -64,7 +64,7 @@ Command get_unit_topics(Services& s, Exchange& /*exchange*/) {
   return body_response(s.routes.unit_topics(Filter).to_json());
 }
 
-constexpr std::array kHandlers = {
+constexpr std::array kRows = {
     Row{RequestCode::kGetBrokerClusterInfo, answered<get_cluster_info>, kReads},
     Row{RequestCode::kWipeWritePermOfBroker, typed<wipe_write_perm>},
     Row{RequestCode::kGetAllTopicListFromNameServer, answered<get_all_topics>, kReads},
@@ -81,6 +81,6 @@ constexpr std::array kHandlers = {
 
 }  // namespace
 
-std::span<const Row> admin_handlers() { return kHandlers; }
+std::span<const Row> admin_handlers() { return kRows; }
 
 }  // namespace gantry::namesrv

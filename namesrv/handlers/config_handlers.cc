@@ -18,7 +18,7 @@ constexpr Logger kLog("namesrv");
 
 Command refused(const Error& error) {
   if (error.code == ErrorCode::kConflict) {
-    return response(ResponseCode::kNoPermission, error.message);
+    return response(ResponseCode::kNoPermission, Cause::kProtectedKey, error.message);
   }
   return error_response(error);
 }
@@ -44,13 +44,13 @@ Command get_config(Services& s, Exchange& /*exchange*/) {
   return answer;
 }
 
-constexpr std::array kHandlers = {
+constexpr std::array kRows = {
     Row{RequestCode::kUpdateNamesrvConfig, update_config},
     Row{RequestCode::kGetNamesrvConfig, answered<get_config>, kReads},
 };
 
 }  // namespace
 
-std::span<const Row> config_handlers() { return kHandlers; }
+std::span<const Row> config_handlers() { return kRows; }
 
 }  // namespace gantry::namesrv

@@ -33,7 +33,7 @@ void delete_kv(Services& s, Exchange& exchange, const protocol::KvKeyHeader& ent
 Command get_kv(Services& s, Exchange& /*exchange*/, const protocol::KvKeyHeader& asked) {
   const std::string* value = s.kv.get(asked.name_space, asked.key);
   if (value == nullptr) {
-    return response(ResponseCode::kQueryNotFound,
+    return response(ResponseCode::kQueryNotFound, Cause::kNotFound,
                     "No config item, Namespace: " + std::string(asked.name_space) +
                         " Key: " + std::string(asked.key));
   }
@@ -43,13 +43,13 @@ Command get_kv(Services& s, Exchange& /*exchange*/, const protocol::KvKeyHeader&
 Command list_kv(Services& s, Exchange& /*exchange*/, const protocol::KvListHeader& asked) {
   const KvTable* table = s.kv.list(asked.name_space);
   if (table == nullptr) {
-    return response(ResponseCode::kQueryNotFound,
+    return response(ResponseCode::kQueryNotFound, Cause::kNotFound,
                     "No config item, Namespace: " + std::string(asked.name_space));
   }
   return body_response(protocol::KVTable{*table}.to_json());
 }
 
-constexpr std::array kHandlers = {
+constexpr std::array kRows = {
     Row{RequestCode::kPutKvConfig, typed<put_kv>},
     Row{RequestCode::kGetKvConfig, typed<get_kv>, kReads},
     Row{RequestCode::kDeleteKvConfig, typed<delete_kv>},
@@ -58,6 +58,6 @@ constexpr std::array kHandlers = {
 
 }  // namespace
 
-std::span<const Row> kv_handlers() { return kHandlers; }
+std::span<const Row> kv_handlers() { return kRows; }
 
 }  // namespace gantry::namesrv

@@ -44,7 +44,7 @@ Command no_route(const Services& s, std::string_view topic, RouteView view) {
   } else {
     remark += "\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.";
   }
-  return response(ResponseCode::kTopicNotExist, remark);
+  return response(ResponseCode::kTopicNotExist, Cause::kNoTopic, remark);
 }
 
 std::string_view wanted_zone(const protocol::GetRouteHeader& asked) {
@@ -54,7 +54,8 @@ std::string_view wanted_zone(const protocol::GetRouteHeader& asked) {
 
 void get_route(Services& s, Exchange& exchange, const protocol::GetRouteHeader& asked) {
   if (!ready_for_routes(s)) {
-    return exchange.reply(response(ResponseCode::kSystemError, "name server not ready"));
+    return exchange.reply(
+        response(ResponseCode::kSystemError, Cause::kNotServing, "name server not ready"));
   }
   const std::string* order_conf = s.settings.config().order_message_enable
                                       ? s.kv.get(kOrderTopicNamespace, asked.topic)
@@ -137,13 +138,12 @@ Result<Command> register_broker(Services& s, const Registration& registration) {
   const auto result = s.routes.register_broker(registration.header, *registration.body,
                                                registration.connection, s.now_ms());
   if (result.outcome == RegisterOutcome::kRefused) {
-    return response(ResponseCode::kSystemError, "register broker failed");
+    return response(ResponseCode::kSystemError, Cause::kNotRegistered, "register broker failed");
   }
   if (result.min_broker_id_change) tell(s, *result.min_broker_id_change);
 
   // Brokers of RocketMQ do not look at the remark of a success; Gantry's log it.
-  Command answer = response(
-      ResponseCode::kSuccess,
+  Command answer = rpc::success_with_remark(
       result.rival
           ? "another broker registers with the same brokerName and brokerId: " + *result.rival
           : std::string());
@@ -188,7 +188,7 @@ void on_register_broker(Services& s, Exchange& exchange) {
         if (late.connection() != nullptr) late.reply(register_broker(s, *registration));
       });
   if (!runs) {
-    exchange.reply(response(ResponseCode::kSystemBusy,
+    exchange.reply(response(ResponseCode::kSystemBusy, Cause::kBusy,
                             "too many registrations are waiting to be read, try again later"));
   }
 }
@@ -242,7 +242,7 @@ Result<Command> register_topic(Services& s, Exchange& exchange,
   return response(ResponseCode::kSuccess);
 }
 
-constexpr std::array kHandlers = {
+constexpr std::array kRows = {
     Row{RequestCode::kRegisterBroker, on_register_broker, {.from_outside = false}},
     Row{RequestCode::kUnregisterBroker, typed<unregister_broker>, {.from_outside = false}},
     Row{RequestCode::kGetRouteInfoByTopic, typed<get_route>, kReads},
@@ -256,6 +256,6 @@ constexpr std::array kHandlers = {
 
 }  // namespace
 
-std::span<const Row> route_handlers() { return kHandlers; }
+std::span<const Row> route_handlers() { return kRows; }
 
 }  // namespace gantry::namesrv

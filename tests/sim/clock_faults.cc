@@ -7,7 +7,7 @@ namespace gantry::simtest {
 namespace {
 constexpr std::int64_t kHourMs = 3'600'000;
 constexpr std::int64_t kHoursMax = 48;  // a clock that is more than a day behind is not awaited
-constexpr std::int64_t kTickUs = 300'000;
+constexpr std::int64_t kClockTickUs = 300'000;
 constexpr std::int64_t kStepsWrittenUs = 1'500'000;  // leaders look at their clock every second
 constexpr std::size_t kProbesMax = 30;
 constexpr std::int64_t kSlackMs = 100;  // leaders that agree within 10 ms correct nothing
@@ -36,7 +36,7 @@ void ClockFaults::tick(std::int64_t until_us) {
       store_probe(target->storage());
     });
   }
-  cluster_.world.at(kTickUs, [this, until_us] { tick(until_us); });
+  cluster_.world.at(kClockTickUs, [this, until_us] { tick(until_us); });
 }
 
 void ClockFaults::raise(storage::Storage& storage) {

@@ -9,6 +9,7 @@
 #include "broker/offset/consumer_offsets.h"
 #include "state/name_rules.h"
 #include "tests/sim/calls.h"
+#include "tests/sim/time_units.h"
 
 namespace gantry::simtest {
 namespace {
@@ -17,7 +18,6 @@ using protocol::ResponseCode;
 
 constexpr std::string_view kGroup = "consumers";
 constexpr int kClients = 3;
-constexpr std::int64_t kMs = 1000;
 constexpr std::int64_t kTickUs = 500 * kMs;
 constexpr std::int64_t kHeldMs = 1000;
 constexpr std::int64_t kAnswerUs = 3000 * kMs;      // later ones count as lost

@@ -12,17 +12,17 @@
 #include "protocol/properties.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/ledger.h"
+#include "tests/sim/time_units.h"
 
 namespace gantry::simtest {
 namespace {
 
-constexpr std::string_view kTopic = "chats";
-constexpr std::string_view kGroup = "agents";
-constexpr std::int64_t kMs = 1000;
-constexpr std::int64_t kInvisibleMs = 2000;
-constexpr std::int64_t kPollMs = 500;
-constexpr std::int64_t kPauseUs = 300 * kMs;  // at most, between two requests
-constexpr std::uint64_t kFirstSession = 2'000'000;
+constexpr std::string_view kChatTopic = "chats";
+constexpr std::string_view kAgentGroup = "agents";
+constexpr std::int64_t kAgentInvisibleMs = 2000;
+constexpr std::int64_t kAgentPollMs = 500;
+constexpr std::int64_t kAgentPauseUs = 300 * kMs;  // at most, between two requests
+constexpr std::uint64_t kFirstAgentSession = 2'000'000;
 
 std::string name_of_client(std::size_t client) { return fmt::format("agent-{}", client); }
 std::string name_of_lite(std::size_t lite) { return fmt::format("chat-{}", lite); }
@@ -43,23 +43,23 @@ void LiteClients::make_topic() {
     state::Proposals& proposals = broker.context.storage.proposals();
     if (proposals.feature_level() < state::kLiteLevel) return;
     protocol::TopicConfig topic;
-    topic.topic_name = kTopic;
+    topic.topic_name = kChatTopic;
     topic.read_queue_nums = topic.write_queue_nums = 2;
     topic.attributes["message.type"] = "LITE";
     proposals.put_topics({topic}, [](const Result<void>&) {});
     protocol::SubscriptionGroupConfig group;
-    group.group_name = kGroup;
-    group.attributes["lite.bind.topic"] = kTopic;
+    group.group_name = kAgentGroup;
+    group.attributes["lite.bind.topic"] = kChatTopic;
     proposals.put_groups({group}, [this](const Result<void>& done) {
       if (done) reply(cluster_, [this] { made_ = true; });
     });
   });
-  cluster_.world.at(kPauseUs, [this] { make_topic(); });
+  cluster_.world.at(kAgentPauseUs, [this] { make_topic(); });
 }
 
 void LiteClients::send() {
   if (cluster_.world.now_us() >= until_us_) return;
-  cluster_.world.at(cluster_.world.random(kPauseUs / 2), [this] { send(); });
+  cluster_.world.at(cluster_.world.random(kAgentPauseUs / 2), [this] { send(); });
   if (!made_) return;
   const std::size_t number = messages_.size();
   messages_.emplace_back();
@@ -72,8 +72,8 @@ void LiteClients::send() {
   ask_leader(cluster_, [this, number, properties](SimulatedBroker& broker) {
     const std::string body = Ledger::body(number);
     broker::SendRequest request;
-    request.producer_group = kGroup;
-    request.topic = kTopic;
+    request.producer_group = kAgentGroup;
+    request.topic = kChatTopic;
     request.queue_id = -1;
     request.properties = properties;
     request.body = body;
@@ -90,7 +90,7 @@ void LiteClients::send() {
 
 void LiteClients::turn(std::size_t client) {
   if (!wrong_.empty()) throw Violation{wrong_};
-  cluster_.world.at(cluster_.world.random(kPauseUs), [this, client] { turn(client); });
+  cluster_.world.at(cluster_.world.random(kAgentPauseUs), [this, client] { turn(client); });
   if (!made_) return;
   ask_leader(cluster_, [this, client](SimulatedBroker& broker) {
     subscribed_[client] ? take(broker, client) : subscribe(broker, client);
@@ -100,8 +100,8 @@ void LiteClients::turn(std::size_t client) {
 void LiteClients::subscribe(SimulatedBroker& broker, std::size_t client) {
   protocol::LiteSubscription wanted{.action = protocol::LiteAction::kAdd,
                                     .client_id = name_of_client(client),
-                                    .group = std::string(kGroup),
-                                    .topic = std::string(kTopic),
+                                    .group = std::string(kAgentGroup),
+                                    .topic = std::string(kChatTopic),
                                     .lites = {},
                                     .offset = {}};
   for (std::size_t lite = client; lite < kLites; lite += kClients) {
@@ -115,13 +115,13 @@ void LiteClients::subscribe(SimulatedBroker& broker, std::size_t client) {
 
 void LiteClients::take(SimulatedBroker& broker, std::size_t client) {
   broker::PopRequest request;
-  request.group = kGroup;
-  request.topic = kTopic;
+  request.group = kAgentGroup;
+  request.topic = kChatTopic;
   request.messages_max = static_cast<std::uint32_t>(1 + cluster_.world.random(8));
-  request.invisible_ms = kInvisibleMs;
-  request.poll_ms = kPollMs;
+  request.invisible_ms = kAgentInvisibleMs;
+  request.poll_ms = kAgentPollMs;
   request.in_order = true;
-  request.session = kFirstSession + ++sessions_;
+  request.session = kFirstAgentSession + ++sessions_;
   request.lite_consumer = name_of_client(client);
   const auto popped = [this](const broker::PopAnswer& answer) {
     if (answer.batch == nullptr) return true;
@@ -178,7 +178,7 @@ void LiteClients::finish(SimulatedBroker& broker, const Taken& taken) {
       [this, &broker, taken](const std::optional<broker::Refusal>& refused) {
         storage::Storage& storage = broker.context.storage;
         if (refused || !storage.leading()) return;
-        const auto* const window = storage.state().pops().find(kGroup, taken.of.topic, 0);
+        const auto* const window = storage.state().pops().find(kAgentGroup, taken.of.topic, 0);
         if (window != nullptr && window->find(taken.delivery.offset) != nullptr) return;
         std::int64_t& finished_ms = messages_[taken.number].finished_ms;
         if (finished_ms < 0) finished_ms = storage.store_time().passed_ms();
@@ -204,10 +204,11 @@ void LiteClients::check_done() {
   Node* const leader = cluster_.leader();
   if (leader == nullptr) throw Violation{"healed, but consumers of lite topics find no leader"};
   const state::StateMachine& state = leader->storage().state();
-  const auto* const lites = state.lites().of(kTopic);
+  const auto* const lites = state.lites().of(kChatTopic);
   if (lites == nullptr) return;
   for (const auto& [name, lite] : *lites) {
-    const auto committed = state.offsets().committed(kGroup, protocol::lite_queue(kTopic, name), 0);
+    const auto committed =
+        state.offsets().committed(kAgentGroup, protocol::lite_queue(kChatTopic, name), 0);
     if (committed == lite.end()) continue;
     throw Violation{fmt::format("lite topic {} is finished up to {}, and it ends at {}", name,
                                 committed.value_or(QueueOffset(-1)).v, lite.end().v)};

@@ -5,10 +5,11 @@
 
 #include <algorithm>
 
+#include "tests/sim/time_units.h"
+
 namespace gantry::simtest {
 namespace {
 
-constexpr std::int64_t kMs = 1000;
 constexpr std::size_t kVotersMin = 2;
 constexpr std::size_t kVotersMax = 6;
 constexpr std::size_t kMachinesMax = 8;  // at a time

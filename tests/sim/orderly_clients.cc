@@ -8,13 +8,13 @@
 
 #include "broker/lock/lock_queues.h"
 #include "tests/sim/calls.h"
+#include "tests/sim/time_units.h"
 
 namespace gantry::simtest {
 namespace {
 
-constexpr int kClients = 3;
-constexpr std::int32_t kQueues = 4;
-constexpr std::int64_t kMs = 1000;
+constexpr int kOrderlyClients = 3;
+constexpr std::int32_t kLockedQueues = 4;
 // Half of the broker's lease, as with stock clients.
 constexpr std::int64_t kBelievedUs = kQueueLockMs / 2 * kMs;
 constexpr std::int64_t kRenewUs = 400 * kMs;
@@ -25,14 +25,14 @@ std::string name(int client) { return fmt::format("orderly-{}", client); }
 }  // namespace
 
 void OrderlyClients::begin(std::int64_t until_us) {
-  for (int client = 0; client < kClients; ++client) renew(client, until_us);
+  for (int client = 0; client < kOrderlyClients; ++client) renew(client, until_us);
 }
 
 // Now and then one is silent for so long that its locks end.
 void OrderlyClients::renew(int client, std::int64_t until_us) {
   if (cluster_.world.now_us() >= until_us) return;
   std::vector<protocol::MessageQueue> wanted;
-  for (std::int32_t id = 0; id < kQueues; ++id) wanted.push_back({"T", "set", id});
+  for (std::int32_t id = 0; id < kLockedQueues; ++id) wanted.push_back({"T", "set", id});
   ask_leader(cluster_, [this, client, wanted,
                         asked_us = cluster_.world.now_us()](SimulatedBroker& broker) {
     broker::lock_queues(broker.context, {"orderly", name(client), wanted},

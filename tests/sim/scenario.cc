@@ -11,11 +11,11 @@
 #include "tests/sim/cluster.h"
 #include "tests/sim/operator.h"
 #include "tests/sim/stranger.h"
+#include "tests/sim/time_units.h"
 
 namespace gantry::simtest {
 namespace {
 
-constexpr std::int64_t kMs = 1000;
 constexpr std::int64_t kFaultsForMs = 20'000;
 constexpr std::int64_t kHealedForMs = 30'000;
 // Runs that end take a twentieth of it.

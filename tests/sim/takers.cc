@@ -8,34 +8,34 @@
 #include "broker/pop/pop_service.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/producers.h"
+#include "tests/sim/time_units.h"
 
 namespace gantry::simtest {
 namespace {
 
-constexpr std::string_view kGroup = "takers";
-constexpr int kClients = 3;
-constexpr std::int64_t kMs = 1000;
+constexpr std::string_view kTakerGroup = "takers";
+constexpr int kTakers = 3;
 constexpr std::int64_t kInvisibleMs = 2000;
 constexpr std::int64_t kPollMs = 500;
-constexpr std::int64_t kPauseUs = 300 * kMs;  // at most, between two requests
+constexpr std::int64_t kTakerPauseUs = 300 * kMs;  // at most, between two requests
 constexpr std::uint64_t kFirstSession = 1'000'000;
 
 state::QueueKey key_of(std::int32_t queue_id) {
-  return {std::string(kGroup), std::string(kClientTopic), queue_id};
+  return {std::string(kTakerGroup), std::string(kClientTopic), queue_id};
 }
 
 }  // namespace
 
 void Takers::begin(std::int64_t careful_from_us) {
   careful_from_us_ = careful_from_us;
-  for (int client = 0; client < kClients; ++client) take(client);
+  for (int client = 0; client < kTakers; ++client) take(client);
 }
 
 void Takers::take(int client) {
   if (!wrong_.empty()) throw Violation{wrong_};
   ask_leader(cluster_, [this](SimulatedBroker& broker) {
     broker::PopRequest request;
-    request.group = kGroup;
+    request.group = kTakerGroup;
     request.topic = kClientTopic;
     request.messages_max = static_cast<std::uint32_t>(1 + cluster_.world.random(8));
     request.invisible_ms = kInvisibleMs;
@@ -58,7 +58,7 @@ void Takers::take(int client) {
     // A refusal is like no answer.
     broker.context.pops->pop(std::move(request), {}, {}, popped);
   });
-  cluster_.world.at(cluster_.world.random(kPauseUs), [this, client] { take(client); });
+  cluster_.world.at(cluster_.world.random(kTakerPauseUs), [this, client] { take(client); });
 }
 
 // Answers of a leader that was slow may come behind those of the next one.
@@ -96,7 +96,7 @@ void Takers::finish(SimulatedBroker& broker, const Taken& taken) {
         storage::Storage& storage = broker.context.storage;
         if (!storage.leading()) return;
         const auto& [id, at] = taken.place;
-        const auto* const window = storage.state().pops().find(kGroup, kClientTopic, id);
+        const auto* const window = storage.state().pops().find(kTakerGroup, kClientTopic, id);
         if (window != nullptr && window->find(at) != nullptr) return;
         finished_ms_.try_emplace(taken.place, storage.store_time().passed_ms());
       });
@@ -109,7 +109,8 @@ LogPosition Takers::needed_from() const {
   for (std::int32_t id = 0; id < kClientQueues; ++id) {
     store::ConsumeQueue* const queue = leader->storage().queues().find(kClientTopic, id);
     if (queue == nullptr) continue;
-    const auto committed = leader->storage().state().offsets().committed(kGroup, kClientTopic, id);
+    const auto committed =
+        leader->storage().state().offsets().committed(kTakerGroup, kClientTopic, id);
     const auto entry = queue->at(std::max(queue->min(), committed.value_or(QueueOffset(0))));
     if (entry) needed = std::min(needed, entry->blank() ? LogPosition(0) : entry->position);
   }
@@ -124,7 +125,8 @@ void Takers::check_done() {
   for (std::int32_t id = 0; id < kClientQueues; ++id) {
     store::ConsumeQueue* const queue = leader->storage().queues().find(kClientTopic, id);
     if (queue == nullptr) continue;
-    const auto committed = leader->storage().state().offsets().committed(kGroup, kClientTopic, id);
+    const auto committed =
+        leader->storage().state().offsets().committed(kTakerGroup, kClientTopic, id);
     if (committed != queue->max()) {
       throw Violation{fmt::format("takers have finished queue {} up to {}, and it ends at {}", id,
                                   committed.value_or(QueueOffset(-1)).v, queue->max().v)};

@@ -7,6 +7,7 @@ endif()
 gantry_precompile(NAME gantry_test_headers HEADERS ${GANTRY_COMMON_HEADERS} <gmock/gmock.h> <gtest/gtest.h>
                   LINK fmt::fmt GTest::gmock)
 add_subdirectory(base)
+add_subdirectory(errors)
 add_subdirectory(log)
 add_subdirectory(metrics)
 add_subdirectory(config)

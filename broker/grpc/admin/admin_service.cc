@@ -170,7 +170,8 @@ void AdminService::on_stream(const std::shared_ptr<http2::GrpcStream>& stream) {
 void AdminService::ask_cluster(const AdminCall& call, Work work) {
   const BrokerContext& context = messaging.context;
   if (context.config.namesrv_addr.empty()) {
-    return call.refuse({wire::INTERNAL_SERVER_ERROR, "this broker has no namesrvAddr"});
+    return call.refuse(
+        {wire::INTERNAL_SERVER_ERROR, "this broker has no namesrvAddr", Cause::kBadConfiguration});
   }
   if (waiting_.size() == kWaitingMax) {
     return call.refuse({wire::TOO_MANY_REQUESTS,

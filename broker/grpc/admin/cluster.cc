@@ -66,7 +66,8 @@ Outcome<std::string> Cluster::call(const std::string& address, protocol::Command
   if (code == kSuccess) return std::move(answer->body);
   if (code == kQueryNotFound || code == kConsumerNotOnline) return std::string();
   return std::unexpected(
-      problem_of({code, fmt::format("broker {}: {}", address, answer->remark.value_or(""))}));
+      problem_of({code, Cause::kBadValue,
+                  fmt::format("broker {}: {}", address, answer->remark.value_or(""))}));
 }
 
 }  // namespace gantry::broker::grpc::admin

@@ -89,9 +89,9 @@ Outcome<ConsumerRunningInfo> ask_member(Cluster& cluster, const Group& group, co
                                         bool with_stack) {
   const auto member = group.members.find(id);
   if (member == group.members.end()) {
-    return std::unexpected(
-        Problem{wire::NOT_FOUND,
-                fmt::format("the client {} of the group {} is not online", id, group.name)});
+    return std::unexpected(Problem{
+        wire::NOT_FOUND, fmt::format("the client {} of the group {} is not online", id, group.name),
+        Cause::kClientOffline});
   }
   return cluster.ask<ConsumerRunningInfo>(
       member->second.broker,
@@ -274,7 +274,8 @@ Outcome<wire::Answer> print_stack(Cluster& cluster, const wire::ClientRequest& r
   wire::Answer answer;
   answer.set_text(as_utf8(info->stack.value_or("")));
   if (!answer.text().empty()) return answer;
-  return std::unexpected(Problem{wire::NOT_FOUND, "the client gives no stack trace"});
+  return std::unexpected(
+      Problem{wire::NOT_FOUND, "the client gives no stack trace", Cause::kClientDoesNotAnswer});
 }
 
 }  // namespace gantry::broker::grpc::admin

@@ -101,7 +101,8 @@ void send_message(AdminService& admin, const AdminCall& call,
 void delete_relation(AdminService& /*admin*/, const AdminCall& call,
                      const wire::RelationsRequest& /*request*/) {
   call.refuse({wire::NOT_FOUND,
-               "a subscription cannot be deleted: it ends when the consumers unsubscribe"});
+               "a subscription cannot be deleted: it ends when the consumers unsubscribe",
+               Cause::kUnsupportedRequest});
 }
 
 }  // namespace gantry::broker::grpc::admin

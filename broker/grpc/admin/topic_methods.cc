@@ -54,9 +54,9 @@ class Search {
       break;
     }
     if (!page_.messages().empty()) return std::move(page_);
-    return std::unexpected(
-        Problem{wire::MESSAGE_NOT_FOUND,
-                fmt::format("no message of {} matches {}", target_.topic, target_.key)});
+    return std::unexpected(Problem{
+        wire::MESSAGE_NOT_FOUND,
+        fmt::format("no message of {} matches {}", target_.topic, target_.key), Cause::kNoMessage});
   }
 
   // Where the last message of the page is.
@@ -82,7 +82,9 @@ class Search {
       if (!records) return std::unexpected(records.error());
       const auto count =
           client::for_each_record(*records, [&](const auto& record) { take(record, address); });
-      if (!count) return std::unexpected(Problem{wire::MESSAGE_CORRUPTED, count.error().message});
+      if (!count)
+        return std::unexpected(
+            Problem{wire::MESSAGE_CORRUPTED, count.error().message, Cause::kUnreadable});
       if (last_key_ == after) break;
     }
     return {};
@@ -174,10 +176,10 @@ Outcome<wire::Answer> verify_message(Cluster& cluster, const wire::ClientRequest
   const auto said = cluster.ask<protocol::ConsumeResult>(found.broker(), std::move(question));
   if (said && said->is_success()) return wire::Answer();
   // Apache RocketMQ has chosen this code for both.
-  return std::unexpected(
-      Problem{wire::MESSAGE_CORRUPTED,
-              said ? fmt::format("the consumer says {} {}", said->name(), said->remark)
-                   : said.error().why});
+  return std::unexpected(Problem{
+      wire::MESSAGE_CORRUPTED,
+      said ? fmt::format("the consumer says {} {}", said->name(), said->remark) : said.error().why,
+      Cause::kClientDoesNotAnswer});
 }
 
 }  // namespace gantry::broker::grpc::admin

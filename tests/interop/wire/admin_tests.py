@@ -51,7 +51,7 @@ def key_values(context):
     with context.to_namesrv() as names:
         answer = names.call(101, key)
         equal(answer.code, 22, "absent")
-        equal(answer.remark, f"No config item, Namespace: {space} Key: k", "remark")
+        equal(answer.wording, f"No config item, Namespace: {space} Key: k", "remark")
         equal(names.call(219, {"namespace": space}).code, 22, "absent namespace")
         equal(names.call(100, dict(key, value="v 1")).code, 0, "put")
         equal(names.call(101, key).ext["value"], "v 1", "get")
@@ -105,7 +105,7 @@ def topic_refused(context):
         equal(broker.call(17, ext).code, 29, "illegal name")
         answer = broker.call(17, dict(ext, topic="TBW102"))
         equal(answer.code, 29, "system topic")
-        equal(answer.remark, "The topic[TBW102] is conflict with system topic.", "remark")
+        equal(answer.wording, "The topic[TBW102] is conflict with system topic.", "remark")
         equal(broker.call(17, dict(ext, topic=unique("t"), topicFilterType="NOPE")).code, 1,
               "bad filter type")
         equal(broker.call(17, dict(ext, topic=unique("t"), attributes="+nope=1")).code, 1,

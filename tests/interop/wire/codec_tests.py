@@ -101,7 +101,7 @@ def unknown_code(context):
             for code in (9999, 50, 13):
                 answer = connection.call(code, {})
                 equal(answer.code, 3, f"{where}, code {code}")
-                equal(answer.remark, f" request type {code} not supported", "remark")
+                equal(answer.wording, f" request type {code} not supported", "remark")
             equal(connection.call(105 if where == "NameServer" else 31,
                                   {"topic": "TBW102", "queueId": "0"}).code, 0, "still usable")
 

@@ -284,7 +284,7 @@ def unknown_consumers(context):
     group = unique("nogroup")
     with context.to_broker() as broker:
         answer = broker.call(38, {"consumerGroup": group})
-        equal((answer.code, answer.remark), (1, f"no consumer for this group, {group}"), "code 38")
+        equal((answer.code, answer.wording), (1, f"no consumer for this group, {group}"), "code 38")
 
 
 @test("group.heartbeat-pushes-40-first")

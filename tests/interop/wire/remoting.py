@@ -9,6 +9,7 @@ import base64
 import hashlib
 import hmac
 import json
+import re
 import socket
 import struct
 import time
@@ -32,6 +33,11 @@ class Frame:
     @property
     def remark(self):
         return self.header.get("remark") or ""
+
+    @property
+    def wording(self):
+        """The remark of an error without the number, which Gantry adds on purpose (ADR 0027)."""
+        return re.sub(r" \[GTY-\d{3}\]$", "", self.remark)
 
     @property
     def ext(self):

@@ -148,7 +148,7 @@ def illegal_topics(context):
                       "OFFSET_MOVED_EVENT"):
             answer = broker.call(310, send_ext(topic), b"x")
             equal(answer.code, 16, f"send to {topic}")
-            equal(answer.remark, f"Sending message to topic[{topic}] is forbidden.", "remark")
+            equal(answer.wording, f"Sending message to topic[{topic}] is forbidden.", "remark")
 
 
 @test("send.unknown-topic")

@@ -6,7 +6,7 @@
 namespace gantry::raft::model {
 namespace {
 
-std::string text(const Record& record) {
+std::string record_text(const Record& record) {
   return "[" + std::to_string(record.start.v) + "," + std::to_string(record.end.v) + ") of term " +
          std::to_string(record.term.v) + " #" + std::to_string(record.id);
 }
@@ -72,8 +72,8 @@ void Checker::check_quorum(const Member& leader) {
                                ", which is no end of a record it has");
   }
   if (last->term != core.term()) {
-    return violate(
-        leader, "commits " + text(*last) + " by counting in term " + std::to_string(core.term().v));
+    return violate(leader, "commits " + record_text(*last) + " by counting in term " +
+                               std::to_string(core.term().v));
   }
   const auto have = [&](const auto& by, const Membership& membership) {
     const auto it = by.find(last->id);
@@ -86,8 +86,8 @@ void Checker::check_quorum(const Member& leader) {
   const std::size_t on_disk = have(durable_by_, newest);
   if (on_disk >= newest.quorum()) return;
   if (group_.settings.mode == CommitMode::kDurable) {
-    return violate(leader, "commits " + text(*last) + ", which only " + std::to_string(on_disk) +
-                               " voters have on their disk");
+    return violate(leader, "commits " + record_text(*last) + ", which only " +
+                               std::to_string(on_disk) + " voters have on their disk");
   }
   // What lies before a membership that is not committed counts by the one before.
   const auto& all = core.membership_log().all();
@@ -96,7 +96,7 @@ void Checker::check_quorum(const Member& leader) {
   const Membership& voters = in_force == all.rend() ? all.front().membership : in_force->membership;
   const std::size_t written = have(written_by_, voters);
   if (written < voters.quorum()) {
-    violate(leader, "commits " + text(*last) + ", which only " + std::to_string(written) +
+    violate(leader, "commits " + record_text(*last) + ", which only " + std::to_string(written) +
                         " voters have written");
   }
 }
@@ -113,12 +113,13 @@ void Checker::check_commit(Member& member) {
     if (record.end > commit) break;
     const std::size_t i = committed_index(record.start);
     if (i == committed_.size()) {
-      if (record.start != committed_end()) return violate(member, "a hole before " + text(record));
+      if (record.start != committed_end())
+        return violate(member, "a hole before " + record_text(record));
       committed_.push_back(record);
       if (record.membership) membership_ = *record.membership;
     } else if (committed_[i] != record) {
-      return violate(member, "has committed " + text(record) + " where " + text(committed_[i]) +
-                                 " was committed");
+      return violate(member, "has committed " + record_text(record) + " where " +
+                                 record_text(committed_[i]) + " was committed");
     }
   }
   checked = commit;
@@ -134,7 +135,7 @@ void Checker::check_new_leader(const Member& member) {
     const Record* own = member.log.find(committed_[i].start);
     if (own == nullptr || *own != committed_[i]) {
       return violate(member, "leads term " + std::to_string(it->first) + " without " +
-                                 text(committed_[i]) + ", which is committed");
+                                 record_text(committed_[i]) + ", which is committed");
     }
   }
 }
@@ -149,9 +150,10 @@ void Checker::check_matching(const Member& member) {
       const Record* there = other.log.find(it->start);
       equal = equal || (there != nullptr && there->term == it->term);
       if (!equal || (there != nullptr && *there == *it)) continue;
-      return violate(member, "has " + text(*it) + " before what it shares with member " + id +
+      return violate(member, "has " + record_text(*it) + " before what it shares with member " +
+                                 id +
                                  (there == nullptr ? ", which has nothing there"
-                                                   : ", which has " + text(*there)));
+                                                   : ", which has " + record_text(*there)));
     }
   }
 }

@@ -6,7 +6,7 @@
 namespace gantry::access {
 namespace {
 
-const Credentials kAlice{"alice", "secret-key"};
+const Credentials kSigner{"alice", "secret-key"};
 
 protocol::Command request() {
   protocol::Command command = protocol::Command::request(310);
@@ -30,31 +30,31 @@ bool verifies(const protocol::Command& command, std::string_view password) {
 // What the official Java client 5.5.0 makes of the same request.
 TEST(Signature, IsThatOfTheOfficialClient) {
   protocol::Command command = request();
-  sign(command, kAlice);
+  sign(command, kSigner);
   EXPECT_EQ(command.find(kSignature), "sHBjpWguapPTS5kwCbx2LKub2eM=");
   EXPECT_EQ(command.find(kUser), "alice");
 }
 
 TEST(Signature, CoversFieldsAndBody) {
   protocol::Command command = request();
-  EXPECT_FALSE(verifies(command, kAlice.password)) << "there is none";
-  sign(command, kAlice);
-  EXPECT_TRUE(verifies(command, kAlice.password));
+  EXPECT_FALSE(verifies(command, kSigner.password)) << "there is none";
+  sign(command, kSigner);
+  EXPECT_TRUE(verifies(command, kSigner.password));
   EXPECT_FALSE(verifies(command, "another"));
   protocol::Command other = command;
   other.body = "other";
-  EXPECT_FALSE(verifies(other, kAlice.password));
+  EXPECT_FALSE(verifies(other, kSigner.password));
   other = command;
   other.with("b", "T2");  // of two, the last counts
-  EXPECT_FALSE(verifies(other, kAlice.password));
+  EXPECT_FALSE(verifies(other, kSigner.password));
 }
 
 TEST(Signature, OldClientsLeaveAFieldOut) {
   protocol::Command command = request();
   command.version = 399;
-  sign(command, kAlice);
+  sign(command, kSigner);
   std::erase_if(command.ext, [](const auto& field) { return field.first == "_UNIQUE_KEY_QUERY"; });
-  EXPECT_TRUE(verifies(command, kAlice.password));
+  EXPECT_TRUE(verifies(command, kSigner.password));
 }
 
 TEST(CallSignature, is_that_of_the_date) {
@@ -62,14 +62,14 @@ TEST(CallSignature, is_that_of_the_date) {
       "MQv2-HMAC-SHA1 Credential=alice//Rocketmq, SignedHeaders=x-mq-date-time, "
       "Signature=FBBA25F28DC6911AA05702509E7E892F46BF188B");
   EXPECT_EQ(signature.user, "alice");
-  EXPECT_TRUE(signature.is_made_with(kAlice.password, "20200101T000000Z"));
-  EXPECT_FALSE(signature.is_made_with(kAlice.password, "20200101T000001Z"));
+  EXPECT_TRUE(signature.is_made_with(kSigner.password, "20200101T000000Z"));
+  EXPECT_FALSE(signature.is_made_with(kSigner.password, "20200101T000001Z"));
   EXPECT_FALSE(signature.is_made_with("other", "20200101T000000Z"));
 }
 
 TEST(CallSignature, cannot_be_taken_from_a_remoting_request) {
   const CallSignature right_for_the_text{"alice", "d4866dc37580a428c8331062729f495d9155b244"};
-  EXPECT_FALSE(right_for_the_text.is_made_with(kAlice.password, "alicePTbody"));
+  EXPECT_FALSE(right_for_the_text.is_made_with(kSigner.password, "alicePTbody"));
 }
 
 }  // namespace

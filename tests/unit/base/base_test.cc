@@ -5,7 +5,6 @@
 
 #include "base/bytes.h"
 #include "base/crc32.h"
-#include "base/lifetime.h"
 #include "base/result.h"
 #include "base/string_hash.h"
 #include "base/types.h"
@@ -74,28 +73,6 @@ TEST(LastFound, KnowsOneEntryUntilItIsToldToForget) {
   EXPECT_EQ(copy.get("b"), nullptr);
   last.forget();
   EXPECT_EQ(last.get("b"), nullptr);
-}
-
-struct Owner {
-  int calls = 0;
-  Lifetime lifetime;
-};
-
-TEST(Lifetime, WhatRunsLaterRunsAsLongAsItsOwnerIsThere) {
-  auto owner = std::make_unique<Owner>();
-  auto add = owner->lifetime.guard([o = owner.get()](int n) { o->calls += n; });
-  add(2);
-  EXPECT_EQ(owner->calls, 2);
-  owner.reset();
-  add(1);  // would write to freed memory
-}
-
-TEST(Lifetime, MayEndBeforeItsOwner) {
-  Owner owner;
-  const auto watch = owner.lifetime.watch();
-  owner.lifetime.end();
-  watch.guard([&owner] { ++owner.calls; })();
-  EXPECT_EQ(owner.calls, 0);
 }
 
 }  // namespace

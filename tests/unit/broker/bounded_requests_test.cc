@@ -63,9 +63,10 @@ class BoundedRequests : public ::testing::Test {
 
 TEST_F(BoundedRequests, AHeartbeatHoldsNoMoreThanAClientHas) {
   EXPECT_EQ(refusal(RequestCode::kHeartBeat, {}, heartbeat_of(2001).to_json()),
-            "the heartbeat names 2001 groups, at most 2000 are taken from one client");
-  EXPECT_EQ(refusal(RequestCode::kHeartBeat, {}, heartbeat_of(11, 1000).to_json()),
-            "the heartbeat holds 11000 subscriptions, at most 10000 are taken from one client");
+            "the heartbeat names 2001 groups, at most 2000 are taken from one client [GTY-103]");
+  EXPECT_EQ(
+      refusal(RequestCode::kHeartBeat, {}, heartbeat_of(11, 1000).to_json()),
+      "the heartbeat holds 11000 subscriptions, at most 10000 are taken from one client [GTY-103]");
   EXPECT_THAT(refusal(RequestCode::kHeartBeat, {}, std::string((2 << 20) + 1, ' ')),
               HasSubstr("at most 2097152 are taken"));
   EXPECT_EQ(rig_.call(RequestCode::kGetConsumerListByGroup, {{"consumerGroup", "G0"}}).code, 1);
@@ -121,7 +122,7 @@ TEST_F(BoundedRequests, QueueLocksAreTakenAFewThousandAtATime) {
   for (int i = 0; i < 5001; ++i) lock.mq_set.push_back({"T", "b", i});
   for (const auto code : {RequestCode::kLockBatchMq, RequestCode::kUnlockBatchMq}) {
     EXPECT_EQ(refusal(code, {}, lock.to_json()),
-              "the request names 5001 queues, at most 5000 are taken at a time");
+              "the request names 5001 queues, at most 5000 are taken at a time [GTY-103]");
   }
 }
 
@@ -140,7 +141,7 @@ TEST_F(BoundedRequests, ATopicHasQueuesThatCanBeListed) {
 TEST_F(BoundedRequests, AttributesThatWouldChangeNothingAreRefused) {
   EXPECT_EQ(
       refusal(RequestCode::kUpdateAndCreateTopic, topic_fields("4", "+cleanup.policy=COMPACTION")),
-      "topic T: cleanup.policy=COMPACTION is not supported yet");
+      "topic T: cleanup.policy=COMPACTION is not supported yet [GTY-204]");
   const auto list = [](const std::string& type) {
     return R"({"topicConfigList":[{"topicName":"L","readQueueNums":4,"writeQueueNums":4,"perm":6,)"
            R"("attributes":{"+message.type":")" +
@@ -173,14 +174,14 @@ TEST_F(BoundedRequests, OffsetsBelongToQueuesAndAreNotNegative) {
     return fields;
   };
   EXPECT_EQ(refusal(RequestCode::kUpdateConsumerOffset, commit("0", "-1")),
-            "offset -1 of topic T, queue 0, is negative");
+            "offset -1 of topic T, queue 0, is negative [GTY-306]");
   for (const std::string queue : {"2", "-1", "2147483647"}) {
     EXPECT_EQ(refusal(RequestCode::kUpdateConsumerOffset, commit(queue, "1")),
-              "topic T has no queue " + queue);
+              "topic T has no queue " + queue + " [GTY-205]");
   }
   EXPECT_EQ(refusal(RequestCode::kInvokeBrokerToResetOffset,
                     {{"group", "G0"}, {"topic", "T"}, {"queueId", "2"}, {"timestamp", "-1"}}),
-            "topic T has no queue 2");
+            "topic T has no queue 2 [GTY-205]");
   EXPECT_EQ(rig_.call(RequestCode::kQueryConsumerOffset, key("0")).code, 22);
   // What a consumer has read, also beyond what this broker has, is taken as it is.
   EXPECT_EQ(rig_.call(RequestCode::kUpdateConsumerOffset, commit("1", "7")).code, 0);

@@ -148,7 +148,7 @@ TEST_F(ConfigChange, KeysOnTheBlackListAreRefused) {
   start_with("broker.conf", "");
   const auto answer = change("configBlackList=\n");
   EXPECT_EQ(answer.code, protocol::to_int(ResponseCode::kNoPermission));
-  EXPECT_EQ(answer.remark.value_or(""), "Can not update config in black list.");
+  EXPECT_EQ(answer.remark.value_or(""), "Can not update config in black list. [GTY-502]");
   EXPECT_EQ(stored(), "");
 }
 

@@ -22,7 +22,7 @@ namespace {
 using namespace gantry::testing;
 using protocol::RequestCode;
 
-constexpr std::chrono::seconds kTimeout{10};
+constexpr std::chrono::seconds kScrapeTimeout{10};
 
 std::string page_text() {
   std::ifstream file(GANTRY_SOURCE_DIR "/docs/operations/metrics.md");
@@ -75,9 +75,10 @@ class Consumer final : public net::ConnectionHandler {
     request.body = data.to_json();
     std::promise<int> code;
     shard_.call([&] {
-      client_->call(address_, request, kTimeout, [&](const Result<protocol::Command>& answer) {
-        code.set_value(answer ? answer->code : -1);
-      });
+      client_->call(address_, request, kScrapeTimeout,
+                    [&](const Result<protocol::Command>& answer) {
+                      code.set_value(answer ? answer->code : -1);
+                    });
     });
     ASSERT_EQ(code.get_future().get(), 0);
   }
@@ -153,7 +154,7 @@ class ExporterMetricsTest : public ::testing::Test {
   // Scrapes until `name` is there: rates are sampled every ten seconds, consumers are asked for the
   // next scrape.
   bool appears(const std::string& name) {
-    const auto end = std::chrono::steady_clock::now() + 2 * kTimeout;
+    const auto end = std::chrono::steady_clock::now() + 2 * kScrapeTimeout;
     while (!value(name)) {
       if (std::chrono::steady_clock::now() > end) return false;
     }

@@ -194,7 +194,7 @@ TEST(Query, APositionWithoutARecordIsAnswered) {
     const auto answer = view(rig, position);
     EXPECT_EQ(answer.code, protocol::to_int(protocol::ResponseCode::kSystemError));
     EXPECT_EQ(answer.remark.value_or(""),
-              "can not find message by the offset, " + std::to_string(position.v));
+              "can not find message by the offset, " + std::to_string(position.v) + " [GTY-308]");
   }
   EXPECT_EQ(rig.files.blocking_reads, 0);
 }

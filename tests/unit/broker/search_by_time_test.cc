@@ -95,7 +95,8 @@ TEST_F(SearchByTime, ResettingRefusesWhatDoesNotExist) {
       RequestCode::kInvokeBrokerToResetOffset,
       {{"topic", "T"}, {"group", "G"}, {"queueId", "0"}, {"timestamp", "-1"}, {"offset", "41"}});
   EXPECT_EQ(outside.code, protocol::to_int(protocol::ResponseCode::kSystemError));
-  EXPECT_EQ(outside.remark.value_or(""), "Target offset 41 not in consume queue range [0-40]");
+  EXPECT_EQ(outside.remark.value_or(""),
+            "Target offset 41 not in consume queue range [0-40] [GTY-306]");
   EXPECT_EQ(search(times[0]), 0);  // reads, so that the fixture sees cold reads
 }
 
@@ -125,7 +126,7 @@ TEST_F(SearchByTime, AMessageGivenBack) {
   EXPECT_EQ(topics.code, 0);
   const auto absent = rig.call(RequestCode::kConsumerSendMsgBack,
                                {{"offset", "1"}, {"group", "G"}, {"delayLevel", "1"}});
-  EXPECT_EQ(absent.remark.value_or(""), "look message by offset failed, 1");
+  EXPECT_EQ(absent.remark.value_or(""), "look message by offset failed, 1 [GTY-308]");
 }
 
 TEST_F(SearchByTime, MetricsAndRuntimeFigures) {

@@ -14,11 +14,7 @@ using nlohmann::json;
 using protocol::RequestCode;
 using testing::HasSubstr;
 
-protocol::Command with_body(std::string body) {
-  auto answer = protocol::Command::response(protocol::to_int(protocol::ResponseCode::kSuccess));
-  answer.body = std::move(body);
-  return answer;
-}
+using test::with_body;
 
 class LiteCommandsTest : public testing::Test {
  protected:

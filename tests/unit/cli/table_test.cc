@@ -7,7 +7,7 @@ namespace gantry::cli {
 namespace {
 
 TEST(Table, AlignsColumns) {
-  Table table({{"NAME"}, {"COUNT", Table::Align::kRight}, {"NOTE"}});
+  Table table({{"NAME"}, {"COUNT", Align::kRight}, {"NOTE"}});
   table.add({"a", "1", "short"});
   table.add({"a longer name", "12345", ""});
   table.add({"ünï", "7"});

@@ -52,7 +52,7 @@ TEST_F(NameServerTest, AnUnknownTopicIsNotFound) {
   const auto missing = names.route("orders");
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, ErrorCode::kNotFound);
-  EXPECT_EQ(missing.error().message, "topic orders does not exist");
+  EXPECT_EQ(missing.error().message, "topic orders does not exist [GTY-201]");
 }
 
 TEST_F(NameServerTest, TheNextOneIsAskedWhenOneIsAway) {

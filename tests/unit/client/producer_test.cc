@@ -25,7 +25,7 @@ std::optional<Command> store(const Command& request) {
       .with("queueOffset", 5);
 }
 
-OutgoingMessage message() {
+OutgoingMessage an_order() {
   OutgoingMessage out;
   out.topic = "orders";
   out.body = "hello";
@@ -82,7 +82,7 @@ TEST_F(ProducerTest, SpreadsOverAllQueues) {
   std::set<std::pair<std::string, int>> used;
   std::set<std::string> ids;
   for (int i = 0; i < 4; ++i) {
-    const auto sent = producer.send(message());
+    const auto sent = producer.send(an_order());
     ASSERT_TRUE(sent) << sent.error().message;
     used.emplace(sent->receipt.queue.broker_name, sent->receipt.queue.queue_id);
     ids.insert(sent->message_id);
@@ -97,7 +97,7 @@ TEST_F(ProducerTest, GoesToAnotherBrokerWhenOneRefuses) {
   a_.on(RequestCode::kSendMessageV2, test::refuse(ResponseCode::kSystemBusy, "busy"));
   Producer producer = this->producer();
   for (int i = 0; i < 4; ++i) {
-    const auto sent = producer.send(message());
+    const auto sent = producer.send(an_order());
     ASSERT_TRUE(sent) << sent.error().message;
     EXPECT_EQ(sent->receipt.queue.broker_name, "b");
   }
@@ -109,7 +109,7 @@ TEST_F(ProducerTest, KeepsTheMessageIdOverAttempts) {
   a_.on(RequestCode::kSendMessageV2, test::refuse(ResponseCode::kSystemBusy));
   b_.on(RequestCode::kSendMessageV2, test::refuse(ResponseCode::kSystemBusy));
   Producer producer = this->producer();
-  const auto sent = producer.send(message());
+  const auto sent = producer.send(an_order());
   ASSERT_FALSE(sent);
   EXPECT_EQ(sent.error().code, ErrorCode::kBusy);
   std::set<std::string> ids;
@@ -126,17 +126,17 @@ TEST_F(ProducerTest, DoesNotRepeatWhatIsWrong) {
   a_.on(RequestCode::kSendMessageV2, test::refuse(ResponseCode::kMessageIllegal, "too large"));
   b_.on(RequestCode::kSendMessageV2, test::refuse(ResponseCode::kMessageIllegal, "too large"));
   Producer producer = this->producer();
-  EXPECT_FALSE(producer.send(message()));
+  EXPECT_FALSE(producer.send(an_order()));
   EXPECT_EQ(sends(a_) + sends(b_), 1U);
 }
 
 TEST_F(ProducerTest, FindsTheNewLeader) {
   set_route({{"a", a_.address()}});
   Producer producer = this->producer();
-  ASSERT_TRUE(producer.send(message()));
+  ASSERT_TRUE(producer.send(an_order()));
   a_.go_away();
   set_route({{"a", b_.address()}});
-  const auto sent = producer.send(message());
+  const auto sent = producer.send(an_order());
   ASSERT_TRUE(sent) << sent.error().message;
   EXPECT_EQ(sends(b_), 1U);
   EXPECT_EQ(sent->attempts, 2);
@@ -148,7 +148,7 @@ TEST_F(ProducerTest, SilenceIsATimeout) {
   Producer::Options options;
   options.send_timeout = std::chrono::milliseconds(30);
   Producer producer(connections_, names_, options);
-  const auto sent = producer.send(message());
+  const auto sent = producer.send(an_order());
   ASSERT_FALSE(sent);
   EXPECT_EQ(sent.error().code, ErrorCode::kTimeout);
 }
@@ -156,13 +156,13 @@ TEST_F(ProducerTest, SilenceIsATimeout) {
 TEST_F(ProducerTest, ATopicThatDoesNotExistIsSaidAtOnce) {
   names_server_.on(RequestCode::kGetRouteInfoByTopic, test::refuse(ResponseCode::kTopicNotExist));
   Producer producer = this->producer();
-  EXPECT_EQ(producer.send(message()).error().code, ErrorCode::kNotFound);
+  EXPECT_EQ(producer.send(an_order()).error().code, ErrorCode::kNotFound);
   EXPECT_EQ(route_requests(), 1U);
 }
 
 TEST_F(ProducerTest, AShardingKeyStaysWithItsQueue) {
   Producer producer = this->producer();
-  OutgoingMessage ordered = message();
+  OutgoingMessage ordered = an_order();
   ordered.sharding_key = "customer-7";
   std::set<std::pair<std::string, int>> used;
   for (int i = 0; i < 5; ++i) {

@@ -20,9 +20,9 @@ using protocol::RequestCode;
 using protocol::ResponseCode;
 using test::ScriptedServer;
 
-const MessageQueue kQueue{"orders", "broker-a", 0};
+const MessageQueue kFirstQueue{"orders", "broker-a", 0};
 
-Command pulled(ResponseCode code, std::int64_t next, std::string records = {}) {
+Command pull_answer(ResponseCode code, std::int64_t next, std::string records = {}) {
   auto answer = test::refuse(code);
   answer.with("nextBeginOffset", next).with("minOffset", 0).with("maxOffset", 100);
   answer.with("suggestWhichBrokerId", 0);
@@ -40,7 +40,7 @@ TEST(PullRequest, FlagsTellWhatIsWanted) {
   PullOptions options;
   options.group = "g";
   options.expression = "a || b";
-  Command request = pull_request(options, kQueue, 7);
+  Command request = pull_request(options, kFirstQueue, 7);
   EXPECT_EQ(request.find("sysFlag"), "6");
   EXPECT_EQ(request.find("consumerGroup"), "g");
   EXPECT_EQ(request.find("subscription"), "a || b");
@@ -48,19 +48,19 @@ TEST(PullRequest, FlagsTellWhatIsWanted) {
   EXPECT_EQ(request.find("queueOffset"), "7");
   EXPECT_EQ(request.find("suspendTimeoutMillis"), "15000");
   options.suspend = std::chrono::milliseconds(0);
-  EXPECT_EQ(pull_request(options, kQueue, 7).find("sysFlag"), "4");
+  EXPECT_EQ(pull_request(options, kFirstQueue, 7).find("sysFlag"), "4");
 }
 
 TEST(PullAnswer, FourCodesAreNormal) {
   using Kind = PullAnswer::Kind;
-  EXPECT_EQ(parse_pull_answer(pulled(ResponseCode::kSuccess, 1), "b")->kind, Kind::kFound);
-  EXPECT_EQ(parse_pull_answer(pulled(ResponseCode::kPullNotFound, 1), "b")->kind,
+  EXPECT_EQ(parse_pull_answer(pull_answer(ResponseCode::kSuccess, 1), "b")->kind, Kind::kFound);
+  EXPECT_EQ(parse_pull_answer(pull_answer(ResponseCode::kPullNotFound, 1), "b")->kind,
             Kind::kNothingNew);
-  EXPECT_EQ(parse_pull_answer(pulled(ResponseCode::kPullRetryImmediately, 1), "b")->kind,
+  EXPECT_EQ(parse_pull_answer(pull_answer(ResponseCode::kPullRetryImmediately, 1), "b")->kind,
             Kind::kNoneMatched);
-  EXPECT_EQ(parse_pull_answer(pulled(ResponseCode::kPullOffsetMoved, 1), "b")->kind,
+  EXPECT_EQ(parse_pull_answer(pull_answer(ResponseCode::kPullOffsetMoved, 1), "b")->kind,
             Kind::kOffsetMoved);
-  EXPECT_FALSE(parse_pull_answer(pulled(ResponseCode::kNoPermission, 1), "b"));
+  EXPECT_FALSE(parse_pull_answer(pull_answer(ResponseCode::kNoPermission, 1), "b"));
   EXPECT_EQ(parse_pull_answer(test::success(), "b").error().code, ErrorCode::kCorrupt);
 }
 
@@ -90,7 +90,7 @@ class PullConsumerTest : public testing::Test {
   }
 
   void add(std::int64_t offset, std::optional<std::int64_t> stop_at = {}) {
-    shard_.call([&] { consumer_->add({kQueue, server_.address()}, offset, stop_at); });
+    shard_.call([&] { consumer_->add({kFirstQueue, server_.address()}, offset, stop_at); });
   }
   // The answers in turn; the last one again and again.
   void script(std::vector<Command> answers) {
@@ -140,9 +140,9 @@ class PullConsumerTest : public testing::Test {
 };
 
 TEST_F(PullConsumerTest, GoesOnBehindWhatItGot) {
-  script({pulled(ResponseCode::kSuccess, 7, message_at(5) + message_at(6)),
-          pulled(ResponseCode::kSuccess, 8, message_at(7)),
-          pulled(ResponseCode::kPullNotFound, 8)});
+  script({pull_answer(ResponseCode::kSuccess, 7, message_at(5) + message_at(6)),
+          pull_answer(ResponseCode::kSuccess, 8, message_at(7)),
+          pull_answer(ResponseCode::kPullNotFound, 8)});
   add(5, 8);
   EXPECT_EQ(next_note(), "batch 2 next 7");
   EXPECT_EQ(next_note(), "batch 1 next 8");
@@ -152,20 +152,20 @@ TEST_F(PullConsumerTest, GoesOnBehindWhatItGot) {
 
 TEST_F(PullConsumerTest, AHeldQueueWaits) {
   hold_ = true;
-  script({pulled(ResponseCode::kSuccess, 1, message_at(0)),
-          pulled(ResponseCode::kSuccess, 2, message_at(1))});
+  script({pull_answer(ResponseCode::kSuccess, 1, message_at(0)),
+          pull_answer(ResponseCode::kSuccess, 2, message_at(1))});
   add(0, 2);
   EXPECT_EQ(next_note(), "batch 1 next 1");
   shard_.call([] {});  // whatever the batch could have started would be sent by now
   EXPECT_EQ(asked_offsets().size(), 1U);
-  shard_.call([this] { consumer_->resume(kQueue); });
+  shard_.call([this] { consumer_->resume(kFirstQueue); });
   EXPECT_EQ(next_note(), "batch 1 next 2");
 }
 
 TEST_F(PullConsumerTest, FollowsTheBrokersOffset) {
-  script({pulled(ResponseCode::kPullOffsetMoved, 40),
-          pulled(ResponseCode::kPullRetryImmediately, 60),
-          pulled(ResponseCode::kSuccess, 61, message_at(60))});
+  script({pull_answer(ResponseCode::kPullOffsetMoved, 40),
+          pull_answer(ResponseCode::kPullRetryImmediately, 60),
+          pull_answer(ResponseCode::kSuccess, 61, message_at(60))});
   add(10, 61);
   EXPECT_EQ(next_note(), "batch 1 next 61");
   EXPECT_EQ(next_note(), "end");
@@ -179,13 +179,13 @@ TEST_F(PullConsumerTest, AnEmptyRangeEndsWithoutARequest) {
 }
 
 TEST_F(PullConsumerTest, MessagesThatAreGoneEndTheRange) {
-  script({pulled(ResponseCode::kPullNotFound, 3)});
+  script({pull_answer(ResponseCode::kPullNotFound, 3)});
   add(3, 9);
   EXPECT_EQ(next_note(), "end");
 }
 
 TEST_F(PullConsumerTest, AQueueThatWasCutDoesNotGoBack) {
-  script({pulled(ResponseCode::kPullOffsetMoved, 2)});
+  script({pull_answer(ResponseCode::kPullOffsetMoved, 2)});
   add(5, 9);
   EXPECT_EQ(next_note(), "end");
   EXPECT_EQ(asked_offsets().size(), 1U);
@@ -193,7 +193,7 @@ TEST_F(PullConsumerTest, AQueueThatWasCutDoesNotGoBack) {
 
 TEST_F(PullConsumerTest, ErrorsAreTriedAgain) {
   script({test::refuse(ResponseCode::kSystemBusy), test::refuse(ResponseCode::kSystemBusy),
-          pulled(ResponseCode::kSuccess, 1, message_at(0))});
+          pull_answer(ResponseCode::kSuccess, 1, message_at(0))});
   add(0, 1);
   EXPECT_EQ(next_note(), "error");
   EXPECT_EQ(next_note(), "error");
@@ -202,7 +202,8 @@ TEST_F(PullConsumerTest, ErrorsAreTriedAgain) {
 }
 
 TEST_F(PullConsumerTest, DialsAgainWhenItIsSentAway) {
-  script({test::refuse(ResponseCode::kGoAway), pulled(ResponseCode::kSuccess, 1, message_at(0))});
+  script(
+      {test::refuse(ResponseCode::kGoAway), pull_answer(ResponseCode::kSuccess, 1, message_at(0))});
   add(0, 1);
   EXPECT_EQ(next_note(), "batch 1 next 1") << "and no error";
   EXPECT_EQ(server_.connections(), 2);
@@ -210,11 +211,11 @@ TEST_F(PullConsumerTest, DialsAgainWhenItIsSentAway) {
 
 TEST_F(PullConsumerTest, ANewAddressIsUsedForTheNextPull) {
   ScriptedServer other;
-  other.on(RequestCode::kPullMessage, pulled(ResponseCode::kSuccess, 1, message_at(0)));
+  other.on(RequestCode::kPullMessage, pull_answer(ResponseCode::kSuccess, 1, message_at(0)));
   script({test::refuse(ResponseCode::kSystemBusy)});
   add(0, 1);
   EXPECT_EQ(next_note(), "error");
-  shard_.call([&] { consumer_->add({kQueue, other.address()}, 77); });
+  shard_.call([&] { consumer_->add({kFirstQueue, other.address()}, 77); });
   std::string note;
   while ((note = next_note()) == "error") {
   }

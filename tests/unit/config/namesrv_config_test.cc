@@ -14,10 +14,10 @@ namespace {
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-const HostFacts kHost{
+const HostFacts kNamesrvHost{
     .host_name = "node-1", .ipv4 = "10.0.0.7", .home = "/home/u", .namesrv_addr = ""};
 
-std::map<std::string, std::string> shown(const NamesrvConfig& config) {
+std::map<std::string, std::string> keys_shown(const NamesrvConfig& config) {
   std::map<std::string, std::string> values;
   const auto entries = parse_properties(to_properties_text(config)).value();
   for (const Entry& entry : entries) {
@@ -27,7 +27,7 @@ std::map<std::string, std::string> shown(const NamesrvConfig& config) {
 }
 
 TEST(NamesrvConfig, defaults) {
-  const auto loaded = load_namesrv_config({}, kHost);
+  const auto loaded = load_namesrv_config({}, kNamesrvHost);
   ASSERT_TRUE(loaded);
   EXPECT_THAT(loaded->warnings, IsEmpty());
   EXPECT_EQ(loaded->config.listen_port, 9876);
@@ -36,7 +36,7 @@ TEST(NamesrvConfig, defaults) {
 }
 
 TEST(NamesrvConfig, every_default_is_the_one_of_rocketmq) {
-  const auto values = shown(
+  const auto values = keys_shown(
       load_namesrv_config(
           {}, {.host_name = "h", .ipv4 = "1.2.3.4", .home = "${user.home}", .namesrv_addr = ""})
           ->config);
@@ -52,7 +52,7 @@ TEST(NamesrvConfig, every_default_is_the_one_of_rocketmq) {
 
 TEST(NamesrvConfig, file_mistakes_and_ignored_keys) {
   const TemporaryFile good(".conf", "listenPort=9999\ndefaultThreadPoolNums=4\n");
-  const auto loaded = load_namesrv_config({.file = good.path(), .overrides = {}}, kHost);
+  const auto loaded = load_namesrv_config({.file = good.path(), .overrides = {}}, kNamesrvHost);
   ASSERT_TRUE(loaded);
   EXPECT_EQ(loaded->config.listen_port, 9999);
   ASSERT_EQ(loaded->warnings.size(), 1U);
@@ -60,26 +60,27 @@ TEST(NamesrvConfig, file_mistakes_and_ignored_keys) {
 
   // A key of the broker is a mistake here.
   const TemporaryFile bad(".conf", "brokerName=a\n");
-  const auto refused = load_namesrv_config({.file = bad.path(), .overrides = {}}, kHost);
+  const auto refused = load_namesrv_config({.file = bad.path(), .overrides = {}}, kNamesrvHost);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr(":1: unknown key \"brokerName\""));
 
-  const auto ports = load_namesrv_config({.file = "", .overrides = {"httpPort=9876"}}, kHost);
+  const auto ports =
+      load_namesrv_config({.file = "", .overrides = {"httpPort=9876"}}, kNamesrvHost);
   ASSERT_FALSE(ports);
   EXPECT_EQ(ports.error().message, "listenPort and httpPort are both 9876");
   const auto outside =
-      load_namesrv_config({.file = "", .overrides = {"externalListenPort=9876"}}, kHost);
+      load_namesrv_config({.file = "", .overrides = {"externalListenPort=9876"}}, kNamesrvHost);
   ASSERT_FALSE(outside);
   EXPECT_EQ(outside.error().message, "listenPort and externalListenPort are both 9876");
 }
 
 TEST(NamesrvConfig, changes_at_run_time) {
-  NamesrvConfig config = load_namesrv_config({}, kHost)->config;
+  NamesrvConfig config = load_namesrv_config({}, kNamesrvHost)->config;
   EXPECT_EQ(update(config, "orderMessageEnable", "true"), Updated::kLive);
   EXPECT_TRUE(config.order_message_enable);
   EXPECT_EQ(update(config, "listenPort", "1234"), Updated::kRestart);
   EXPECT_EQ(config.listen_port, 9876);
-  EXPECT_EQ(shown(config).at("listenPort"), "1234");
+  EXPECT_EQ(keys_shown(config).at("listenPort"), "1234");
   EXPECT_EQ(update(config, "kvConfigPath", "/x"), Updated::kRefused);
   EXPECT_EQ(update(config, "defaultThreadPoolNums", "4"), Updated::kIgnored);
   EXPECT_EQ(update(config, "brokerName", "4"), Updated::kUnknown);
@@ -87,7 +88,7 @@ TEST(NamesrvConfig, changes_at_run_time) {
 }
 
 TEST(NamesrvConfig, shows_the_keys_of_rocketmq) {
-  const auto values = shown(load_namesrv_config({}, kHost)->config);
+  const auto values = keys_shown(load_namesrv_config({}, kNamesrvHost)->config);
   EXPECT_EQ(values.at("scanNotActiveBrokerInterval"), "5000");
   EXPECT_EQ(values.at("unRegisterBrokerQueueCapacity"), "3000");
   EXPECT_EQ(values.at("serverWorkerThreads"), "8");

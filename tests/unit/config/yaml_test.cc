@@ -11,7 +11,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-std::vector<std::string> read(std::string_view text) {
+std::vector<std::string> yaml_entries(std::string_view text) {
   const auto entries = parse_yaml(text);
   if (!entries) return {"error " + entries.error().message};
   std::vector<std::string> shown;
@@ -22,29 +22,34 @@ std::vector<std::string> read(std::string_view text) {
 }
 
 TEST(Yaml, scalars_with_their_lines) {
-  EXPECT_THAT(read("# comment\na: 1\n\nb: \"x: y\"\nc: true\nd:\n"),
+  EXPECT_THAT(yaml_entries("# comment\na: 1\n\nb: \"x: y\"\nc: true\nd:\n"),
               ElementsAre("2 a=1", "4 b=x: y", "5 c=true", "6 d="));
 }
 
 TEST(Yaml, lists_are_joined) {
-  EXPECT_THAT(read("namesrvAddr:\n  - a:9876\n  - b:9876\nc: [1, 2]\n"),
+  EXPECT_THAT(yaml_entries("namesrvAddr:\n  - a:9876\n  - b:9876\nc: [1, 2]\n"),
               ElementsAre("1 namesrvAddr=a:9876;b:9876", "4 c=1;2"));
 }
 
 TEST(Yaml, an_empty_file_has_no_entries) {
-  EXPECT_THAT(read(""), IsEmpty());
-  EXPECT_THAT(read("# nothing\n"), IsEmpty());
+  EXPECT_THAT(yaml_entries(""), IsEmpty());
+  EXPECT_THAT(yaml_entries("# nothing\n"), IsEmpty());
 }
 
 TEST(Yaml, mistakes_name_their_line) {
-  EXPECT_THAT(read("a: 1\nb: {c: 2}\n"), ElementsAre(HasSubstr("error 2: the value of \"b\"")));
-  EXPECT_THAT(read("a: 1\nb: [[2]]\n"), ElementsAre(HasSubstr("error 2: the value of \"b\"")));
-  EXPECT_THAT(read("a: 1\nb: 2\na: 3\n"), ElementsAre("error 3: key \"a\" is given twice"));
-  EXPECT_THAT(read("a: 1\nb: ]\n"), ElementsAre(HasSubstr("error 2: ")));
-  EXPECT_THAT(read("- a\n- b\n"), ElementsAre(HasSubstr("error 1: expected lines of the form")));
-  EXPECT_THAT(read("plain text"), ElementsAre(HasSubstr("error 1: expected lines of the form")));
-  EXPECT_THAT(read("[a]: 1\n"), ElementsAre(HasSubstr("error 1: a key must be")));
-  EXPECT_THAT(read("a: 1\n---\nb: 2\n"), ElementsAre(HasSubstr("expected one YAML document")));
+  EXPECT_THAT(yaml_entries("a: 1\nb: {c: 2}\n"),
+              ElementsAre(HasSubstr("error 2: the value of \"b\"")));
+  EXPECT_THAT(yaml_entries("a: 1\nb: [[2]]\n"),
+              ElementsAre(HasSubstr("error 2: the value of \"b\"")));
+  EXPECT_THAT(yaml_entries("a: 1\nb: 2\na: 3\n"), ElementsAre("error 3: key \"a\" is given twice"));
+  EXPECT_THAT(yaml_entries("a: 1\nb: ]\n"), ElementsAre(HasSubstr("error 2: ")));
+  EXPECT_THAT(yaml_entries("- a\n- b\n"),
+              ElementsAre(HasSubstr("error 1: expected lines of the form")));
+  EXPECT_THAT(yaml_entries("plain text"),
+              ElementsAre(HasSubstr("error 1: expected lines of the form")));
+  EXPECT_THAT(yaml_entries("[a]: 1\n"), ElementsAre(HasSubstr("error 1: a key must be")));
+  EXPECT_THAT(yaml_entries("a: 1\n---\nb: 2\n"),
+              ElementsAre(HasSubstr("expected one YAML document")));
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ using test::FakeApi;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-constexpr const char* kPod =
+constexpr const char* kPodJson =
     R"({"kind":"Pod","metadata":{"name":"b-0","uid":"u1","labels":{"a":"1"}}})";
 constexpr const char* kPath = "/api/v1/namespaces/shop/pods/b-0";
 
@@ -50,7 +50,7 @@ class ApiClientTest : public ::testing::Test {
 };
 
 TEST_F(ApiClientTest, GetsAPodWithItsToken) {
-  api.answer(200, kPod);
+  api.answer(200, kPodJson);
   ApiClient made = client();
   const auto pod = Pods(made, "shop").get("b-0");
   ASSERT_TRUE(pod) << pod.error().describe();
@@ -65,7 +65,7 @@ TEST_F(ApiClientTest, GetsAPodWithItsToken) {
 }
 
 TEST_F(ApiClientTest, ChangesLabelsByMergePatch) {
-  api.answer(200, kPod);
+  api.answer(200, kPodJson);
   ApiClient made = client();
   const auto pod = Pods(made, "shop").change_labels("b-0", "u1", {{"x", "true"}});
   ASSERT_TRUE(pod) << pod.error().describe();
@@ -80,7 +80,7 @@ TEST_F(ApiClientTest, ARefusedTokenIsReadAgainAtOnce) {
   api.answer([this](const httplib::Request& request, httplib::Response& response) {
     const bool good = request.get_header_value("Authorization") == "Bearer second-token";
     response.status = good ? 200 : 401;
-    response.set_content(good ? kPod : status_body(401, "Unauthorized", "Unauthorized"),
+    response.set_content(good ? kPodJson : status_body(401, "Unauthorized", "Unauthorized"),
                          "application/json");
     // The kubelet puts the next one there while the first is refused.
     api.directory().write("token", "second-token");
@@ -132,7 +132,7 @@ TEST_F(ApiClientTest, FailuresOfTheServerAreTriedAgain) {
                                                              httplib::Response& response) {
     const int number = ++*count;
     response.status = number == 1 ? 500 : number == 2 ? 429 : 200;
-    response.set_content(kPod, "application/json");
+    response.set_content(kPodJson, "application/json");
   });
   ApiClient made = client();
   EXPECT_TRUE(made.call({.path = kPath}));
@@ -208,7 +208,7 @@ TEST_F(ApiClientTest, HalfAnAnswerIsNone) {
   api.answer([](const httplib::Request&, httplib::Response& response) {
     response.set_content_provider(1000, "application/json",
                                   [](std::size_t offset, std::size_t, httplib::DataSink& sink) {
-                                    return offset == 0 && sink.write(kPod, 40);
+                                    return offset == 0 && sink.write(kPodJson, 40);
                                   });
   });
   ApiClient made = client();
@@ -229,7 +229,7 @@ TEST_F(ApiClientTest, AnAnswerThatIsNoPodIsAnError) {
 
 TEST_F(ApiClientTest, AServerOfAnotherAuthorityIsNotTrusted) {
   api.trust(test::make_identity(nullptr, "somebody else"));
-  api.answer(200, kPod);
+  api.answer(200, kPodJson);
   ApiClient made = client();
   auto answer = made.call({.path = kPath});
   ASSERT_FALSE(answer);
@@ -245,7 +245,7 @@ TEST_F(ApiClientTest, AServerOfAnotherAuthorityIsNotTrusted) {
 
 TEST(ApiClientHost, ACertificateForAnotherHostIsNotTrusted) {
   FakeApi api("IP:127.0.0.9");
-  api.answer(200, kPod);
+  api.answer(200, kPodJson);
   ApiClient made(api.account(), quick());
   const auto answer = made.call({.path = kPath});
   ASSERT_FALSE(answer);

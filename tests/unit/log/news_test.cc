@@ -8,7 +8,7 @@
 namespace gantry::log {
 namespace {
 
-class FakeClock final : public Clock {
+class NewsClock final : public Clock {
  public:
   std::int64_t wall_ms() const override { return 0; }
   std::int64_t steady_us() const override { return now_us; }
@@ -17,7 +17,7 @@ class FakeClock final : public Clock {
 
 class NewsTest : public ::testing::Test {
  protected:
-  FakeClock clock_;
+  NewsClock clock_;
   News news_{clock_};
 };
 

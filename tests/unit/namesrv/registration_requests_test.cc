@@ -35,8 +35,9 @@ TEST_F(DispatcherTest, RegisteredTopicHasARoute) {
 TEST_F(DispatcherTest, UnknownTopicIs17) {
   const auto answer = ask(RequestCode::kGetRouteInfoByTopic, {{"topic", "X"}});
   EXPECT_EQ(answer.code, 17);
-  EXPECT_THAT(answer.remark.value_or(""),
-              StartsWith("No topic route info in name server for the topic: X\nSee https://"));
+  EXPECT_THAT(
+      answer.remark.value_or(""),
+      StartsWith("No topic route info in name server for the topic: X [GTY-201]\nSee https://"));
   EXPECT_THAT(answer.body, IsEmpty());
 }
 
@@ -115,7 +116,7 @@ TEST_F(DispatcherTest, WrongCrcAndBrokenBodiesAreRefused) {
   good->body.back() = ' ';
   const auto crc = ask(*good);
   EXPECT_EQ(crc.code, 1);
-  EXPECT_EQ(crc.remark, "crc32 not match");
+  EXPECT_EQ(crc.remark, "crc32 not match [GTY-903]");
 
   Ext ext = {{"brokerName", "b"},
              {"brokerAddr", "1.1.1.1:1"},
@@ -147,7 +148,7 @@ TEST_F(DispatcherTest, RegistrationsThatWouldBreakRoutesAreRefused) {
 TEST_F(DispatcherTest, SingleTopicRegistrationIsRefusedByName) {
   const auto answer = register_broker({.topics = {{"T"}}});
   EXPECT_EQ(answer.code, 1);
-  EXPECT_EQ(answer.remark, "register broker failed");
+  EXPECT_EQ(answer.remark, "register broker failed [GTY-412]");
 }
 
 TEST_F(DispatcherTest, SlaveIsTextedItsMaster) {
@@ -315,8 +316,8 @@ class QuietTest : public DispatcherTest {
 
 TEST_F(QuietTest, DisabledListsAnswer1) {
   EXPECT_EQ(ask(RequestCode::kGetAllTopicListFromNameServer).code, 1);
-  EXPECT_EQ(ask(RequestCode::kGetAllTopicListFromNameServer).remark, "disable");
-  EXPECT_EQ(ask(RequestCode::kGetTopicsByCluster, {{"cluster", "c"}}).remark, "disable");
+  EXPECT_EQ(ask(RequestCode::kGetAllTopicListFromNameServer).remark, "disable [GTY-105]");
+  EXPECT_EQ(ask(RequestCode::kGetTopicsByCluster, {{"cluster", "c"}}).remark, "disable [GTY-105]");
   EXPECT_EQ(ask(RequestCode::kGetUnitTopicList).code, 1);
   EXPECT_EQ(ask(RequestCode::kGetHasUnitSubTopicList).code, 1);
   EXPECT_EQ(ask(RequestCode::kGetHasUnitSubUnunitTopicList).code, 1);
@@ -367,7 +368,7 @@ TEST_F(WaitingTest, RoutesWaitForTheirTime) {
   clock.now_ms += 44'999;
   const auto early = ask(RequestCode::kGetRouteInfoByTopic, {{"topic", "T"}});
   EXPECT_EQ(early.code, 1);
-  EXPECT_EQ(early.remark, "name server not ready");
+  EXPECT_EQ(early.remark, "name server not ready [GTY-402]");
   clock.now_ms += 1;
   EXPECT_EQ(ask(RequestCode::kGetRouteInfoByTopic, {{"topic", "T"}}).code, 0);
 }

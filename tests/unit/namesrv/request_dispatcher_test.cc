@@ -41,7 +41,7 @@ TEST_F(DispatcherTest, UnknownCodesAreAnsweredWith3) {
     command.opaque = 5;
     const auto answer = ask(command);
     EXPECT_EQ(answer.code, 3);
-    EXPECT_EQ(answer.remark, " request type " + std::to_string(code) + " not supported");
+    EXPECT_EQ(answer.remark, " request type " + std::to_string(code) + " not supported [GTY-102]");
   }
   EXPECT_TRUE(connection.open());
 }
@@ -135,7 +135,7 @@ TEST_F(DispatcherTest, KvIsAnsweredWhenStored) {
             R"({"table":{"k":"v"}})");
   const auto absent = ask(RequestCode::kGetKvConfig, {{"namespace", "n"}, {"key", "x"}});
   EXPECT_EQ(absent.code, 22);
-  EXPECT_EQ(absent.remark, "No config item, Namespace: n Key: x");
+  EXPECT_EQ(absent.remark, "No config item, Namespace: n Key: x [GTY-902]");
   EXPECT_EQ(ask(RequestCode::kGetKvListByNamespace, {{"namespace", "x"}}).code, 22);
 
   send(request(RequestCode::kDeleteKvConfig, {{"namespace", "n"}, {"key", "k"}}));
@@ -150,7 +150,7 @@ TEST_F(DispatcherTest, KvThatCannotBeStoredIsAnError) {
   const auto answer = connection.take();
   ASSERT_TRUE(answer);
   EXPECT_EQ(answer->code, 1);
-  EXPECT_EQ(answer->remark, "no space left: /data/kvConfig.json");
+  EXPECT_EQ(answer->remark, "no space left: /data/kvConfig.json [GTY-504]");
   EXPECT_EQ(kv.get("n", "k"), nullptr);
 }
 
@@ -182,7 +182,7 @@ TEST_F(DispatcherTest, BadConfigChangesAreAnsweredAtOnce) {
   const auto refused =
       ask(RequestCode::kUpdateNamesrvConfig, {}, "orderMessageEnable=true\nkvConfigPath=/x\n");
   EXPECT_EQ(refused.code, 16);
-  EXPECT_EQ(refused.remark, "Can not update config in black list.");
+  EXPECT_EQ(refused.remark, "Can not update config in black list. [GTY-502]");
   const auto bad = ask(RequestCode::kUpdateNamesrvConfig, {}, "orderMessageEnable=perhaps\n");
   EXPECT_EQ(bad.code, 1);
   EXPECT_THAT(bad.remark.value_or(""), HasSubstr("orderMessageEnable"));

@@ -11,7 +11,7 @@
 namespace gantry::net {
 namespace {
 
-std::string frame(std::uint32_t total, std::uint32_t header_length, std::string_view rest) {
+std::string raw_frame(std::uint32_t total, std::uint32_t header_length, std::string_view rest) {
   std::string bytes(8, '\0');
   store_be(bytes.data(), total);
   store_be(bytes.data() + 4, header_length);
@@ -110,12 +110,13 @@ TEST_P(BadFrames, CloseTheConnectionWithAReason) {
 INSTANTIATE_TEST_SUITE_P(
     All, BadFrames,
     ::testing::Values(
-        BadFrame{"OneByteTooLarge", frame(16777213, 2, ""), "frame of 16777217 bytes"},
-        BadFrame{"NegativeLength", frame(0xFFFFFFFF, 2, ""), "frame of 4294967299 bytes"},
-        BadFrame{"NoRoomForTheHeaderLength", frame(3, 0, ""), "frame of 7 bytes has no header"},
-        BadFrame{"HeaderBeyondTheFrame", frame(10, 7, ""), "header of 7 bytes in a frame of 14"},
-        BadFrame{"HeaderIsNoJson", frame(8, 4, "nope"), "connection closed"},
-        BadFrame{"UnknownSerializeType", frame(8, 0x07000004, "{}  "), "connection closed"},
+        BadFrame{"OneByteTooLarge", raw_frame(16777213, 2, ""), "frame of 16777217 bytes"},
+        BadFrame{"NegativeLength", raw_frame(0xFFFFFFFF, 2, ""), "frame of 4294967299 bytes"},
+        BadFrame{"NoRoomForTheHeaderLength", raw_frame(3, 0, ""), "frame of 7 bytes has no header"},
+        BadFrame{"HeaderBeyondTheFrame", raw_frame(10, 7, ""),
+                 "header of 7 bytes in a frame of 14"},
+        BadFrame{"HeaderIsNoJson", raw_frame(8, 4, "nope"), "connection closed"},
+        BadFrame{"UnknownSerializeType", raw_frame(8, 0x07000004, "{}  "), "connection closed"},
         BadFrame{"HttpRequest", "GET / HTTP/1.1\r\n\r\n", "frame of 1195725860 bytes"}),
     [](const auto& bad) { return std::string(bad.param.name); });
 

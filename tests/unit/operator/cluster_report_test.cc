@@ -59,7 +59,7 @@ TEST(ClusterReport, ASetWithoutALeader) {
                                     {.set = {.name = "broker-1", .problem = "broker-1 has none"}}};
   const Condition ready = find(conditions_of(sets), "Ready");
   EXPECT_EQ(ready.status, Truth::kNo);
-  EXPECT_EQ(ready.message, "broker-1 has none");
+  EXPECT_EQ(ready.message, "broker-1 has none [GTY-401]");
   EXPECT_EQ(summary_of(sets)["ready"], "1/2");
 }
 

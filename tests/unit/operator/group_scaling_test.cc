@@ -13,6 +13,8 @@
 namespace gantry::ops {
 namespace {
 
+using Code = protocol::RequestCode;
+
 using Json = nlohmann::json;
 
 class GroupScalingTest : public ::testing::Test {
@@ -64,7 +66,7 @@ TEST_F(GroupScalingTest, LooksAgainSoonWhenKedaRefuses) {
   object["status"]["conditions"] = {
       {{"type", "Ready"}, {"status", "False"}, {"message", "no such target"}}};
   objects.put("scaledobjects", object);
-  EXPECT_EQ(look_after("billing").message, "no such target");
+  EXPECT_EQ(look_after("billing").message, "no such target [GTY-607]");
   EXPECT_FALSE(settled);
 }
 
@@ -78,7 +80,6 @@ TEST_F(GroupScalingTest, LeavesAloneWhatOthersHaveMade) {
 
 // Nobody knows a new group's topics before its first consumer, which is asked for by its lag.
 TEST_F(GroupScalingTest, StoresWhereANewGroupBeginsAndNewQueuesFromTheirFirstMessage) {
-  using Code = protocol::RequestCode;
   using protocol::Command;
   std::map<std::string, std::string> committed;  // by queue
   test::FakeLeader leader;

@@ -146,7 +146,7 @@ TEST_F(ResourceKeeperTest, DoesNotEvenBeginWhatIsImpossible) {
   EXPECT_TRUE(pass());
   EXPECT_FALSE(kind.things.contains({"a", "t"}));
   EXPECT_EQ(ready("t")["reason"], "Refused");
-  EXPECT_EQ(ready("t")["message"], "b: too large");
+  EXPECT_EQ(ready("t")["message"], "b: too large [GTY-601]");
 }
 
 TEST_F(ResourceKeeperTest, ComesBackForASetThatIsAway) {

@@ -13,8 +13,8 @@ namespace gantry::peer {
 namespace {
 
 constexpr std::size_t kKinds = std::variant_size_v<decltype(raft::Message::body)>;
-const raft::MemberId kOne(32, '1');
-const raft::MemberId kTwo(32, '2');
+const raft::MemberId kFirstId(32, '1');
+const raft::MemberId kSecondId(32, '2');
 
 std::string why(const Result<Decoded>& result) {
   return result.has_value() ? "decoded" : result.error().message;
@@ -53,7 +53,8 @@ TEST(PeerCodec, MembershipsOfAnAppendAreNotSent) {
   raft::Append append;
   append.leader_end = append.to = LogPosition(100);
   append.memberships.push_back({LogPosition(0), LogPosition(100), samples.membership()});
-  const auto decoded = decode(encode(raft::Message{kOne, kTwo, Term(1), 1, 0, append}), 100);
+  const auto decoded =
+      decode(encode(raft::Message{kFirstId, kSecondId, Term(1), 1, 0, append}), 100);
   ASSERT_TRUE(decoded.has_value()) << decoded.error().message;
   EXPECT_TRUE(std::get<raft::Append>(std::get<raft::Message>(*decoded).body).memberships.empty());
 }
@@ -65,7 +66,8 @@ TEST(PeerCodec, AMembershipBehindTheBytesIsSent) {
   append.leader_end = LogPosition(300);
   append.to = LogPosition(100);
   append.memberships.push_back({LogPosition(120), LogPosition(220), samples.membership()});
-  const auto decoded = decode(encode(raft::Message{kOne, kTwo, Term(1), 1, 7, append}), 100);
+  const auto decoded =
+      decode(encode(raft::Message{kFirstId, kSecondId, Term(1), 1, 7, append}), 100);
   ASSERT_TRUE(decoded.has_value()) << decoded.error().message;
   const auto& message = std::get<raft::Message>(*decoded);
   EXPECT_EQ(message.receiver_start, 7U);
@@ -152,12 +154,12 @@ TEST(PeerCodec, ImpossibleMessagesAreNamed) {
        "InstallSnapshot.begin is 4, more than position 0"},
       {[](auto& m) { m.mutable_install_answer()->set_begin(-1); }, 0, "InstallAnswer.begin is -1"},
       {[](auto& m) {
-         m.mutable_install_snapshot()->set_membership("member=" + kOne + " 1 voter a:1\n");
+         m.mutable_install_snapshot()->set_membership("member=" + kFirstId + " 1 voter a:1\n");
          m.mutable_install_snapshot()->mutable_pieces()->set_size(3);
        },
        3, "InstallSnapshot of pieces with 3 bytes"},
       {[](auto& m) {
-         m.mutable_install_snapshot()->set_membership("member=" + kOne + " 1 voter a:1\n");
+         m.mutable_install_snapshot()->set_membership("member=" + kFirstId + " 1 voter a:1\n");
          m.mutable_install_snapshot()->mutable_pieces()->set_position(3);
          m.mutable_install_snapshot()->mutable_pieces()->set_size(3);
        },
@@ -186,8 +188,8 @@ TEST(PeerCodec, ImpossibleMessagesAreNamed) {
   };
   for (const Wrong& wrong : cases) {
     proto::Header header;
-    header.mutable_message()->set_from(kOne);
-    header.mutable_message()->set_to(kTwo);
+    header.mutable_message()->set_from(kFirstId);
+    header.mutable_message()->set_to(kSecondId);
     wrong.change(*header.mutable_message());
     const auto decoded = decode(header.SerializeAsString(), wrong.body);
     EXPECT_NE(why(decoded).find(wrong.reason), std::string::npos)
@@ -199,7 +201,7 @@ TEST(PeerCodec, ImpossibleHellosAreNamed) {
   const auto with = [](const std::function<void(proto::Hello&)>& change) {
     proto::Header header;
     proto::Hello& hello = *header.mutable_hello();
-    hello.set_member_uuid(kOne);
+    hello.set_member_uuid(kFirstId);
     hello.set_address("a:1");
     hello.set_file_bytes(1);
     change(hello);
@@ -224,11 +226,11 @@ TEST(PeerHello, OtherClustersNamesSizesAndVersionsAreRefused) {
   Hello own;
   own.cluster = "c";
   own.broker_name = "b";
-  own.member_uuid = kOne;
+  own.member_uuid = kFirstId;
   own.address = "one:1";
   own.file_bytes = 1024;
   Hello theirs = own;
-  theirs.member_uuid = kTwo;
+  theirs.member_uuid = kSecondId;
   theirs.address = "two:2";
   EXPECT_TRUE(check_hello(own, theirs).has_value());
   const auto reason = [&](const std::function<void(Hello&)>& change) {
@@ -237,8 +239,8 @@ TEST(PeerHello, OtherClustersNamesSizesAndVersionsAreRefused) {
     const auto result = check_hello(own, other);
     return result.has_value() ? "fits" : result.error().message;
   };
-  const std::string speaks = "member " + kTwo + " at two:2 has ";
-  const std::string against = ", member " + kOne + " at one:1 has ";
+  const std::string speaks = "member " + kSecondId + " at two:2 has ";
+  const std::string against = ", member " + kFirstId + " at one:1 has ";
   EXPECT_EQ(reason([](Hello& h) { h.cluster = "d"; }),
             speaks + "brokerClusterName d" + against + "c");
   EXPECT_EQ(reason([](Hello& h) { h.broker_name = "x"; }), speaks + "brokerName x" + against + "b");
@@ -250,21 +252,22 @@ TEST(PeerHello, OtherClustersNamesSizesAndVersionsAreRefused) {
 
 TEST(PeerHello, GroupsThatARecoveryHasPartedAreRefused) {
   Hello old;
-  old.member_uuid = kOne;
+  old.member_uuid = kFirstId;
   old.address = "one:1";
   old.formed = true;
-  old.membership.put({kOne, "one:1", 1, true});
-  old.membership.put({kTwo, "two:2", 2, true});
+  old.membership.put({kFirstId, "one:1", 1, true});
+  old.membership.put({kSecondId, "two:2", 2, true});
   Hello recovered = old;
-  recovered.member_uuid = kTwo;
+  recovered.member_uuid = kSecondId;
   recovered.address = "two:2";
   EXPECT_TRUE(check_hello(old, recovered));
-  recovered.membership.remove(kOne);
-  recovered.membership.recoveries.push_back({"first", {kOne}});
-  const std::string reason =
-      "member " + kOne + " at one:1 belongs to the broker set without a recovery; member " + kTwo +
-      " at two:2 belongs to the one after recovery first, which has "
-      "given it up: only an empty store can join";
+  recovered.membership.remove(kFirstId);
+  recovered.membership.recoveries.push_back({"first", {kFirstId}});
+  const std::string reason = "member " + kFirstId +
+                             " at one:1 belongs to the broker set without a recovery; member " +
+                             kSecondId +
+                             " at two:2 belongs to the one after recovery first, which has "
+                             "given it up: only an empty store can join";
   EXPECT_EQ(check_hello(old, recovered).error().message, reason);
   EXPECT_EQ(check_hello(recovered, old).error().message, reason) << "on both sides";
   EXPECT_TRUE(gives_up(recovered, old));
@@ -277,7 +280,7 @@ TEST(PeerHello, GroupsThatARecoveryHasPartedAreRefused) {
     const auto refused = check_hello(own, theirs);
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().message,
-              "member " + kOne +
+              "member " + kFirstId +
                   " at one:1 was given up when its broker set was recovered (after recovery "
                   "first): empty its store and join it again");
   }
@@ -289,7 +292,7 @@ TEST(PeerHello, GroupsThatARecoveryHasPartedAreRefused) {
   EXPECT_TRUE(gives_up(known, third)) << "one that was given up passes it on";
 
   Hello apart = old;
-  apart.membership.recoveries.push_back({"second", {kTwo}});
+  apart.membership.recoveries.push_back({"second", {kSecondId}});
   EXPECT_NE(check_hello(recovered, apart).error().message.find("recovered twice"),
             std::string::npos);
   Hello empty = old;

@@ -10,7 +10,7 @@ namespace gantry::peer {
 namespace {
 
 constexpr auto kSecret = "0123456789abcdef";
-constexpr auto kOther = "another secret, as long";
+constexpr auto kOtherSecret = "another secret, as long";
 
 Secrets secrets(const std::string& text) {
   auto parsed = Secrets::parse(text);
@@ -28,15 +28,15 @@ TEST(PeerSecrets, AProofIsOfOneConnectionAndOneDirection) {
   EXPECT_FALSE(known.accepts(proof, Side::kDialled, a, b)) << "sent back";
   EXPECT_FALSE(known.accepts(proof, Side::kDialled, digest_of("another hello"), a)) << "sent again";
   EXPECT_FALSE(known.accepts("", Side::kDialled, b, a));
-  EXPECT_FALSE(secrets(kOther).accepts(proof, Side::kDialled, b, a));
+  EXPECT_FALSE(secrets(kOtherSecret).accepts(proof, Side::kDialled, b, a));
   EXPECT_NE(make_nonce(), make_nonce());
 }
 
 TEST(PeerSecrets, AnotherSecretIsBroughtInByALineOfItsOwn) {
   const std::string a = digest_of("a");
   const std::string b = digest_of("b");
-  const Secrets before = secrets(std::string(kSecret) + "\r\n\n" + kOther + "\n");
-  const Secrets after = secrets(std::string(kOther) + "\n" + kSecret);
+  const Secrets before = secrets(std::string(kSecret) + "\r\n\n" + kOtherSecret + "\n");
+  const Secrets after = secrets(std::string(kOtherSecret) + "\n" + kSecret);
   EXPECT_TRUE(before.accepts(after.prove(Side::kDialled, a, b), Side::kDialled, b, a));
   EXPECT_TRUE(after.accepts(before.prove(Side::kDialled, a, b), Side::kDialled, b, a));
   EXPECT_TRUE(secrets(kSecret).accepts(before.prove(Side::kDialled, a, b), Side::kDialled, b, a));
@@ -48,7 +48,7 @@ TEST(PeerSecrets, WhatIsNoSecretIsRefused) {
             "the secret in line 2 has 5 bytes, expected at least 16");
 }
 
-raft::Message beat() {
+raft::Message any_beat() {
   raft::Message message;
   message.term = Term(1);
   message.start = 1;
@@ -77,8 +77,8 @@ TEST_F(PeerProofs, WhoKnowsTheSecretIsAPeer) {
   ASSERT_TRUE(b.wait_for_peer('a'));
   EXPECT_TRUE(a.peers[0].proven);
   EXPECT_TRUE(b.peers[0].proven);
-  a.send('b', beat());
-  b.send('a', beat());
+  a.send('b', any_beat());
+  b.send('a', any_beat());
   EXPECT_TRUE(a.board.wait([&] { return !a.received.empty(); }));
   EXPECT_TRUE(b.board.wait([&] { return !b.received.empty(); }));
   // What it says of itself later needs no other proof.
@@ -112,7 +112,7 @@ TEST_F(PeerProofs, UntilProofsAreRequiredBothWaysWork) {
 
 TEST_F(PeerProofs, WhoKnowsAnotherSecretIsRefused) {
   start(a, kSecret);
-  start(b, kOther);
+  start(b, kOtherSecret);
   a.dial({b.hello.address});
   EXPECT_TRUE(log.wait_for("knows another secret than member"));
   EXPECT_TRUE(a.peers.empty());
@@ -125,7 +125,7 @@ TEST_F(PeerProofs, AHelloAloneOpensNothing) {
   hello.member_uuid = member_id('c');
   hello.address = "c.test:1";
   hello.nonce = make_nonce();
-  raft::Message message = beat();
+  raft::Message message = any_beat();
   message.from = hello.member_uuid;
   message.to = a.hello.member_uuid;
   const std::string proof(32, 'x');

@@ -11,7 +11,7 @@
 namespace gantry::protocol {
 namespace {
 
-std::string sample(std::size_t size) {
+std::string compressible(std::size_t size) {
   std::string text;
   for (std::size_t i = 0; text.size() < size; ++i)
     text += "line " + std::to_string(i * 7919) + '\n';
@@ -48,7 +48,7 @@ class CompressionTest : public testing::TestWithParam<Compression> {};
 TEST_P(CompressionTest, UnpacksWhatWasPacked) {
   for (const std::size_t size :
        {std::size_t{0}, std::size_t{1}, std::size_t{5000}, std::size_t{300'000}}) {
-    const std::string plain = sample(size);
+    const std::string plain = compressible(size);
     const auto unpacked = decompress(GetParam(), pack(GetParam(), plain), 1 << 20);
     ASSERT_TRUE(unpacked) << unpacked.error().message;
     EXPECT_EQ(*unpacked, plain);
@@ -56,7 +56,7 @@ TEST_P(CompressionTest, UnpacksWhatWasPacked) {
 }
 
 TEST_P(CompressionTest, ABodyOfExactlyTheLimitPasses) {
-  const std::string plain = sample(100'000);
+  const std::string plain = compressible(100'000);
   const std::string packed = pack(GetParam(), plain);
   EXPECT_TRUE(decompress(GetParam(), packed, 100'000));
   const auto too_large = decompress(GetParam(), packed, 99'999);
@@ -66,7 +66,7 @@ TEST_P(CompressionTest, ABodyOfExactlyTheLimitPasses) {
 }
 
 TEST_P(CompressionTest, EveryCutIsAnError) {
-  const std::string packed = pack(GetParam(), sample(2000));
+  const std::string packed = pack(GetParam(), compressible(2000));
   for (std::size_t size = 0; size < packed.size(); ++size) {
     EXPECT_FALSE(decompress(GetParam(), packed.substr(0, size), 1 << 20)) << size;
   }

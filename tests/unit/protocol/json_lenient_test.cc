@@ -10,7 +10,7 @@
 namespace gantry::protocol {
 namespace {
 
-std::string error_of(std::string_view text) {
+std::string json_error_of(std::string_view text) {
   const Result<JsonDocument> document = JsonDocument::parse(text);
   return document ? "" : document.error().message;
 }
@@ -56,19 +56,19 @@ TEST(LenientJson, LastDuplicateWins) {
 }
 
 TEST(LenientJson, Errors) {
-  EXPECT_EQ(error_of(""), "JSON: expected a value at byte 0");
-  EXPECT_EQ(error_of("{\"a\" 1}"), "JSON: expected ':' at byte 5");
-  EXPECT_EQ(error_of("[1,]"), "JSON: comma before the end at byte 3");
-  EXPECT_EQ(error_of("[1 2]"), "JSON: expected ',' or ']' at byte 3");
-  EXPECT_EQ(error_of("{a:1}"), "JSON: expected a key at byte 1");
-  EXPECT_EQ(error_of("{1.5:1"), "JSON: expected ',' or '}' at byte 6");
-  EXPECT_EQ(error_of("1 1"), "JSON: text after the value at byte 2");
-  EXPECT_EQ(error_of("\"\\x\""), "JSON: unknown escape in a string at byte 1");
-  EXPECT_EQ(error_of("\"\x01\""), "JSON: control character in a string at byte 1");
-  EXPECT_EQ(error_of("\"\xC3\""), "JSON: bytes that are not UTF-8 in a string at byte 1");
-  EXPECT_EQ(error_of("\"ab"), "JSON: string without end at byte 3");
-  EXPECT_EQ(error_of("01"), "JSON: text after the value at byte 1");
-  EXPECT_EQ(error_of("tru"), "JSON: expected a value at byte 0");
+  EXPECT_EQ(json_error_of(""), "JSON: expected a value at byte 0");
+  EXPECT_EQ(json_error_of("{\"a\" 1}"), "JSON: expected ':' at byte 5");
+  EXPECT_EQ(json_error_of("[1,]"), "JSON: comma before the end at byte 3");
+  EXPECT_EQ(json_error_of("[1 2]"), "JSON: expected ',' or ']' at byte 3");
+  EXPECT_EQ(json_error_of("{a:1}"), "JSON: expected a key at byte 1");
+  EXPECT_EQ(json_error_of("{1.5:1"), "JSON: expected ',' or '}' at byte 6");
+  EXPECT_EQ(json_error_of("1 1"), "JSON: text after the value at byte 2");
+  EXPECT_EQ(json_error_of("\"\\x\""), "JSON: unknown escape in a string at byte 1");
+  EXPECT_EQ(json_error_of("\"\x01\""), "JSON: control character in a string at byte 1");
+  EXPECT_EQ(json_error_of("\"\xC3\""), "JSON: bytes that are not UTF-8 in a string at byte 1");
+  EXPECT_EQ(json_error_of("\"ab"), "JSON: string without end at byte 3");
+  EXPECT_EQ(json_error_of("01"), "JSON: text after the value at byte 1");
+  EXPECT_EQ(json_error_of("tru"), "JSON: expected a value at byte 0");
 }
 
 TEST(LenientJson, ReferencesAreRefusedAsUnsupported) {
@@ -79,18 +79,18 @@ TEST(LenientJson, ReferencesAreRefusedAsUnsupported) {
 
 TEST(LenientJson, DepthIsLimited) {
   const auto nested = [](std::size_t n) { return std::string(n, '[') + std::string(n, ']'); };
-  EXPECT_EQ(error_of(nested(64)), "");
-  EXPECT_THAT(error_of(nested(65)), testing::HasSubstr("nested too deep"));
+  EXPECT_EQ(json_error_of(nested(64)), "");
+  EXPECT_THAT(json_error_of(nested(65)), testing::HasSubstr("nested too deep"));
   std::string keys_in_keys;
   for (int i = 0; i < 1000; ++i) keys_in_keys += '{';
-  EXPECT_THAT(error_of(keys_in_keys), testing::HasSubstr("nested too deep"));
+  EXPECT_THAT(json_error_of(keys_in_keys), testing::HasSubstr("nested too deep"));
 }
 
 TEST(LenientJson, NumberOfValuesIsLimited) {
   std::string text = "[";
   for (int i = 0; i < 4'000'000; ++i) text += "0,";
   text += "0]";
-  EXPECT_THAT(error_of(text), testing::HasSubstr("more than 4 million values"));
+  EXPECT_THAT(json_error_of(text), testing::HasSubstr("more than 4 million values"));
 }
 
 }  // namespace

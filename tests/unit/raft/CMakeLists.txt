@@ -8,5 +8,4 @@ gantry_test(NAME raft_random_test LABEL unit
   DEPS raft
   LINK gantry_raft_model)
 # Messages are written with the fields that matter.
-set_source_files_properties(core_test.cc PROPERTIES
-  COMPILE_OPTIONS -Wno-missing-field-initializers)
+target_compile_options(raft_test PRIVATE -Wno-missing-field-initializers)

@@ -6,10 +6,10 @@
 
 #include <algorithm>
 
+#include "tests/unit/raft/samples.h"
+
 namespace gantry::raft {
 namespace {
-
-LogPosition at(std::int64_t v) { return LogPosition(v); }
 
 Membership voters(std::initializer_list<const char*> ids) {
   Membership m;

@@ -3,10 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/raft/samples.h"
+
 namespace gantry::raft {
 namespace {
 
-LogPosition at(std::int64_t v) { return LogPosition(v); }
 Epoch epoch(std::int64_t term, std::int64_t start) { return {Term(term), LogPosition(start)}; }
 
 EpochTable table(std::vector<Epoch> epochs) { return EpochTable(std::move(epochs)); }

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/raft/samples.h"
+
 namespace gantry::raft {
 namespace {
 
@@ -12,7 +14,6 @@ Member voter(std::string id, std::int32_t number) {
 Member learner(std::string id, std::int32_t number) {
   return {std::move(id), "host:10912", number, false};
 }
-LogPosition at(std::int64_t v) { return LogPosition(v); }
 
 TEST(Membership, CountsVotersOnly) {
   const Membership m{{voter("a", 1), voter("b", 2), learner("c", 3)}};

@@ -3,10 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/raft/samples.h"
+
 namespace gantry::raft {
 namespace {
 
-LogPosition at(std::int64_t v) { return LogPosition(v); }
 constexpr std::size_t kCount = 3;
 constexpr std::int64_t kBytes = 1000;
 

@@ -5,13 +5,12 @@
 #include <gtest/gtest.h>
 
 #include "raft/core.h"
+#include "tests/unit/raft/samples.h"
 
 namespace gantry::raft {
 namespace {
 
 using ::testing::HasSubstr;
-
-LogPosition at(std::int64_t v) { return LogPosition(v); }
 
 Membership group_of(std::initializer_list<const char*> ids, std::vector<Recovery> recoveries = {}) {
   Membership m;

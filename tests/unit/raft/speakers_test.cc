@@ -5,27 +5,26 @@
 #include <limits>
 
 #include "raft/core.h"
+#include "tests/unit/raft/samples.h"
 
 namespace gantry::raft {
 namespace {
 
 constexpr std::int64_t kHuge = std::numeric_limits<std::int64_t>::max();
 
-LogPosition at(std::int64_t v) { return LogPosition(v); }
-
-Membership group_of(std::initializer_list<const char*> ids) {
+Membership members_named(std::initializer_list<const char*> ids) {
   Membership m;
   for (const char* id : ids) m.put({id, std::string("host:") + id, m.free_number(), true});
   return m;
 }
 
-struct Nowhere final : RecordBounds {
+struct NoBounds final : RecordBounds {
   std::optional<LogPosition> bound(LogPosition, std::int64_t) override { return std::nullopt; }
 };
 
 std::vector<decltype(Message::body)> every_kind(std::int64_t number) {
   const LogEnd end{Term(number), at(number)};
-  const Membership theirs = group_of({"x", "1"});
+  const Membership theirs = members_named({"x", "1"});
   Append append;
   append.from = append.to = append.commit = append.leader_end = at(number);
   append.memberships = {{at(number), at(number), theirs}};
@@ -84,14 +83,14 @@ class SpeakersTest : public ::testing::Test {
     EXPECT_EQ(core.role(), role);
     EXPECT_EQ(core.end(), at(role == Role::kLeader ? 210 : 200));
   }
-  Nowhere bounds_;
+  NoBounds bounds_;
 };
 
 TEST_F(SpeakersTest, AStrangerChangesNothing) {
-  Core alone = core_of(group_of({"1"}));
+  Core alone = core_of(members_named({"1"}));
   lead(alone);
   ASSERT_TRUE(alone.leading());
-  Core follower = core_of(group_of({"1", "2", "3"}));
+  Core follower = core_of(members_named({"1", "2", "3"}));
   Core joining = core_of({});
   for (const std::int64_t term : {std::int64_t{2}, std::int64_t{3}, kHuge}) {
     expect_no_effect(alone, "x", term);
@@ -101,7 +100,7 @@ TEST_F(SpeakersTest, AStrangerChangesNothing) {
 }
 
 TEST_F(SpeakersTest, ATermThatCannotBeChangesNothing) {
-  Core follower = core_of(group_of({"1", "2", "3"}));
+  Core follower = core_of(members_named({"1", "2", "3"}));
   expect_no_effect(follower, "2", kHuge);
   expect_no_effect(follower, "2", 1LL << 40);
   // As many elections as somebody may have missed.
@@ -111,16 +110,16 @@ TEST_F(SpeakersTest, ATermThatCannotBeChangesNothing) {
 
 TEST_F(SpeakersTest, AMemberThatMissedAChangeLearnsOfItFromAMember) {
   const Message beat{"4", "1", Term(3), 1, 0, Append{}};
-  Core core = core_of(group_of({"1", "2", "3"}));
+  Core core = core_of(members_named({"1", "2", "3"}));
   // 4 says so itself, and 2 of a group without this member.
   core.set_introductions(
-      {{"4", group_of({"1", "2", "4"}), false}, {"2", group_of({"2", "4"}), false}});
+      {{"4", members_named({"1", "2", "4"}), false}, {"2", members_named({"2", "4"}), false}});
   core.step(beat);
   EXPECT_EQ(core.leader(), "");
   // 5 is known by 4 only, which is known by 2.
-  core.set_introductions({{"5", group_of({"1", "5"}), false},
-                          {"4", group_of({"1", "4", "5"}), false},
-                          {"2", group_of({"1", "2", "4"}), false}});
+  core.set_introductions({{"5", members_named({"1", "5"}), false},
+                          {"4", members_named({"1", "4", "5"}), false},
+                          {"2", members_named({"1", "2", "4"}), false}});
   EXPECT_TRUE(core.check({"5", "1", Term(3), 1, 0, StaleTerm{}}));
   core.step(beat);
   EXPECT_EQ(core.leader(), "4");
@@ -131,20 +130,22 @@ TEST_F(SpeakersTest, AMemberThatMissedAChangeLearnsOfItFromAMember) {
 }
 
 TEST_F(SpeakersTest, WhoIsTrustedStandsForAMember) {
-  Core core = core_of(group_of({"1", "2", "3"}));
-  core.set_introductions({{"4", group_of({"1", "4"}), true}, {"5", group_of({"5"}), true}});
+  Core core = core_of(members_named({"1", "2", "3"}));
+  core.set_introductions(
+      {{"4", members_named({"1", "4"}), true}, {"5", members_named({"5"}), true}});
   EXPECT_TRUE(core.check({"4", "1", Term(3), 1, 0, StaleTerm{}}));
   EXPECT_FALSE(core.check({"5", "1", Term(3), 1, 0, StaleTerm{}})) << "of another group";
 }
 
 TEST_F(SpeakersTest, AStoreWithoutAGroupIsInvitedByItsUuid) {
   Core core = core_of({});
-  core.set_introductions({{"4", group_of({"4", "5"}), true}});
+  core.set_introductions({{"4", members_named({"4", "5"}), true}});
   EXPECT_FALSE(core.check({"4", "1", Term(3), 1, 0, Append{}})) << "of another group";
-  core.set_introductions({{"4", group_of({"4", "1"}), false}});
+  core.set_introductions({{"4", members_named({"4", "1"}), false}});
   EXPECT_FALSE(core.check({"4", "1", Term(3), 1, 0, Append{}})) << "anybody can say so";
   // 4 is where it was told to ask, and leads nothing itself.
-  core.set_introductions({{"4", group_of({"4", "5", "1"}), true}, {"5", group_of({"5"}), false}});
+  core.set_introductions(
+      {{"4", members_named({"4", "5", "1"}), true}, {"5", members_named({"5"}), false}});
   expect_no_effect(core, "5", 1LL << 40);
   core.step({"5", "1", Term(1'000'000), 1, 0, Append{}});
   EXPECT_EQ(core.leader(), "5");

@@ -15,7 +15,7 @@
 namespace gantry::replog {
 namespace {
 
-constexpr std::int64_t kFileBytes = 64 << 10;
+constexpr std::int64_t kLogFileBytes = 64 << 10;
 constexpr std::int64_t kRecordsPerRange = 4;
 constexpr std::int64_t kRanges = 50;
 // What may be read before the limit counts.
@@ -26,7 +26,7 @@ constexpr std::int64_t kSlackUs = 2000;
 class CatchUpRate : public ::testing::Test {
  protected:
   CatchUpRate() {
-    auto files = LogFiles::open(fs_, {.directory = "/log", .file_bytes = kFileBytes});
+    auto files = LogFiles::open(fs_, {.directory = "/log", .file_bytes = kLogFileBytes});
     EXPECT_TRUE(files) << files.error().message;
     files_ = std::move(*files);
     EXPECT_TRUE(files_->extend());

@@ -10,11 +10,12 @@
 namespace gantry::replog {
 namespace {
 
-constexpr std::int64_t kFileBytes = 4096;
+constexpr std::int64_t kHardStateBytes = 4096;
 
 std::unique_ptr<HardStateFile> open(io::FileSystem& disk) {
   bool created = false;
-  auto file = HardStateFile::open(disk, "/hardstate", kFileBytes, std::string(32, 'a'), &created);
+  auto file =
+      HardStateFile::open(disk, "/hardstate", kHardStateBytes, std::string(32, 'a'), &created);
   EXPECT_TRUE(file.has_value()) << file.error().message;
   return file ? std::move(*file) : nullptr;
 }

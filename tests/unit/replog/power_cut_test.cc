@@ -17,12 +17,12 @@ namespace {
 using testing::DiskOperation;
 using testing::PowerCutFileSystem;
 
-constexpr std::int64_t kFileBytes = 256 << 10;  // so that a lost stretch can exceed 64 KiB
+constexpr std::int64_t kLargeFileBytes = 256 << 10;  // so that a lost stretch can exceed 64 KiB
 constexpr int kBoots = 4;
 
 LogOptions options_of(FlushMode mode) {
   LogOptions o = small_log(mode);
-  o.file_bytes = kFileBytes;
+  o.file_bytes = kLargeFileBytes;
   o.record_bytes_max = 64 << 10;
   o.flush_interval = std::chrono::milliseconds(1);
   return o;
@@ -233,7 +233,7 @@ TEST(PowerCut, BehindACutOnlyZerosRemainOnTheDisk) {
       ASSERT_TRUE(recovered);
       for (const std::string& name : recovered->names("/store/commitlog")) {
         const auto start = parse_position_file_name(name);
-        if (!start || *start + kFileBytes <= end.v) continue;
+        if (!start || *start + kLargeFileBytes <= end.v) continue;
         const auto bytes = recovered->bytes("/store/commitlog/" + name);
         const auto from = static_cast<std::size_t>(std::max<std::int64_t>(end.v - *start, 0));
         ASSERT_EQ(bytes->find_first_not_of('\0', from), std::string::npos)

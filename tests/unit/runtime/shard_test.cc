@@ -87,7 +87,7 @@ TEST(Shard, TasksOfManyThreadsAllRunAndKeepEachThreadsOrder) {
 TEST(Shard, HooksRunOncePerTurnAfterTheReadyHandlersInOrderOfPhase) {
   Shard shard("t");
   std::string trace;
-  FunctionHook log(Phase::kLog, [&] { trace += "L"; });
+  FunctionHook log(Phase::kAppend, [&] { trace += "L"; });
   FunctionHook commit(Phase::kCommit, [&] { trace += "C"; });
   FunctionHook net(Phase::kNet, [&] { trace += "N"; });
   for (int i = 0; i < 2; ++i) {
@@ -131,8 +131,8 @@ TEST(Shard, HooksMayScheduleHooksOfTheSameAndLaterPhasesForTheSameEnd) {
     trace += "C";
     shard.schedule(net);
   });
-  FunctionHook log_again(Phase::kLog, [&] { trace += "l"; });
-  FunctionHook log(Phase::kLog, [&] {
+  FunctionHook log_again(Phase::kAppend, [&] { trace += "l"; });
+  FunctionHook log(Phase::kAppend, [&] {
     trace += "L";
     shard.schedule(log_again);
     shard.schedule(commit);
@@ -150,7 +150,7 @@ TEST(Shard, AHookMayScheduleItselfAgain) {
   Shard shard("t");
   int runs = 0;
   FunctionHook* self = nullptr;
-  FunctionHook hook(Phase::kLog, [&] {
+  FunctionHook hook(Phase::kAppend, [&] {
     if (++runs < 3) shard.schedule(*self);
   });
   self = &hook;
@@ -164,13 +164,13 @@ TEST(Shard, AnUnscheduledHookDoesNotRunAndMayBeDestroyed) {
   Shard shard("t");
   std::string trace;
   auto doomed = std::make_unique<FunctionHook>(Phase::kNet, [&] { trace += "X"; });
-  FunctionHook first(Phase::kLog, [&] {
+  FunctionHook first(Phase::kAppend, [&] {
     trace += "1";
     shard.unschedule(*doomed);  // while the hooks are being run
     doomed.reset();
   });
   FunctionHook second(Phase::kNet, [&] { trace += "2"; });
-  auto early = std::make_unique<FunctionHook>(Phase::kLog, [&] { trace += "Y"; });
+  auto early = std::make_unique<FunctionHook>(Phase::kAppend, [&] { trace += "Y"; });
   shard.post([&] {
     shard.schedule(*early);
     shard.schedule(first);

@@ -54,6 +54,7 @@ class DepartureTest : public ::testing::Test {
   WaitingReport report{kube::ApiClient(api.account(), options),
                        {.name = "b-2", .name_space = "shop", .uid = ""},
                        "BrokerPodWaits",
+                       Cause::kPodWaits,
                        [] { return std::string(); },
                        {},
                        registry};

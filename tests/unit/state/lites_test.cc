@@ -7,6 +7,7 @@
 #include "fakes.h"
 #include "protocol/lite.h"
 #include "state/state_machine.h"
+#include "tests/unit/state/stamp.h"
 
 namespace gantry::state {
 namespace {
@@ -14,8 +15,6 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::Pair;
-
-constexpr CommandStamp kStamp{1700000000123, Term(7)};
 
 class LitesTest : public ::testing::Test {
  protected:

@@ -6,19 +6,19 @@
 namespace gantry::state {
 namespace {
 
-std::string remark(const Result<void>& result) { return result ? "" : result.error().message; }
+std::string remark_of(const Result<void>& result) { return result ? "" : result.error().message; }
 
 TEST(NameRulesTest, TopicsAsRocketMqRefusesThem) {
   EXPECT_TRUE(validate_topic_name("%a|b-c_D9"));
   EXPECT_TRUE(validate_topic_name("%RETRY%group"));
   EXPECT_TRUE(validate_topic_name(std::string(127, 'x')));
-  EXPECT_EQ(remark(validate_topic_name("")), "The specified topic is blank.");
-  EXPECT_EQ(remark(validate_topic_name(" \t")), "The specified topic is blank.");
-  EXPECT_EQ(remark(validate_topic_name("a.b")),
+  EXPECT_EQ(remark_of(validate_topic_name("")), "The specified topic is blank.");
+  EXPECT_EQ(remark_of(validate_topic_name(" \t")), "The specified topic is blank.");
+  EXPECT_EQ(remark_of(validate_topic_name("a.b")),
             "The specified topic: a.b, contains illegal characters, allowing only "
             "^[%|a-zA-Z0-9_-]+$");
   EXPECT_EQ(
-      remark(validate_topic_name(std::string(128, 'x'))),
+      remark_of(validate_topic_name(std::string(128, 'x'))),
       "The specified topic: " + std::string(128, 'x') + ", is longer than topic max length: 127");
   EXPECT_FALSE(validate_topic_name("a@b"));
   EXPECT_FALSE(validate_topic_name("\xc3\xa4"));
@@ -27,9 +27,9 @@ TEST(NameRulesTest, TopicsAsRocketMqRefusesThem) {
 TEST(NameRulesTest, GroupsAsRocketMqRefusesThem) {
   EXPECT_TRUE(validate_group_name(std::string(120, 'x')));
   EXPECT_EQ(
-      remark(validate_group_name(std::string(121, 'x'))),
+      remark_of(validate_group_name(std::string(121, 'x'))),
       "The specified group: " + std::string(121, 'x') + ", is longer than group max length: 120");
-  EXPECT_EQ(remark(validate_group_name("")), "The specified group is blank.");
+  EXPECT_EQ(remark_of(validate_group_name("")), "The specified group is blank.");
   EXPECT_FALSE(validate_group_name("a b"));
 }
 

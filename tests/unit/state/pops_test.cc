@@ -5,14 +5,13 @@
 
 #include "fakes.h"
 #include "state/state_machine.h"
+#include "tests/unit/state/stamp.h"
 
 namespace gantry::state {
 namespace {
 
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
-
-constexpr CommandStamp kStamp{1700000000123, Term(7)};
 
 std::vector<QueueOffset> offsets(std::initializer_list<std::int64_t> values) {
   return {values.begin(), values.end()};

@@ -6,14 +6,15 @@
 
 #include "fakes.h"
 #include "random_log.h"
+#include "tests/unit/state/stamp.h"
 
 namespace gantry::state {
 namespace {
 
+using Step = StateMachine::StepResult;
+
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
-
-constexpr CommandStamp kStamp{1700000000123, Term(7)};
 
 // Applies commands at ever higher positions.
 class Machine {
@@ -154,7 +155,6 @@ TEST(StateMachineTest, CloneReplacesTheTargetsQueuesAndCopiesNoReset) {
 
 TEST(StateMachineTest, DelayStepsTakeEffectOnce) {
   Machine m;
-  using Step = StateMachine::StepResult;
   EXPECT_EQ(m.machine.apply_delay_step(LogPosition(100), 3, QueueOffset(5)), Step::kApplied);
   EXPECT_EQ(m.machine.apply_delay_step(LogPosition(200), 3, QueueOffset(5)), Step::kDuplicate);
   EXPECT_EQ(m.machine.apply_delay_step(LogPosition(300), 3, QueueOffset(4)), Step::kDuplicate);

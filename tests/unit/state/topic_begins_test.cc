@@ -5,13 +5,12 @@
 
 #include "fakes.h"
 #include "state/state_machine.h"
+#include "tests/unit/state/stamp.h"
 
 namespace gantry::state {
 namespace {
 
 using ::testing::HasSubstr;
-
-constexpr CommandStamp kStamp{1700000000123, Term(7)};
 
 class TopicBeginsTest : public ::testing::Test {
  protected:

@@ -7,12 +7,12 @@
 
 #include "fakes.h"
 #include "state/state_machine.h"
+#include "tests/unit/state/stamp.h"
 
 namespace gantry::state {
 namespace {
 
 using Step = StateMachine::StepResult;
-constexpr CommandStamp kStamp{1700000000123, Term(7)};
 
 class TransactionsTest : public ::testing::Test {
  protected:

@@ -34,8 +34,8 @@ class FileBuilder : public gantry::testing::ApacheIndexFile {
 constexpr std::uint32_t kSlots = 7;
 constexpr std::uint32_t kEntries = 20;
 
-std::unique_ptr<ApacheIndex> open_index(const std::string& directory,
-                                        ApacheIndexOptions options = {}) {
+std::unique_ptr<ApacheIndex> open_apache_index(const std::string& directory,
+                                               ApacheIndexOptions options = {}) {
   auto index = ApacheIndex::open(directory, options);
   EXPECT_TRUE(index.has_value()) << index.error().message;
   return std::move(*index);
@@ -53,16 +53,16 @@ struct Answer {
   bool complete = true;
 };
 
-Answer find(const ApacheIndex& index, std::uint32_t hash, std::size_t max = 64,
-            std::int64_t begin_ms = 0, std::int64_t end_ms = INT64_MAX,
-            LogPosition end = kLogPositionMax) {
+Answer find_hash(const ApacheIndex& index, std::uint32_t hash, std::size_t max = 64,
+                 std::int64_t begin_ms = 0, std::int64_t end_ms = INT64_MAX,
+                 LogPosition end = kLogPositionMax) {
   KeySearch search(hash, max, begin_ms, end_ms, {LogPosition(0), kLogPositionMax});
   const bool complete = index.search(search, end).has_value();
   return {search.take(), complete};
 }
 
-Answer find(const ApacheIndex& index, std::string_view key) {
-  return find(index, key_hash(kTopic, key));
+Answer find_hash(const ApacheIndex& index, std::string_view key) {
+  return find_hash(index, key_hash(kTopic, key));
 }
 
 // ---- Files that a broker of Apache RocketMQ 5.5.0 wrote; see fixtures/apache_index/README.md.
@@ -112,32 +112,33 @@ ApacheIndexOptions fixture_options() {
 }
 
 TEST(ApacheIndex, FindsWhatABrokerOfApacheIndexed) {
-  const auto index = open_index(GANTRY_APACHE_INDEX_FIXTURES, fixture_options());
+  const auto index = open_apache_index(GANTRY_APACHE_INDEX_FIXTURES, fixture_options());
   EXPECT_EQ(index->file_count(), 3U);
   EXPECT_TRUE(index->complete());
   EXPECT_EQ(index->indexed_up_to(), LogPosition(10'471));
   const auto sent = read_sent();
   ASSERT_EQ(sent.size(), 63U);
   for (const Sent& s : sent) {
-    const auto answer = find(*index, s.hash());
+    const auto answer = find_hash(*index, s.hash());
     EXPECT_TRUE(answer.complete);
     EXPECT_EQ(answer.positions, with_equal_hash(sent, s.hash())) << s.topic << " " << s.key;
   }
-  EXPECT_THAT(find(*index, key_hash("Orders", "no such key")).positions, IsEmpty());
+  EXPECT_THAT(find_hash(*index, key_hash("Orders", "no such key")).positions, IsEmpty());
 }
 
 TEST(ApacheIndex, HonoursMaxTimesAndEnd) {
-  const auto index = open_index(GANTRY_APACHE_INDEX_FIXTURES, fixture_options());
+  const auto index = open_apache_index(GANTRY_APACHE_INDEX_FIXTURES, fixture_options());
   const std::uint32_t hash = key_hash("Orders", "order-0");
-  const auto all = find(*index, hash).positions;
+  const auto all = find_hash(*index, hash).positions;
   ASSERT_EQ(all.size(), 4U);
   const std::int64_t newest = index->last().store_time_ms;
-  EXPECT_EQ(find(*index, hash, 2).positions, (std::vector{all[0], all[1]}));
-  EXPECT_EQ(find(*index, hash, 64, 0, INT64_MAX, all[1]).positions, (std::vector{all[2], all[3]}));
-  EXPECT_THAT(find(*index, hash, 64, newest + 2000).positions, IsEmpty());
-  EXPECT_THAT(find(*index, hash, 64, 0, 1000).positions, IsEmpty());
+  EXPECT_EQ(find_hash(*index, hash, 2).positions, (std::vector{all[0], all[1]}));
+  EXPECT_EQ(find_hash(*index, hash, 64, 0, INT64_MAX, all[1]).positions,
+            (std::vector{all[2], all[3]}));
+  EXPECT_THAT(find_hash(*index, hash, 64, newest + 2000).positions, IsEmpty());
+  EXPECT_THAT(find_hash(*index, hash, 64, 0, 1000).positions, IsEmpty());
   // The messages were sent in four groups more than a second apart; times are known to a second.
-  EXPECT_EQ(find(*index, hash, 64, newest - 100).positions, (std::vector{all[0]}));
+  EXPECT_EQ(find_hash(*index, hash, 64, newest - 100).positions, (std::vector{all[0]}));
 }
 
 // ---- Files made here
@@ -145,10 +146,10 @@ TEST(ApacheIndex, HonoursMaxTimesAndEnd) {
 TEST(ApacheIndex, ADirectoryWithoutFilesIsAnEmptyIndex) {
   const TestDirectory dir;
   for (const std::string& path : {dir.path(), dir.file("missing")}) {
-    const auto index = open_index(path);
+    const auto index = open_apache_index(path);
     EXPECT_EQ(index->file_count(), 0U);
     EXPECT_EQ(index->indexed_up_to(), LogPosition(0));
-    EXPECT_THAT(find(*index, "k").positions, IsEmpty());
+    EXPECT_THAT(find_hash(*index, "k").positions, IsEmpty());
   }
 }
 
@@ -159,9 +160,9 @@ TEST(ApacheIndex, ReadsFilesOfTheUsualSize) {
   builder.put("k", 1234, kStart);
   write_bytes(path, builder.bytes());
   std::filesystem::resize_file(path, 420'000'040);  // sparse
-  const auto index = open_index(dir.path());
+  const auto index = open_apache_index(dir.path());
   EXPECT_EQ(index->file_count(), 1U);
-  EXPECT_THAT(find(*index, "k").positions, ElementsAre(LogPosition(1234)));
+  EXPECT_THAT(find_hash(*index, "k").positions, ElementsAre(LogPosition(1234)));
 }
 
 TEST(ApacheIndex, SearchesNewestFilesFirstAndIgnoresOtherNames) {
@@ -177,18 +178,18 @@ TEST(ApacheIndex, SearchesNewestFilesFirstAndIgnoresOtherNames) {
   write_bytes(dir.file("20240102030405002.tmp"), "x");
   write_bytes(dir.file("readme"), "x");
   write_bytes(dir.file("20240102030406000"), FileBuilder(kSlots, kEntries).bytes());  // still empty
-  const auto index = open_index(dir.path(), small_files());
+  const auto index = open_apache_index(dir.path(), small_files());
   EXPECT_TRUE(index->complete());
-  EXPECT_EQ(find(*index, "a").positions,
+  EXPECT_EQ(find_hash(*index, "a").positions,
             positions({1800, 1600, 1400, 1200, 1000, 800, 600, 400, 200, 0}));
-  EXPECT_EQ(find(*index, key_hash(kTopic, "a"), 3).positions, positions({1800, 1600, 1400}));
+  EXPECT_EQ(find_hash(*index, key_hash(kTopic, "a"), 3).positions, positions({1800, 1600, 1400}));
   EXPECT_EQ(index->last().store_time_ms, kStart + 5900);
   EXPECT_EQ(index->indexed_up_to(), LogPosition(1900));
 
   EXPECT_THAT(index->forget_below(LogPosition(900)), IsEmpty());
   EXPECT_THAT(index->forget_below(LogPosition(901)), ElementsAre(dir.file("20240102030405000")));
-  EXPECT_EQ(find(*index, "a").positions, positions({1800, 1600, 1400, 1200, 1000}));
-  EXPECT_THAT(find(*index, "b").positions, IsEmpty());
+  EXPECT_EQ(find_hash(*index, "a").positions, positions({1800, 1600, 1400, 1200, 1000}));
+  EXPECT_THAT(find_hash(*index, "b").positions, IsEmpty());
 }
 
 TEST(ApacheIndex, LeavesOutFilesThatDoNotFit) {
@@ -203,10 +204,10 @@ TEST(ApacheIndex, LeavesOutFilesThatDoNotFit) {
   FileBuilder negative = builder;
   negative.set<std::int64_t>(16, -1);
   write_bytes(dir.file("20240102030405003"), negative.bytes());
-  const auto index = open_index(dir.path(), small_files());
+  const auto index = open_apache_index(dir.path(), small_files());
   EXPECT_EQ(index->file_count(), 1U);
   EXPECT_FALSE(index->complete());
-  EXPECT_EQ(find(*index, "k").positions, positions({1}));
+  EXPECT_EQ(find_hash(*index, "k").positions, positions({1}));
 }
 
 TEST(ApacheIndex, DoesNotUseFilesThatMayBeHalfWritten) {
@@ -218,11 +219,11 @@ TEST(ApacheIndex, DoesNotUseFilesThatMayBeHalfWritten) {
   }
   ApacheIndexOptions options = small_files();
   options.trusted_up_to_ms = kStart + 1000;
-  const auto index = open_index(dir.path(), options);
+  const auto index = open_apache_index(dir.path(), options);
   EXPECT_TRUE(index->complete());
   EXPECT_EQ(index->file_count(), 2U);
   EXPECT_EQ(index->indexed_up_to(), LogPosition(100));
-  EXPECT_EQ(find(*index, "k").positions, positions({100, 0}));
+  EXPECT_EQ(find_hash(*index, "k").positions, positions({100, 0}));
 }
 
 // A link that leads nowhere, forward or in a circle ends the search with an error, not in a loop.
@@ -235,7 +236,7 @@ TEST(ApacheIndex, ChecksEveryLink) {
     write_bytes(dir.file("20240102030405000"), builder.bytes());
     ApacheIndexOptions options = small_files();
     options.hash_slots = 1;
-    const auto answer = find(*open_index(dir.path(), options), "k");
+    const auto answer = find_hash(*open_apache_index(dir.path(), options), "k");
     EXPECT_FALSE(answer.complete) << link;
     EXPECT_EQ(answer.positions, positions({400, 300, 200})) << link;
   }
@@ -255,9 +256,9 @@ TEST(ApacheIndex, SurvivesRandomDamage) {
     }
     const TestDirectory dir;
     write_bytes(dir.file("20240102030405000"), bytes);
-    const auto index = open_index(dir.path(), small_files());
+    const auto index = open_apache_index(dir.path(), small_files());
     for (int k = 0; k < 4; ++k) {
-      for (const LogPosition p : find(*index, "k" + std::to_string(k)).positions) {
+      for (const LogPosition p : find_hash(*index, "k" + std::to_string(k)).positions) {
         EXPECT_GE(p, LogPosition(0));
       }
     }
@@ -278,7 +279,7 @@ TEST(ApacheIndex, AnswersForTheOlderPartOfTheLog) {
   }
   write_bytes(apache_dir + "/20240102030405000", builder.bytes());
   KeyIndexOptions options;
-  options.apache = open_index(apache_dir, small_files());
+  options.apache = open_apache_index(apache_dir, small_files());
   options.apache_end = options.apache->indexed_up_to();
   ASSERT_EQ(options.apache_end, LogPosition(1400));
   auto index = KeyIndex::open(dir.file("keyindex"), options);

@@ -12,7 +12,7 @@
 namespace gantry::store::test {
 namespace {
 
-constexpr std::chrono::seconds kWait(30);
+constexpr std::chrono::seconds kPatience(30);
 constexpr std::uint32_t kSeeds = 20;
 constexpr int kSteps = 100;
 constexpr std::uint32_t kKeys = 12;
@@ -80,10 +80,10 @@ class World {
       feed_all();
       check_all();  // may find damage
       feed_all();
-      ASSERT_TRUE(index_->flush(kWait).has_value());
-      ASSERT_TRUE(index_->wait_idle(kWait).has_value());
+      ASSERT_TRUE(index_->flush(kPatience).has_value());
+      ASSERT_TRUE(index_->wait_idle(kPatience).has_value());
       feed_all();  // merges may have found damage, too
-      ASSERT_TRUE(index_->flush(kWait).has_value());
+      ASSERT_TRUE(index_->flush(kPatience).has_value());
       EXPECT_EQ(index_->durable_up_to(), log_.end());
       check_all();
       index_.reset();
@@ -158,7 +158,7 @@ class World {
   }
 
   void feed_all() {
-    while (!log_.feed(*index_)) ASSERT_TRUE(index_->wait_idle(kWait).has_value());
+    while (!log_.feed(*index_)) ASSERT_TRUE(index_->wait_idle(kPatience).has_value());
   }
 
   bool fed() const { return !index_->needs_refeed_from() && index_->feed_position() == log_.end(); }

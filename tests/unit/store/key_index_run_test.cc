@@ -13,8 +13,8 @@
 namespace gantry::store::test {
 namespace {
 
-using testing::ElementsAreArray;
-using testing::HasSubstr;
+using ::testing::ElementsAreArray;
+using ::testing::HasSubstr;
 
 constexpr std::int64_t kNow = 1'700'000'000'000;
 

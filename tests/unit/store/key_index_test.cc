@@ -14,10 +14,10 @@
 namespace gantry::store::test {
 namespace {
 
-using testing::ElementsAre;
-using testing::HasSubstr;
-using testing::IsEmpty;
-using testing::SizeIs;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::SizeIs;
 
 constexpr std::chrono::seconds kWait(30);
 
@@ -66,7 +66,7 @@ TestLog make_log(int n, int keys) {
   return log;
 }
 
-class KeyIndexTest : public testing::Test {
+class KeyIndexTest : public ::testing::Test {
  protected:
   FaultyFileSystem fs_;
   TestDirectory dir_;

@@ -16,7 +16,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-constexpr std::int64_t kFileBytes = 20 * 1000;
+constexpr std::int64_t kQueueFileBytes = 20 * 1000;
 constexpr std::int64_t kRecordBytes = 50;
 const std::atomic<bool> kGoOn{false};
 
@@ -27,7 +27,7 @@ class TagSearchTest : public ::testing::Test {
   TagSearchTest() {
     for (int i = 0; i < 4; ++i) {
       queues_.push_back(
-          std::make_unique<ConsumeQueue>(fs_, "/cq/T/" + std::to_string(i), kFileBytes));
+          std::make_unique<ConsumeQueue>(fs_, "/cq/T/" + std::to_string(i), kQueueFileBytes));
     }
   }
 

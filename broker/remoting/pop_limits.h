@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// What pops of topics and of lite topics have in common on the wire.
+#pragma once
+
+#include <cstdint>
+
+namespace gantry::broker {
+
+inline constexpr std::int32_t kPopMessagesMax = 32;
+inline constexpr std::int64_t kPopLateMs = 500;
+inline constexpr std::int64_t kInvisibleMaxMs = std::int64_t{1} << 42;
+// These say which kind of pop a receipt is from.
+inline constexpr std::int64_t kReviveQueue = 0;
+inline constexpr std::int64_t kReviveQueueInOrder = 999;
+
+}  // namespace gantry::broker

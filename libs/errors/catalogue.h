@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// What each error number means. `gantry explain` and docs/operations/errors.md show these texts.
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "errors/cause.h"
+
+namespace gantry::errors {
+
+// Backticks enclose a command of `gantry` or a configuration key. A test checks that it exists.
+struct Entry {
+  Cause cause;
+  std::string_view title;
+  std::string_view why;
+  std::string_view remedy;
+  std::string_view page{};  // below docs/; empty: there is nothing more to read
+};
+
+struct Section {
+  std::string_view title;
+  std::span<const Entry> entries;
+};
+
+// In the order of the numbers.
+std::vector<Section> catalogue();
+// Null if this release does not know the number.
+const Entry* find_entry(Cause cause);
+
+}  // namespace gantry::errors
