@@ -6,6 +6,7 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GantryOptions)
 include(GantryDependencies)
 include(GantryPrecompiled)
+include(GantryUnity)
 include(GantryTargets)
 gantry_precompile(NAME gantry_headers HEADERS ${GANTRY_COMMON_HEADERS} LINK fmt::fmt)
 

@@ -17,6 +17,7 @@ sources | xargs -r clang-format-19 --dry-run -Werror > /tmp/format.$$ 2>&1 || {
 rm -f /tmp/format.$$
 python3 tools/check-deps || bad=1
 python3 tools/check-style || bad=1
+python3 tools/check-names || bad=1
 
 # Where this branch left the base (GANTRY_LINT_BASE, else origin/main or main); on the base itself,
 # the commit before.
@@ -48,11 +49,11 @@ else
   files=$(changed_sources "$base")
 fi
 if [ -n "$files" ]; then
-  [ -f build/dev/compile_commands.json ] || cmake --preset dev > /dev/null || bad=1
+  [ -f build/lint/compile_commands.json ] || cmake --preset lint > /dev/null || bad=1
   # Generated sources are needed before the files that include them can be parsed.
-  ninja -C build/dev gantry_state_proto gantry_peer_proto gantry_scaler_proto gantry_wire_proto > /dev/null || bad=1
+  ninja -C build/lint gantry_state_proto gantry_peer_proto gantry_scaler_proto gantry_wire_proto > /dev/null || bad=1
   # shellcheck disable=SC2086
-  printf '%s\n' $files | xargs -r -P "$(nproc)" -n 1 clang-tidy-19 -p build/dev --quiet 2> /dev/null || bad=1
+  printf '%s\n' $files | xargs -r -P "$(nproc)" -n 1 clang-tidy-19 -p build/lint --quiet 2> /dev/null || bad=1
 fi
 
 # The chart, where helm is.

@@ -18,7 +18,8 @@ usage: ./dev COMMAND [ARG...]
                    TARGET: something else, "all" with every test
   test [SUITE...]  run the tests that need no cluster, or only the suites named: unit fuzz integration interop
                    interop-set; on request: sanitized (all unit tests with sanitizers),
-                   races (what several threads run, with ThreadSanitizer), packages (installs them; needs Docker)
+                   races (what several threads run, with ThreadSanitizer), packages (installs them),
+                   source (./dev run on a bare Debian 12); the last two need Docker
   test full        every test of every suite that needs no cluster; takes hours
   e2e [ARG...]     images and chart in a Kubernetes cluster: that of KUBECONFIG, else ../shared/cluster
   sim [ARG...]     broker sets in a simulated, failing world: --seeds N [--seed S] [--fresh N] [--logs];
@@ -39,6 +40,7 @@ EOT
 case "${1:-help}" in
   run)
     shift
+    packages=("${build_packages[@]}" "${test_libraries[@]}")
     install_packages
     build release gantry
     data="${GANTRY_DATA:-$root/build/data}"

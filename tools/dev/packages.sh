@@ -11,8 +11,10 @@ build_libraries=(
 build_packages=("${build_tools[@]}" "${build_libraries[@]}")
 # Instead of them, for a build on x86-64 that makes programs for arm64.
 build_packages_arm64=("${build_tools[@]}" g++-aarch64-linux-gnu "${build_libraries[@]/%/:arm64}")
+# CMake looks for these, also if no test is built.
+test_libraries=(libgtest-dev libgmock-dev libbenchmark-dev librapidcheck-dev)
 check_packages=(
-  libgtest-dev libgmock-dev libbenchmark-dev librapidcheck-dev
+  "${test_libraries[@]}"
   clang-19 clang-tidy-19 clang-format-19 libclang-rt-19-dev
   curl dpkg-dev e2fsprogs iproute2 nftables procps python3 python3-yaml
 )

@@ -86,6 +86,7 @@ run_suite() { # SUITE LOG
     integration) build release products && tests/integration/run | tee "$2" ;;
     interop) build release products && tests/interop/run --target gantry | tee "$2" ;;
     packages) "$here/package.sh" && tests/package/run | tee "$2" ;;
+    source) tests/package/from-source | tee "$2" ;;
     interop-set) build release products && tests/interop/run --target gantry-set | tee "$2" ;;
     *) echo "dev test: unknown suite '$1'" >&2; exit 2 ;;
   esac

@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: Apache-2.0
+# gantry_unity(target)
+#   Compiles several files of a folder as one unit, so that their headers are parsed and their templates are
+#   instantiated only once (ADR 0028). Private names must therefore be unique in a folder; tools/check-names checks that.
+option(GANTRY_UNITY "Compile several files of a folder as one unit" ON)
+set(GANTRY_UNITY_FILES_MAX 16)
+# Every file may have its own logger and its own table. No header may use these names.
+set(GANTRY_NAMES_PER_FILE kLog kRows)
+
+function(gantry_unity target)
+  get_target_property(sources ${target} SOURCES)
+  list(LENGTH sources count)
+  if(NOT GANTRY_UNITY OR count EQUAL 1)
+    return()
+  endif()
+  list(SORT sources)
+  set(units "")
+  foreach(source IN LISTS sources)
+    cmake_path(GET source PARENT_PATH folder)
+    string(MAKE_C_IDENTIFIER "${target}/${folder}" group)
+    list(LENGTH files_${group} index)
+    list(APPEND files_${group} ${source})
+    math(EXPR part "${index} / ${GANTRY_UNITY_FILES_MAX}")
+    set(unit ${group}${part})
+    list(APPEND groups ${unit})
+    foreach(name IN LISTS GANTRY_NAMES_PER_FILE)
+      string(APPEND text_${unit} "#undef ${name}\n#define ${name} ${name}${index}\n")
+    endforeach()
+    # CMake's own UNITY_BUILD writes absolute paths, with which ccache could not serve other checkouts.
+    cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE path)
+    cmake_path(RELATIVE_PATH path BASE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
+    string(APPEND text_${unit} "#include \"${path}\"\n")
+  endforeach()
+  list(REMOVE_DUPLICATES groups)
+  foreach(unit IN LISTS groups)
+    file(CONFIGURE OUTPUT ${unit}.cc CONTENT "${text_${unit}}")
+    list(APPEND units "${CMAKE_CURRENT_BINARY_DIR}/${unit}.cc")
+  endforeach()
+  set_target_properties(${target} PROPERTIES SOURCES "${units}")
+  # g++ takes an included source for a header, where a private type as a member would be a mistake.
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+endfunction()
