@@ -92,7 +92,7 @@ run_suite() { # SUITE LOG
   esac
 }
 
-[ "${1:-}" != --build-races ] || { build_races; exit; }
+[ "${1:-}" != --build-sanitized ] || { build dev library_tests fuzzers && build_races; exit; }
 
 beside=
 for suite in "${suites[@]}"; do
