@@ -2,7 +2,8 @@
 # All of the tool but its process, so that tests can run whole commands.
 gantry_library(NAME cli
                SRCS acl_commands.cc backup_commands.cc bench_commands.cc bench_report.cc broker_set.cc catch_up.cc cluster_command.cc command_line.cc
-                    completion_command.cc console.cc console_command.cc demo_service.cc demo_shop.cc
+                    completion_command.cc console.cc console_command.cc console_logins.cc console_questions.cc
+                    demo_service.cc demo_shop.cc
                     doctor_command.cc doctor_rules.cc doctor_survey.cc
                     confirm.cc consume_command.cc consume_load.cc context.cc dead_letters.cc dlq_commands.cc
                     explain_command.cc group_create_command.cc

@@ -175,7 +175,7 @@ class Consume {
     if (options_.body_only) {
       context_.env.out << message.body << '\n';
     } else if (context_.options.json) {
-      Json json = message_json(message);
+      Json json = message_json(message, context_.options.body_bytes_max);
       json["broker"] = queue.broker_name;
       context_.env.out << to_line(json) << '\n';
     } else {

@@ -16,8 +16,13 @@ namespace gantry::cli {
 bool BrokerNode::master() const { return id == protocol::kMasterBrokerId; }
 
 Context::Context(Environment& environment) : env(environment) {}
-Context::Context(Environment& environment, const Context& parent)
-    : env(environment), options(parent.options), security_(parent.security_) {}
+Context::Context(Environment& environment, const Context& parent, const access::Credentials& user)
+    : env(environment), options(parent.options), security_(parent.security_) {
+  if (user.empty()) return;
+  options.user = user.user;
+  options.password = user.password;
+  security_.sign = access::signer(user);
+}
 
 Context::~Context() = default;
 

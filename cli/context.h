@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "access/credentials.h"
 #include "base/result.h"
 #include "cli/environment.h"
 #include "cli/failure.h"
@@ -24,9 +25,10 @@ struct GlobalOptions {
   std::string namesrv = "127.0.0.1:9876";
   std::int64_t timeout_ms = 5000;
   bool json = false;
-  std::string user, password;  // empty: requests are not signed
-  std::string tls;             // whom to trust: a file, "system" or "any"; empty: no TLS
-  std::string tls_name;        // that certificates must have
+  std::string user, password;             // empty: requests are not signed
+  std::string tls;                        // whom to trust: a file, "system" or "any"; empty: no TLS
+  std::string tls_name;                   // that certificates must have
+  std::size_t body_bytes_max = SIZE_MAX;  // of a message in JSON; only the console lowers it
 };
 
 // A member of a broker set, as the NameServer knows it.
@@ -48,7 +50,8 @@ class Context {
  public:
   explicit Context(Environment& environment);
   // For a command that another one runs: with its options and security, and own connections.
-  Context(Environment& environment, const Context& parent);
+  // It acts as `user`, or as the parent's user if that is empty.
+  Context(Environment& environment, const Context& parent, const access::Credentials& user = {});
   ~Context();
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;

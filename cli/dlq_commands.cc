@@ -95,7 +95,7 @@ Outcome list_letters(Context& context, const ListOptions& options) {
                       {"offset", letter.message.queue_offset},
                       {"fromTopic", topic_of_letter(letter.message)},
                       {"deliveries", letter.message.reconsume_times},
-                      {"message", message_json(letter.message)}});
+                      {"message", message_json(letter.message, context.options.body_bytes_max)}});
     }
     print_json(context, {{"group", options.group}, {"total", total}, {"letters", list}});
     return {};

@@ -194,7 +194,7 @@ class Dump {
     ++shown_;
     const client::Message message = client::to_message(record);
     if (json()) {
-      Json document = message_json(message);
+      Json document = message_json(message, SIZE_MAX);
       document["kind"] = kind_of(record);
       if (!options_.body) {
         document.erase("body");

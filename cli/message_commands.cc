@@ -116,7 +116,7 @@ Outcome get_message(Context& context, const GetOptions& options) {
   if (options.body_only) {
     context.env.out << message->body;
   } else if (context.options.json) {
-    print_json(context, message_json(*message));
+    print_json(context, message_json(*message, context.options.body_bytes_max));
   } else {
     context.env.out << message_details(*message);
   }
@@ -157,7 +157,7 @@ Outcome query_messages(Context& context, const QueryOptions& options) {
   if (context.options.json) {
     Json list = Json::array();
     for (const Message& message : *found) {
-      list.push_back(message_json(message));
+      list.push_back(message_json(message, context.options.body_bytes_max));
     }
     print_json(context, {{"topic", options.topic}, {what, query.value}, {"messages", list}});
     return {};

@@ -24,9 +24,16 @@ std::string_view transaction_text(std::int32_t sys_flag) {
   }
 }
 
+// It ends between two characters.
+std::string_view start_of_text(std::string_view utf8, std::size_t bytes_max) {
+  if (utf8.size() <= bytes_max) return utf8;
+  while (bytes_max > 0 && (static_cast<unsigned char>(utf8[bytes_max]) & 0xC0) == 0x80) --bytes_max;
+  return utf8.substr(0, bytes_max);
+}
+
 }  // namespace
 
-nlohmann::ordered_json message_json(const client::Message& message) {
+nlohmann::ordered_json message_json(const client::Message& message, std::size_t body_bytes_max) {
   Json properties = Json::object();
   for (const auto& [name, value] : message.properties) properties[name] = value;
   Json json = {{"topic", message.topic},
@@ -50,9 +57,9 @@ nlohmann::ordered_json message_json(const client::Message& message) {
   if (!message.body_crc_valid) json["bodyCrcValid"] = false;
   if (!message.body_error.empty()) json["bodyError"] = message.body_error;
   if (is_utf8(message.body)) {
-    json["body"] = message.body;
+    json["body"] = start_of_text(message.body, body_bytes_max);
   } else {
-    json["bodyBase64"] = base64(message.body);
+    json["bodyBase64"] = base64(std::string_view(message.body).substr(0, body_bytes_max));
   }
   return json;
 }

@@ -9,8 +9,8 @@
 
 namespace gantry::cli {
 
-// `body` when it is UTF-8, otherwise `bodyBase64`.
-nlohmann::ordered_json message_json(const client::Message& message);
+// `body` when it is UTF-8, otherwise `bodyBase64`. Of a longer body, only the start is there.
+nlohmann::ordered_json message_json(const client::Message& message, std::size_t body_bytes_max);
 // Everything about one message, its body last.
 std::string message_details(const client::Message& message);
 // One line: where, when, tag, keys, body.

@@ -33,7 +33,7 @@ struct UpOptions {
   int broker_port = 10911;
   int grpc_port = -1;  // below 0: as the broker chooses
   int http_port = 5557;
-  int console_port = Console::kUsualPort;
+  int console_port = ConsoleOptions::kUsualPort;
   bool demo = false;
   std::vector<std::string> settings;
   std::string log_level = "warn";
@@ -189,8 +189,8 @@ Outcome up(Context& context, const UpOptions& options) {
   if (auto started = broker.start(); !started) return start_failed("broker", started.error());
 
   context.options.namesrv = fmt::format("{}:{}", kOwnAddress, namesrv_port);
-  Console console(context);
-  const auto console_address = console.listen(options.console_port);
+  Console console(context, {.port = options.console_port});
+  const auto console_address = console.listen();
   if (!console_address) return start_failed("console", console_address.error());
 
   if (wait_for_registration(context, namesrv_port)) {

@@ -163,12 +163,14 @@ int main(int argc, char** argv) {
                 "sidecar.yaml");
   DrainArguments arguments;
   const CLI::App* drain = add_drain(server, arguments);
-  gantry::sidecar::MakeSecretOptions secret;
+  std::vector<std::string> secret_names, secret_keys{"secret"};
   CLI::App* make_secret = server.command_line().add_subcommand(
       "make-secret", "Make a Kubernetes Secret, unless there is one of that name");
-  make_secret->add_option("--name", secret.name, "Name of the Secret")->required();
+  make_secret->add_option("--name", secret_names, "Name of the Secret; may be repeated")
+      ->allow_extra_args(false)
+      ->required();
   make_secret
-      ->add_option("--key", secret.keys, "KEY=VALUE, or KEY for a random value; may be repeated")
+      ->add_option("--key", secret_keys, "KEY=VALUE, or KEY for a random value; may be repeated")
       ->allow_extra_args(false)
       ->capture_default_str();
   gantry::sidecar::MakeCertificatesOptions certificates;
@@ -197,8 +199,9 @@ int main(int argc, char** argv) {
     });
   }
   if (make_secret->parsed()) {
-    return run_hook(
-        server, [&](const auto& account) { return gantry::sidecar::make_secret(account, secret); });
+    return run_hook(server, [&](const auto& account) {
+      return gantry::sidecar::make_secrets(account, secret_names, secret_keys);
+    });
   }
   if (grow->parsed()) {
     return run_hook(server, [&](const auto& account) {

@@ -32,4 +32,16 @@ Result<std::string> make_secret(const kube::ServiceAccount& account,
   return *made ? "made " + name : name + " is there already";
 }
 
+Result<std::string> make_secrets(const kube::ServiceAccount& account,
+                                 const std::vector<std::string>& names,
+                                 const std::vector<std::string>& keys) {
+  std::string report;
+  for (const std::string& name : names) {
+    const auto made = make_secret(account, {name, keys});
+    if (!made) return made;
+    report += (report.empty() ? "" : "; ") + *made;
+  }
+  return report;
+}
+
 }  // namespace gantry::sidecar

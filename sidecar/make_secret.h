@@ -13,11 +13,15 @@ namespace gantry::sidecar {
 
 struct MakeSecretOptions {
   std::string name;
-  std::vector<std::string> keys{"secret"};  // KEY=VALUE, or KEY for a random value
+  std::vector<std::string> keys;  // KEY=VALUE, or KEY for a random value
 };
 
 // What has been done, for people. A Secret that is there already stays as it is.
 Result<std::string> make_secret(const kube::ServiceAccount& account,
                                 const MakeSecretOptions& options);
+// Each one gets its own random values.
+Result<std::string> make_secrets(const kube::ServiceAccount& account,
+                                 const std::vector<std::string>& names,
+                                 const std::vector<std::string>& keys);
 
 }  // namespace gantry::sidecar

@@ -151,6 +151,22 @@ operator:
   podLabels: {}
   extraEnv: []
 
+console:
+  enabled: true
+  image:
+    repository: gantry/cli
+    tag: ""
+    digest: ""
+  hosts: []
+  existingSecret: ""
+  tlsSecret: ""
+  resources:
+    requests:
+      cpu: 5m
+      memory: 16Mi
+    limits:
+      memory: 512Mi
+
 autoscaling: {}
 
 external:
@@ -190,6 +206,7 @@ networkPolicy:
     - namespaceSelector: {}
   prometheus: []
   keda: []
+  console: []
   egress: []
 
 podSecurityContext:

@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 // Questions to the program that serves the console. Each answer is what a command of `gantry` prints with --json.
 
-export const isLoggedIn = () => sessionStorage.getItem('token') !== null;
-export const logIn = token => sessionStorage.setItem('token', token);
+// The proof is the header Authorization. The browser forgets it when the tab is closed.
+export const isLoggedIn = () => sessionStorage.getItem('proof') !== null;
+export const logIn = proof => sessionStorage.setItem('proof', proof);
+export const logOut = () => sessionStorage.removeItem('proof');
 
 export class NotFound extends Error {}
+export class NotLoggedIn extends Error {}
 
-async function askText(question, parameters) {
-  const proof = { method: 'POST', headers: { Authorization: `Bearer ${sessionStorage.getItem('token')}` } };
-  const response = await fetch(`api/${question}?${new URLSearchParams(parameters)}`, isLoggedIn() ? proof : {})
+async function askText(question, parameters, method = 'GET') {
+  const headers = isLoggedIn() ? { Authorization: sessionStorage.getItem('proof') } : {};
+  const response = await fetch(`api/${question}?${new URLSearchParams(parameters)}`, { method, headers, cache: 'no-store' })
     .catch(() => { throw new Error('The program that serves this console does not answer.'); });
   const text = await response.text();
   if (response.ok) return text;
-  if (response.status === 401 || response.status === 405) {
-    sessionStorage.removeItem('token');
-    throw new Error('To log in, open the address that gantry has printed.');
-  }
-  throw new (response.status === 404 ? NotFound : Error)(text.replace(/^gantry: /, ''));
+  if (response.status === 401) logOut();
+  throw new ({ 401: NotLoggedIn, 404: NotFound }[response.status] ?? Error)(text.replace(/^gantry: /, ''));
 }
 
 export const ask = async (question, parameters) => JSON.parse(await askText(question, parameters));
+
+// For what changes something.
+export const tell = async (order, parameters) => JSON.parse(await askText(order, parameters, 'POST'));
 
 // For answers with one document per line.
 export const askLines = async (question, parameters) =>

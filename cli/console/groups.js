@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The list of consumer groups, and one group with its dead letters.
-import { ask, isLoggedIn, orElse } from './api.js';
+import { ask, isLoggedIn, orElse, tell } from './api.js';
 import { Plot, element, link, note, queueName, table, time } from './elements.js';
 import { opener, preview } from './message.js';
 
@@ -16,11 +16,11 @@ const list = {
 };
 
 function resender(group, { queue, offset, fromTopic }) {
-  if (!isLoggedIn()) return note('To send it again, log in with the address that gantry has printed.');
+  if (!isLoggedIn()) return element('p', { class: 'faint' }, 'To send it again, ', element('a', { href: '#login' }, 'log in'), '.');
   const status = element('p', { role: 'status' }, `Every group that consumes ${fromTopic} will get it again.`);
   async function resend({ target }) {
     target.disabled = true;
-    status.textContent = await ask('resend', { group, queue, offset })
+    status.textContent = await tell('resend', { group, queue, offset })
       .then(({ sent }) => `It was sent as ${sent[0].id}. The dead letter stays.`, error => error.message);
   }
   return element('div', {}, status, element('button', { onclick: resend }, 'Send again'));

@@ -3,14 +3,15 @@
 //
 // A page is a function of the parts of the address. It returns its `title`, a function `load` that gives its elements,
 // and optionally `tools` that stand above them and `everyMs`, the time between two loads (null: it is loaded once).
-import { isLoggedIn, logIn } from './api.js';
+import { NotLoggedIn, isLoggedIn, logIn, logOut } from './api.js';
 import { brokers, doctor, overview } from './cluster.js';
 import { element, update } from './elements.js';
 import { groups } from './groups.js';
+import { login } from './login.js';
 import { messages } from './messages.js';
 import { topics } from './topics.js';
 
-const pages = new Map(Object.entries({ overview, brokers, topics, groups, doctor, messages }));
+const pages = new Map(Object.entries({ overview, brokers, topics, groups, doctor, messages, login }));
 
 function say(id, text) {
   const place = document.getElementById(id);
@@ -22,11 +23,13 @@ async function refresh(page, content) {
   try {
     update(content, await page.load());
   } catch (error) {
+    if (error instanceof NotLoggedIn) return location.replace('#login');
     trouble = error.message;
   }
   if (!content.isConnected) return;
   say('trouble', trouble);
   say('access', isLoggedIn() ? 'Logged in' : 'Read-only');
+  say('door', isLoggedIn() ? 'Log out' : 'Log in');
 }
 
 // Rows do not move while somebody is about to choose one of them.
@@ -35,7 +38,10 @@ const isWanted = content => document.getElementById('live').checked && !document
 
 async function show() {
   const [name, ...parts] = location.hash.slice(1).split('/').map(decodeURIComponent);
-  if (name === 'login') logIn(parts[0]);
+  if (name === 'login' && parts.length > 0) {
+    logIn(`Bearer ${parts[0]}`);
+    return location.replace('#overview');
+  }
   if (!pages.has(name)) return location.replace('#overview');
   const page = { everyMs: 1000, tools: '', ...pages.get(name)(...parts) };
   const heading = element('h1', { tabindex: -1 }, page.title);
@@ -52,5 +58,6 @@ async function show() {
   }
 }
 
+document.getElementById('door').onclick = logOut;
 addEventListener('hashchange', show);
 show();

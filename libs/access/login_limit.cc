@@ -20,7 +20,7 @@ void LoginLimit::begin_minute(std::int64_t now_us) {
 bool LoginLimit::has_tries(std::string_view address, std::int64_t now_us) {
   begin_minute(now_us);
   const auto found = failures_.find(address);
-  return found == failures_.end() || found->second < kFailuresMax;
+  return found == failures_.end() || found->second < failures_max_;
 }
 
 void LoginLimit::failed(std::string_view address, std::int64_t now_us) {

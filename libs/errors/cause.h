@@ -24,6 +24,8 @@ enum class Cause : std::uint16_t {
   kNotAllowed = 107,
   kBadUserChange = 108,
   kNoToken = 109,
+  kNotLoggedIn = 110,
+  kWrongConsoleAddress = 111,
 
   // Topics and sending
   kNoTopic = 201,

@@ -2,7 +2,6 @@
 #include "http/http_server.h"
 
 #include <httplib.h>
-#include <openssl/crypto.h>
 
 #include <algorithm>
 #include <exception>
@@ -51,8 +50,31 @@ class Exchange final : public httplib::Stream {
   std::string answer_;
 };
 
+Cause cause_of_status(int status) {
+  switch (status) {
+    case 401:
+      return Cause::kNoToken;
+    case 404:
+    case 405:
+    case 415:
+    case 501:
+      return Cause::kUnsupportedRequest;
+    case 413:
+    case 414:
+    case 431:
+      return Cause::kRequestTooLarge;
+    case 500:
+      return Cause::kSystemFailure;
+    case 503:
+      return Cause::kBusy;
+    default:
+      return Cause::kMalformedRequest;
+  }
+}
+
 Response error(int status, std::string_view text) {
-  return {.status = status, .body = "{\"error\":\"" + std::string(text) + "\"}"};
+  return {.status = status,
+          .body = "{\"error\":\"" + numbered(cause_of_status(status), std::string(text)) + "\"}"};
 }
 
 void fill(Response from, httplib::Response& to) {
@@ -170,12 +192,12 @@ class HttpServer::Impl {
       return error(405, "method not allowed");
     }
     const bool is_guarded = !options_.tokens.empty() && in.method != "GET" && in.method != "HEAD";
-    if (is_guarded && !shows_token(in)) {
+    const std::string authorization = in.get_header_value("Authorization");
+    if (is_guarded && !shows_token(authorization, options_.tokens)) {
       kAccess.warn(refusals_, "{} {} refused: no valid token from={}", in.method, in.path,
                    request.remote_address);
       out.set_header("WWW-Authenticate", "Bearer");
-      return error(401, numbered(Cause::kNoToken,
-                                 "this changes something: expected the token of httpTokenFile"));
+      return error(401, "this changes something: expected the token of httpTokenFile");
     }
     Response response = (*match.handler)({.method = in.method,
                                           .path = in.path,
@@ -183,21 +205,14 @@ class HttpServer::Impl {
                                           .query = in.params,
                                           .body = request.body,
                                           .remote_address = request.remote_address,
-                                          .host = in.get_header_value("Host")});
+                                          .host = in.get_header_value("Host"),
+                                          .authorization = authorization,
+                                          .encrypted = request.encrypted});
     if (is_guarded) audit(request, in, response.status);
     if (request.encrypted && response.location.starts_with("http:")) {
       response.location.replace(0, response.location.find(':'), "https");
     }
     return response;
-  }
-
-  bool shows_token(const httplib::Request& in) const {
-    const std::string given = in.get_header_value("Authorization");
-    return std::ranges::any_of(options_.tokens.get(), [&](const std::string& token) {
-      const std::string expected = "Bearer " + token;
-      return given.size() == expected.size() &&
-             CRYPTO_memcmp(given.data(), expected.data(), expected.size()) == 0;
-    });
   }
 
   // Sidecars repeat the same PUT every few seconds, which changes nothing.

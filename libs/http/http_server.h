@@ -33,7 +33,9 @@ struct Request {
   std::multimap<std::string, std::string> query{};
   std::string body{};
   std::string remote_address{};
-  std::string host{};  // the header Host
+  std::string host{};           // the header Host
+  std::string authorization{};  // the header Authorization
+  bool encrypted = false;
 
   bool has_query(const std::string& name) const { return query.contains(name); }
 };

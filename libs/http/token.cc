@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "http/token.h"
 
+#include <openssl/crypto.h>
+
 #include <algorithm>
 #include <cstdlib>
 
@@ -35,6 +37,14 @@ Result<Tokens> tokens_of_environment() {
   if (given == nullptr) return Tokens();
   const std::string text(given);
   return fixed_token(text.substr(0, text.find_first_of("\r\n")));
+}
+
+bool shows_token(std::string_view authorization, const Tokens& tokens) {
+  return std::ranges::any_of(tokens.get(), [&](const std::string& token) {
+    const std::string expected = "Bearer " + token;
+    return authorization.size() == expected.size() &&
+           CRYPTO_memcmp(authorization.data(), expected.data(), expected.size()) == 0;
+  });
 }
 
 }  // namespace gantry::http

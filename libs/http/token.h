@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -18,5 +19,8 @@ Result<Tokens> follow_tokens(const std::string& path);
 Tokens fixed_token(const std::string& token);
 // Those in the file that GANTRY_HTTP_TOKEN_FILE names, or else the first line of GANTRY_HTTP_TOKEN.
 Result<Tokens> tokens_of_environment();
+
+// `authorization`: the value of that header.
+bool shows_token(std::string_view authorization, const Tokens& tokens);
 
 }  // namespace gantry::http

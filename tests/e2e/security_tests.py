@@ -7,6 +7,7 @@ import uuid
 
 from acknowledged import Acknowledged
 from bad_input_tests import NAMESPACE, RELEASE, installed, options
+from console_tests import ask_console
 from harness import client_image, release
 from harness.load import QUEUES, RECORDER, Client, until
 from harness.shell import kubectl, kubectl_json, run, say
@@ -132,6 +133,15 @@ def expect_helm_test():
     expect("messages sent and received" in tested, tested)
 
 
+def expect_console_for_users():
+    admin = secret(f"{NAME}-access")
+    for password, status in (("guess", 401), (admin["password"], 200)):
+        proof = "Basic " + base64.b64encode(f"{admin['username']}:{password}".encode()).decode()
+        answer = ask_console(RELEASE, NAMESPACE, "api/members", proof=proof)
+        expect(answer[0] == status, answer)
+    expect(ask_console(RELEASE, NAMESPACE, "api/topics")[0] == 401, "a stranger may read")
+
+
 @test("security.is-switched-on-and-its-secrets-are-replaced-under-load")
 def life():
     recorders = []
@@ -172,6 +182,7 @@ def required():
         expect_helm_test()
         users = run(release.CHART.parents[1] / "cli/kubectl-gantry", "-n", NAMESPACE, "user", "list", text_in="")
         expect("billing" in users, users)
+        expect_console_for_users()
 
 
 @test("security.images-list-what-is-in-them")

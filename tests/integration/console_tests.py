@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """The console in a real browser, and the demo. With GANTRY_UPDATE_DOCS=1, the tests take the pictures in docs/images."""
+import base64
 import json
 import os
+import ssl
 import subprocess
 import urllib.error
 import urllib.request
 from pathlib import Path
 
+from access_tests import ADMIN, ALICE, FIRST_USER, call
+from authority import Authority
 from harness.broker import send_ext
 from harness.browser import ENTER, ESCAPE, TAB, Browser
 from harness.runner import test
@@ -28,6 +32,25 @@ def serve(context, words, **options):
 def up(context, *more):
     return serve(context, command("127.0.0.1:1", "up", "--data", context.work / "data", "--namesrv-port", 0, "--broker-port", 0,
                                   "--http-port", 0, "--set", "mappedFileSizeCommitLog=4194304", *more))
+
+
+def ask(console, question, method="GET", tls=None, **headers):
+    """The status and the body."""
+    try:
+        request = urllib.request.Request(f"{console.split('#')[0]}api/{question}", method=method, headers=headers)
+        with urllib.request.urlopen(request, timeout=60, context=tls) as answer:
+            return answer.status, answer.read().decode()
+    except urllib.error.HTTPError as error:
+        return error.code, error.read().decode()
+
+
+def status(*arguments, **more):
+    return ask(*arguments, **more)[0]
+
+
+def shared(context, namesrv, *options):
+    """The address of a console for several people."""
+    return serve(context, command(namesrv, "console", "--address", "127.0.0.2", "--port", 0, *options))[1]["console"]
 
 
 def take_picture(browser, name):
@@ -120,19 +143,13 @@ def messages(context):
 
 @test("console.strangers-change-nothing-and-borrow-no-rights")
 def strangers(context):
-    def status(console, question, method="GET", **headers):
-        try:
-            request = urllib.request.Request(f"{console.split('#')[0]}api/{question}", method=method, headers=headers)
-            return urllib.request.urlopen(request, timeout=60).status
-        except urllib.error.HTTPError as error:
-            return error.code
-
     _, where = up(context)
     gantry(where["namesrv"], "topic", "create", "things")
     console = where["console"]
     assert status(console, "read?topic=things") == 200
     assert status(console, "read?topic=things", Host="localhost.example.com") == 403
     assert status(console, "resend?group=g&offset=0") == 405
+    assert status(console, "resend?group=g&offset=0", "POST") == 401
     assert status(console, "resend?group=g&offset=0", "POST", Authorization="Bearer guess") == 401
     for smuggled in ("group=g", "namesrv=127.0.0.1:1", "from=", "from=--follow", "from=latest"):
         assert status(console, f"read?topic=things&{smuggled}") == 400, smuggled
@@ -141,5 +158,90 @@ def strangers(context):
 
     # The usual port is taken now.
     personal = serve(context, command(where["namesrv"], "console", "--user", "alice"), env={"GANTRY_PASSWORD": "secret"})[1]["console"]
-    assert status(personal, "topics") == 405
-    assert status(personal, "topics", "POST", Authorization=f"Bearer {personal.split('/')[-1]}") == 200
+    assert status(personal, "topics") == 401
+    assert status(personal, "topics", Authorization=f"Bearer {personal.split('/')[-1]}") == 200
+
+
+@test("console.shows-only-the-start-of-large-bodies")
+def large(context):
+    _, where = up(context)
+    gantry(where["namesrv"], "topic", "create", "things")
+    with remoting.Connection(where["broker"]) as client:
+        for body in ("€".encode() * 100_000, b"\xff" * 300_000):
+            assert client.call(310, send_ext("things", 0), body).code == 0
+    text, binary = map(json.loads, ask(where["console"], "read?topic=things")[1].splitlines())
+    assert text["bodyBytes"] == binary["bodyBytes"] == 300_000
+    assert text["body"] == "€" * (65536 // 3) and base64.b64decode(binary["bodyBase64"]) == b"\xff" * 65536
+
+
+@test("console.shared-with-a-token")
+def with_token(context):
+    _, where = up(context)
+    token = context.work / "token"
+    token.write_text("the-first-of-two-tokens\n")
+    console = shared(context, where["namesrv"], "--token-file", token)
+    assert "#" not in console, "a token would go into a log"
+    browser = Browser(context)
+    browser.open(console)
+    browser.sees("Read-only.*Broker sets")
+    browser.choose("a", "Log in")
+    browser.sees("Token")
+    browser.press(f"{TAB}guess{ENTER}")
+    browser.sees("Read-only.*The token is wrong")
+    browser.evaluate("document.forms[0].reset()")
+    browser.press(f"the-first-of-two-tokens{ENTER}")
+    browser.sees("Logged in.*Broker sets")
+    token.write_text("the-second-of-two-tokens\n")
+    browser.sees("Read-only.*Token")
+    assert not (errors := browser.errors()), errors
+
+    read_only = shared(context, where["namesrv"], "--host", "mq.example.com").replace("mq.example.com", "127.0.0.2")
+    for host, expected in (("mq.example.com:443", 200), ("192.0.2.1", 200), ("192.0.2.1.example.com", 403)):
+        assert status(read_only, "topics", Host=host) == expected, host
+    assert status(read_only, "resend?group=g&offset=0", "POST", Authorization="Bearer ") == 401
+    assert status(shared(context, "127.0.0.1:1"), "topics") == 502, "it starts without a NameServer"
+
+    authority = Authority(context.work / "authority.pem")
+    certificate = authority.issue(context.work / "console.pem", "mq")
+    encrypted = shared(context, where["namesrv"], "--certificate", certificate, "--key", certificate)
+    trust = ssl.create_default_context(cafile=authority.path)
+    trust.check_hostname = False
+    assert status(encrypted, "topics", tls=trust) == 200
+    assert status(encrypted.replace("https:", "http:"), "topics") == 403
+
+
+@test("console.users-have-their-own-rights")
+def with_users(context):
+    def proof(user):
+        return {"Authorization": "Basic " + base64.b64encode(":".join(user).encode()).decode()}
+
+    def as_admin(*words):
+        return gantry(where["namesrv"], *words, env={"GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1]})
+
+    _, where = up(context, "--set", "authenticationEnabled=true", "--set", "authorizationEnabled=true", "--set", FIRST_USER)
+    until("her user", lambda: call(where["broker"], ADMIN, 3001, {"username": "alice"}, b'{"password":"alice-password"}').code == 0)
+    as_admin("acl", "allow", "alice", "sub,get", "Topic:hers")
+    as_admin("acl", "allow", "alice", "sub,get", "Group:*")
+    for topic in ("hers", "secret"):
+        as_admin("topic", "create", topic)
+        as_admin("produce", topic, f"the body in {topic}")
+    console = shared(context, where["namesrv"], "--users")
+    for nobody in ({}, {"Authorization": "Basic !"}, proof(("", "")), proof(("alice", "wrong"))):
+        assert status(console, "topics", **nobody) == 401, nobody
+    assert "the body in secret" in ask(console, "read?topic=secret", **proof(ADMIN))[1]
+    assert "the body in hers" in ask(console, "read?topic=hers", **proof(ALICE))[1]
+    assert "user alice may not" in ask(console, "read?topic=secret", **proof(ALICE))[1]
+
+    browser = Browser(context)
+    browser.open(console)
+    browser.sees("Password")
+    browser.press(f"{TAB}{ADMIN[0]}{TAB}{ADMIN[1]}{ENTER}")
+    browser.sees("Logged in.*Busiest topics.*secret")
+    browser.choose("a", "Log out")
+    browser.sees("Read-only.*Password")
+    assert browser.evaluate("sessionStorage.length") == 0
+    assert not (errors := browser.errors()), errors
+
+    # These would be enough to lock the console's address out, even if a new minute begins in between.
+    assert {status(console, "top", **proof(("alice", f"guess-{n}"))) for n in range(220)} == {401, 429}
+    as_admin("topic", "describe", "hers")

@@ -74,7 +74,8 @@ def elsewhere(context):
            (gantry(names.address, "topic", "describe", "Ordes", status=3).stderr, "The topic does not exist"),
            (gantry(names.address, "topic", "list", "--nonsense", status=2).stderr, "The command line is not valid"),
            (gantry(NOWHERE, "explain", "999", status=3).stderr, "Something does not exist"),
-           (broker.request("PUT", "/v1/members", b"[]")[1]["error"], "The request is malformed"))
+           (broker.request("PUT", "/v1/members", b"[]")[1]["error"], "The request is malformed"),
+           (broker.request("POST", "/v1/members")[1]["error"], "The request is not supported"))
     refused(context.broker(), "[GTY-503]")
     refused(context.broker("flushDiskType=SOMETIMES"), "[GTY-501]")
 

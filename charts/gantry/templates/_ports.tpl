@@ -10,3 +10,4 @@
 {{- define "gantry.port.sidecarHttp" -}}5559{{- end -}}
 {{- define "gantry.port.operatorHttp" -}}5560{{- end -}}
 {{- define "gantry.port.scaler" -}}5561{{- end -}}
+{{- define "gantry.port.console" -}}5580{{- end -}}

@@ -1,5 +1,5 @@
 {{- if and .Values.security.enabled (not .Values.security.existingSecret) }}
-# Makes the users' Secret, as broker/secret-hook.yaml does for that of the members.
+# Makes the users' Secret, as secret-hook.yaml does for that of the members.
 {{ include "gantry.hook" (dict "root" . "name" "access-hook" "when" "pre-install,pre-upgrade"
   "rules" (list (dict "apiGroups" (list "") "resources" (list "secrets") "verbs" (list "create")))
   "command" (list "/usr/local/bin/gantry-sidecar" "make-secret" "--name" (include "gantry.security.secret" .)

@@ -3,16 +3,16 @@ release: {name: mq, namespace: shop}
 capabilities: {majorVersion: 1, minorVersion: 34}
 tests:
   - it: is made by a hook before anything needs it
-    template: templates/broker/secret-hook.yaml
+    template: templates/secret-hook.yaml
     documentSelector: {path: kind, value: Job}
     asserts:
       - equal: {path: 'metadata.annotations["helm.sh/hook"]', value: "pre-install,pre-upgrade"}
       - equal:
           path: spec.template.spec.containers[0].command
-          value: [/usr/local/bin/gantry-sidecar, make-secret, --name, mq-gantry-members]
+          value: [/usr/local/bin/gantry-sidecar, make-secret, --name, mq-gantry-console, --name, mq-gantry-members]
       - equal: {path: spec.template.spec.securityContext.runAsNonRoot, value: true}
   - it: lets the hook make Secrets, and nothing else
-    template: templates/broker/secret-hook.yaml
+    template: templates/secret-hook.yaml
     documentSelector: {path: kind, value: Role}
     asserts:
       - equal:
@@ -46,7 +46,7 @@ tests:
             name: member-secret
             secret: {secretName: mine, defaultMode: 288, items: [{key: secret, path: secret}]}
   - it: needs no hook then
-    template: templates/broker/secret-hook.yaml
+    template: templates/secret-hook.yaml
     set: {broker.memberSecret.existingSecret: mine, rbac.create: false}
     asserts:
       - hasDocuments: {count: 0}

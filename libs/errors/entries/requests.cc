@@ -51,6 +51,16 @@ constexpr auto kRows = std::to_array<Entry>({
      "The broker has an `httpTokenFile`, so every HTTP request that changes something must show a "
      "token from it.",
      "Put the token into the variable GANTRY_HTTP_TOKEN.", "operations/access.md#the-http-port"},
+    {Cause::kNotLoggedIn, "The console needs a log-in",
+     "The request to the console had no token or password, or a wrong one.",
+     "Choose Log in at the top of the page, which says what this console accepts.",
+     "operations/console.md#who-may-use-it"},
+    {Cause::kWrongConsoleAddress, "The console does not answer at this address",
+     "The address has a host name that the console does not know, or it begins with http although "
+     "the console has a certificate.",
+     "Use https, or add the name with `gantry console --host`. In the chart, add it to "
+     "console.hosts.",
+     "operations/console.md#for-several-people"},
 });
 
 }  // namespace

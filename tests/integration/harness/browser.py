@@ -26,7 +26,7 @@ class Browser:
         self.url = f"http://127.0.0.1:{port}/session"
         # No name can be resolved, so a page that needs another host fails.
         arguments = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-proxy-server",
-                     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"]
+                     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.*"]
         self.url += "/" + self._post("", capabilities={"alwaysMatch": {"goog:chromeOptions": {"args": arguments}}})["sessionId"]
 
     def _post(self, path, **body):

@@ -20,6 +20,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
+        kubectl.kubernetes.io/default-container: operator
         checksum/config: {{ include "gantry.operator.config" . | sha256sum }}
         {{- with $values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -81,6 +82,9 @@ spec:
             {{- if $values.scaler.tlsSecret }}
             - {name: scaler-tls, mountPath: {{ include "gantry.operator.scalerTlsPath" . }}, readOnly: true}
             {{- end }}
+        {{- if include "gantry.console.runs" . }}
+        {{- include "gantry.console.container" . | nindent 8 }}
+        {{- end }}
       volumes:
         - name: config
           configMap:
@@ -92,6 +96,9 @@ spec:
         - name: scaler-tls
           secret:
             secretName: {{ . }}
+        {{- end }}
+        {{- with and (include "gantry.console.runs" .) (include "gantry.console.volumes" . | trim) }}
+        {{- . | nindent 8 }}
         {{- end }}
         {{- include "gantry.apiAccess" . | nindent 8 }}
 {{- end }}

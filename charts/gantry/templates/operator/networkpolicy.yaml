@@ -21,4 +21,7 @@ spec:
     {{- with include "gantry.network.rule" (dict "from" .Values.networkPolicy.keda "ports" (list (include "gantry.port.scaler" .))) }}
     {{- . | nindent 4 }}
     {{- end }}
+    {{- with include "gantry.network.rule" (dict "from" .Values.networkPolicy.console "ports" (list (include "gantry.port.console" .))) }}
+    {{- . | nindent 4 }}
+    {{- end }}
 {{- end }}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page on which people log in.
+import { ask, logIn, logOut, tell } from './api.js';
+import { element, note } from './elements.js';
+
+const field = (label, name, type, autocomplete) =>
+  element('label', {}, `${label} `, element('input', { name, type, autocomplete, required: true }));
+const base64 = text => btoa(String.fromCharCode(...new TextEncoder().encode(text)));
+
+// `proofOf` makes the header Authorization from the fields.
+function form(explanation, proofOf, ...fields) {
+  const status = element('p', { role: 'alert', class: 'problem' });
+  async function submit(event) {
+    event.preventDefault();
+    logIn(proofOf(Object.fromEntries(new FormData(event.target))));
+    try {
+      await tell('login');
+      location.replace('#overview');
+    } catch (error) {
+      logOut();
+      status.textContent = error.message;
+    }
+  }
+  return [note(explanation), element('form', { onsubmit: submit }, fields, element('button', {}, 'Log in')), status];
+}
+
+const ways = {
+  nothing: () => [note('This console is read-only. Nobody can log in.')],
+  address: () => [note('To log in, open the address that gantry has printed.')],
+  token: () => form('With the token of this console, you can send dead letters again.',
+    ({ token }) => `Bearer ${token.trim()}`, field('Token', 'token', 'password', 'current-password')),
+  user: () => form('Log in as a user of the brokers. You can do what their rules allow you.',
+    ({ user, password }) => `Basic ${base64(`${user}:${password}`)}`,
+    field('User', 'user', 'text', 'username'), field('Password', 'password', 'password', 'current-password')),
+};
+
+export const login = () => ({ title: 'Log in', everyMs: null, load: async () => ways[(await ask('login')).with]() });
