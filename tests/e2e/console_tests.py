@@ -2,10 +2,13 @@
 """The console behind its Service. tests/integration looks at its pages in a browser."""
 import json
 import re
+import subprocess
+import urllib.request
 
 from harness import client_image, release
 from harness.load import until
-from harness.shell import run
+from harness.shell import environment, run
+from page import Section
 from suite import expect, test
 
 REQUEST = """
@@ -42,3 +45,17 @@ def console():
         expect(ask(resend, "POST", proof)[0] == status, ask(resend, "POST", proof))
     log = run("kubectl", "--namespace", release.NAMESPACE, "logs", f"deployment/{release.NAME}-gantry-operator", "-c", "console")
     expect("dlq resend" in log and token not in log, log)
+
+
+@test("console.opens-as-the-page-says")
+def forwarded():
+    """But in the namespace of the tests, and at any free port."""
+    command = Section("docs/operations/console.md", "In Kubernetes").example("port-forward")
+    words = command.replace("-n mq ", f"-n {release.NAMESPACE} ").replace(" 5580", " :5580").split()
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True, env=environment()) as forwarding:
+        try:
+            port = re.search(r"127\.0\.0\.1:(\d+)", forwarding.stdout.readline())[1]
+            with urllib.request.urlopen(f"http://localhost:{port}/api/brokers", timeout=30) as answer:
+                expect(len(json.load(answer)["brokers"]) == release.BROKERS, "a broker is missing")
+        finally:
+            forwarding.kill()

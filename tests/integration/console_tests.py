@@ -221,7 +221,7 @@ def with_users(context):
     _, where = up(context, "--set", "authenticationEnabled=true", "--set", "authorizationEnabled=true", "--set", FIRST_USER)
     until("her user", lambda: call(where["broker"], ADMIN, 3001, {"username": "alice"}, b'{"password":"alice-password"}').code == 0)
     as_admin("acl", "allow", "alice", "sub,get", "Topic:hers")
-    as_admin("acl", "allow", "alice", "sub,get", "Group:*")
+    as_admin("acl", "allow", "alice", "sub,get", "Group:TOOLS_CONSUMER")
     for topic in ("hers", "secret"):
         as_admin("topic", "create", topic)
         as_admin("produce", topic, f"the body in {topic}")
