@@ -185,8 +185,8 @@ Consumers::Ticket Consumers::ticket(int client, const Queue& queue,
 void Consumers::commit(int client) {
   for (const auto& [queue, claim] : clients_[static_cast<std::size_t>(client)].claims) {
     if (!claim.known) continue;
-    ask_leader(cluster_, [queue = queue, next = claim.next](SimulatedBroker& broker) {
-      broker::commit_offset(broker.context, {kGroup, queue.topic, queue.id}, next);
+    ask_leader(cluster_, [at = queue, next = claim.next](SimulatedBroker& broker) {
+      broker::commit_offset(broker.context, {kGroup, at.topic, at.id}, next);
     });
   }
 }

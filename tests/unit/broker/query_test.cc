@@ -313,7 +313,7 @@ TEST_F(TakenOver, AfterACrashAFileThatTheCheckpointNamesIsUsed) {
   write_index();
   write_file(rig.store() / "abort", "");
   std::string checkpoint(4096, '\0');
-  for (const std::size_t at : {0, 8, 16}) store_be(checkpoint.data() + at, rig.clock.wall_ms());
+  for (const std::size_t at : {0U, 8U, 16U}) store_be(checkpoint.data() + at, rig.clock.wall_ms());
   write_file(rig.store() / "checkpoint", checkpoint);
   rig.start();
   EXPECT_THAT(short_bodies("only-in-the-index"), ElementsAre("old-2"));
