@@ -76,6 +76,12 @@ def drift():
     expect(at_brokers("topic", "orders")["perm"] == 6, "it was not brought back")
 
 
+def wait_for_one_operator():
+    """A pod that is deleted by force is gone at once, but its process runs on, and may do so before the next one starts."""
+    until("the new operator to be ready", lambda: release.ready("operator", 1))
+    until("operators that were killed to be gone", lambda: len(cluster.processes("gantry-operator")) < 2)
+
+
 @test("operator.goes-on-after-it-was-killed")
 def killed():
     for round_number in range(3):
@@ -89,9 +95,9 @@ def killed():
 @test("operator.goes-on-when-the-api-server-has-lost-its-history")
 def history():
     scene.end()  # its clients report through the API server
+    wait_for_one_operator()  # one that starts later has no history
     apply("GantryTopic", "earlier", {"queues": 2})
     wait_for_reason("gantrytopic", "earlier", "AsSpecified")
-    until("operators that were killed to be gone", lambda: len(cluster.processes("gantry-operator")) < 2)
     with cluster.standing_still("gantry-operator"):  # no longer than necessary, or the kubelet restarts it
         coming = cluster.restart_api_server_without_history()
         # The new one does not know the kind for a moment, and who asks it then has no history to ask for.
