@@ -93,8 +93,8 @@ Console::Console(const Context& context, ConsoleOptions options)
   server_.post("/api/login", answering(nullptr));
   for (const ConsoleQuestion& question : questions_) {
     const std::string path = "/api/" + question.name;
-    question.changes ? server_.post(path, answering(&question))
-                     : server_.get(path, answering(&question));
+    question.changes() ? server_.post(path, answering(&question))
+                       : server_.get(path, answering(&question));
   }
 }
 
@@ -136,7 +136,7 @@ http::Response Console::answer(const ConsoleQuestion* question, const http::Requ
     return refusal(viewer.error());
   }
   // Strangers may read only what they could read at the brokers as well.
-  const bool needs_login = question == nullptr || question->changes ||
+  const bool needs_login = question == nullptr || question->changes() ||
                            options_.login == Login::kUser || !own.options.user.empty();
   if (needs_login && !viewer->is_logged_in) {
     return refusal(401, numbered(Cause::kNotLoggedIn, "Log in to do this."));
@@ -148,12 +148,11 @@ http::Response Console::answer(const ConsoleQuestion* question, const http::Requ
   Context context(environment, context_, viewer->user);
   context.options.body_bytes_max = kShownBodyBytes;
   const auto code = static_cast<ExitCode>(run_within(context, *words, environment));
-  if (question->changes) {
+  if (question->changes()) {
     kLog.info("{} exit={} user={} from={}", fmt::join(*words, " "), static_cast<int>(code),
               context.options.user, request.remote_address);
   }
-  // A report that tells of trouble is an answer, although its command fails.
-  const bool reported = !question->changes && !out.view().empty();
+  const bool reported = question->kind == ConsoleQuestion::Kind::kReports && !out.view().empty();
   if (code == ExitCode::kOk || reported) return {.body = std::move(out).str()};
   return refusal(status_of(code), std::move(err).str());
 }

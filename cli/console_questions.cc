@@ -20,6 +20,7 @@ bool is_the_end(std::string_view from) {
 }  // namespace
 
 std::vector<ConsoleQuestion> console_questions() {
+  using Kind = ConsoleQuestion::Kind;
   return {
       {"top", {"top", "--once"}},
       {"doctor", {"doctor"}},
@@ -29,12 +30,12 @@ std::vector<ConsoleQuestion> console_questions() {
       {"topic", {"topic", "describe"}, "topic"},
       {"groups", {"group", "list"}},
       {"group", {"group", "describe"}, "group"},
-      {"read", {"consume", "--count=25"}, "topic", {"queue", "from"}},
+      {"read", {"consume", "--count=25"}, "topic", {"queue", "from"}, Kind::kReads},
       {"query", {"message", "query"}, "", {"topic", "key", "tag"}},
       {"message", {"message", "get"}, "id", {"topic"}},
       {"trace", {"message", "trace"}, "id"},
       {"letters", {"dlq", "list"}, "group"},
-      {"resend", {"dlq", "resend", "--yes"}, "group", {"queue", "offset"}, true},
+      {"resend", {"dlq", "resend", "--yes"}, "group", {"queue", "offset"}, Kind::kChanges},
   };
 }
 

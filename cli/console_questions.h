@@ -3,6 +3,7 @@
 // of the command line can be reached.
 #pragma once
 
+#include <cstdint>
 #include <expected>
 #include <string>
 #include <vector>
@@ -17,7 +18,13 @@ struct ConsoleQuestion {
   std::vector<std::string> command;
   std::string argument{};              // the parameter that becomes the command's argument
   std::vector<std::string> options{};  // parameters that become options of the same name
-  bool changes = false;
+  enum class Kind : std::uint8_t {
+    kReports,  // what it prints is an answer even if it fails, because it tells of the trouble
+    kReads,    // it prints as it goes, so what it has printed before a failure is incomplete
+    kChanges,
+  } kind = Kind::kReports;
+
+  bool changes() const { return kind == Kind::kChanges; }
 
   std::expected<std::vector<std::string>, Failure> command_line(const http::Request& request) const;
 };

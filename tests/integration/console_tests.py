@@ -13,6 +13,7 @@ from access_tests import ADMIN, ALICE, FIRST_USER, call
 from authority import Authority
 from harness.broker import send_ext
 from harness.browser import ENTER, ESCAPE, TAB, Browser
+from harness.namesrv import NameServer
 from harness.runner import test
 from harness.tool import command, gantry
 from harness.wait import until
@@ -245,3 +246,23 @@ def with_users(context):
     # These would be enough to lock the console's address out, even if a new minute begins in between.
     assert {status(console, "top", **proof(("alice", f"guess-{n}"))) for n in range(220)} == {401, 429}
     as_admin("topic", "describe", "hers")
+
+
+@test("console.a-read-that-fails-half-way-is-an-error")
+def half_way(context):
+    """One broker gives its message, and the other one refuses."""
+    names = NameServer(context)
+    context.broker(f"namesrvAddr={names.address}").start()
+    other = context.broker(f"namesrvAddr={names.address}", "brokerName=broker-b", store="other")
+    other.start()
+    until("both brokers", lambda: gantry(names.address, "cluster", status=None).stdout.count("master") == 2)
+    gantry(names.address, "topic", "create", "things", "--queues", 1)
+    gantry(names.address, "produce", "things", "x", "--repeat", 2)
+    console = shared(context, names.address)
+    assert len(ask(console, "read?topic=things")[1].splitlines()) == 2
+    with other.connect() as client:
+        group = {"groupName": "TOOLS_CONSUMER", "consumeEnable": False}
+        assert client.call(200, body=json.dumps(group).encode()).code == 0
+    for _ in range(30):  # either broker may answer first
+        code, said = ask(console, "read?topic=things")
+        assert code == 502 and "broker-b" in said, (code, said)
