@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """A new release from a backup, with the manifests of docs/operations/backup.md."""
 import json
-import re
 
 from harness import client_image, release
-from harness.shell import ROOT, kubectl, kubectl_json, run
+from harness.shell import kubectl, kubectl_json, run
+from page import example
 from suite import expect, test
 
 NAMESPACE, TOPIC, COUNT = f"{release.NAMESPACE}-restored", "backed-up", 500
@@ -12,10 +12,9 @@ NAMESPACE, TOPIC, COUNT = f"{release.NAMESPACE}-restored", "backed-up", 500
 
 def manifests(before):
     """The bucket of the page becomes a directory, which the commands `before` fill."""
-    text = re.search(r"```yaml\n(.*?)```", (ROOT / "docs/operations/backup.md").read_text(), re.S)[1]
     image = release.pods("broker")[0]["spec"]["containers"][0]["image"].rsplit("/", 1)[0] + f"/cli:{release.tag()}"
-    for old, new in (("s3://backups/mq", "/volume/backup"), (".mq.svc", f".{NAMESPACE}.svc"), ("registry.example.com/gantry/cli:v1", image)):
-        text = text.replace(old, new)
+    text = example("docs/operations/backup.md", "kind: Job",
+                   {"s3://backups/mq": "/volume/backup", ".mq.svc": f".{NAMESPACE}.svc", "registry.example.com/gantry/cli:v1": image})
     claim, job = (kubectl_json("--namespace", NAMESPACE, "create", "--dry-run=client", "-f", "-", text_in=part) for part in text.split("---\n"))
     pod = job["spec"]["template"]["spec"]
     del pod["containers"][0]["envFrom"]

@@ -49,12 +49,12 @@ def storage_class():
 
 
 @contextlib.contextmanager
-def installed(*settings):
+def installed(*settings, command=f"helm install {RELEASE} charts/gantry"):
     manifest = json.loads(json.dumps(release.NAMESPACE_MANIFEST))
     manifest["metadata"]["name"] = NAMESPACE
     kubectl("apply", "-f", "-", text_in=json.dumps(manifest))
     try:
-        run("helm", "--namespace", NAMESPACE, "install", RELEASE, release.CHART, *options(settings))
+        run(*command.split(), "--namespace", NAMESPACE, *options(settings))
         yield
     finally:
         run("helm", "--namespace", NAMESPACE, "uninstall", RELEASE, check=False)

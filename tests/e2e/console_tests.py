@@ -8,7 +8,7 @@ import urllib.request
 from harness import client_image, release
 from harness.load import until
 from harness.shell import environment, run
-from page import Section
+from page import example
 from suite import expect, test
 
 REQUEST = """
@@ -50,8 +50,7 @@ def console():
 @test("console.opens-as-the-page-says")
 def forwarded():
     """But in the namespace of the tests, and at any free port."""
-    command = Section("docs/operations/console.md", "In Kubernetes").example("port-forward")
-    words = command.replace("-n mq ", f"-n {release.NAMESPACE} ").replace(" 5580", " :5580").split()
+    words = example("docs/operations/console.md", "port-forward", {"-n mq ": f"-n {release.NAMESPACE} ", " 5580": " :5580"}).split()
     with subprocess.Popen(words, stdout=subprocess.PIPE, text=True, env=environment()) as forwarding:
         try:
             port = re.search(r"127\.0\.0\.1:(\d+)", forwarding.stdout.readline())[1]

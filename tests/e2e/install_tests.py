@@ -5,9 +5,10 @@ import re
 import time
 
 from harness import release
+from harness.reader import Reader
 from harness.release import BROKER_HTTP, BROKERS, LEADER_LABEL, NAME_SERVERS, condition
-from harness.shell import ROOT, CommandFailed, kubectl, run, say
-from page import Section
+from harness.shell import CommandFailed, kubectl, run, say
+from page import example
 from suite import expect, test
 
 
@@ -70,23 +71,15 @@ def tool():
 
 @test("install.the-quick-start-works")
 def quick_start():
-    """As the page has it, but in a namespace of the tests, with their images, and with room for the other release."""
-    namespace = f"{release.NAMESPACE}-start"
-    images = [f"--set {value}" for value in release.settings if value.startswith("image.")]
-
-    def follow(heading):
-        commands = re.sub(r"(-n|namespace) mq\b", rf"\1 {namespace}", Section("docs/start/kubernetes.md", heading).example("mq"))
-        commands = re.sub("--set image.*", " ".join([*images, "--set broker.resources.requests.cpu=20m"]), commands)
-        return run("env", "-C", ROOT, "bash", "-ec", commands, text_in="")
-
+    reader = Reader(f"{release.NAMESPACE}-start")
     began = time.monotonic()
     try:
-        follow("Install it")
-        said = follow("Send and receive")
+        reader.follow(example("docs/start/kubernetes.md", "helm install"))
+        said = reader.follow(example("docs/start/kubernetes.md", "produce"))
         expect("two coffees" in said, said)
         say(f"    from helm install to the first message: {time.monotonic() - began:.0f} s")
     finally:
-        follow("Remove it")
+        reader.follow(example("docs/start/kubernetes.md", "delete namespace"))
 
 
 def leader_pod():

@@ -6,7 +6,6 @@ import tempfile
 import threading
 import time
 
-import page
 from client_lines import ClientLines
 from fault_tests import namespaced
 from harness import client_image, cluster, outside, release
@@ -14,6 +13,7 @@ from harness.killer import operator_killed_at_every_step
 from harness.load import until
 from harness.shell import environment, kubectl, run, say
 from operator_tests import SAMPLES, apply, wait_for_reason
+from page import example
 from rpc.client import Client, ok
 from suite import Skip, expect, test
 
@@ -25,7 +25,6 @@ WAVE = 500
 STEADY_SECONDS = 45  # HPA looks three times
 OPERATOR = f"{release.NAME}-gantry-operator"
 CONSUMERS = 5
-PAGE = page.Section("docs/operations/operator.md", "Autoscale your consumers in five minutes")
 PAGE_APP, PAGE_TOPIC, PAGE_RESOURCE = "billing-app", "orders", "billing"
 
 
@@ -105,7 +104,7 @@ def encrypt():
             "-keyout", paths["tls.key"], "-out", paths["tls.crt"])
         namespaced("create", "secret", "generic", "mq-scaler-tls", f"--from-file=ca.crt={paths['tls.crt']}",
                    *(f"--from-file={name}={path}" for name, path in paths.items()))
-    upgrade(PAGE.example("tlsSecret"))
+    upgrade(example("docs/operations/operator.md", "tlsSecret"))
     namespaced("rollout", "status", f"deployment/{OPERATOR}", "--timeout=60s")
     until("the ScaledObject to name the certificate",
           lambda: release.get("scaledobject", RESOURCE)["spec"]["triggers"][0].get("authenticationRef"))
@@ -162,17 +161,17 @@ def as_documented():
     namespaced("apply", "-f", SAMPLES)  # with the topic
     wait_for_reason("gantrytopic", PAGE_TOPIC, "AsSpecified")
     deploy_nobody(PAGE_APP, PAGE_TOPIC, "consume", "0", PAGE_RESOURCE)
-    wait = PAGE.example("--for=condition=Scaling").replace("-n mq", f"-n {release.NAMESPACE}")
+    wait = example("docs/operations/operator.md", "--for=condition=Scaling").replace("-n mq", f"-n {release.NAMESPACE}")
     received = Received(PAGE_APP)
     try:
-        namespaced("apply", "-f", "-", text_in=PAGE.example("kind: GantryConsumerGroup"))
+        namespaced("apply", "-f", "-", text_in=example("docs/operations/operator.md", "kind: GantryConsumerGroup"))
         run("bash", "-c", wait)
         send(0, 1, PAGE_TOPIC)
         until("the first message to be consumed", lambda: "wave-0" in received.bodies())
     finally:
         received.end()
     namespaced("delete", "gantryconsumergroup", PAGE_RESOURCE)
-    upgrade(PAGE.example("autoscaling:"))
+    upgrade(example("docs/operations/operator.md", "autoscaling:"))
     run("bash", "-c", wait)
     namespaced("wait", "--for=condition=Ready", "--timeout=60s", f"scaledobject/{PAGE_RESOURCE}")
     upgrade("")

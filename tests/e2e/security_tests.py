@@ -11,6 +11,7 @@ from console_tests import ask_console
 from harness import client_image, release
 from harness.load import QUEUES, RECORDER, Client, until
 from harness.shell import kubectl, kubectl_json, run, say
+from page import example
 from suite import expect, test
 
 NAME = f"{RELEASE}-gantry"
@@ -173,7 +174,8 @@ def life():
 
 @test("security.a-new-release-may-require-tls")
 def required():
-    with installed(*SECURED, "security.tls.required=true"):
+    command = example("docs/operations/access.md", "helm install", {" mq ": f" {RELEASE} "})
+    with installed(*THREE, "security.tls.required=true", command=command):
         release.wait_for_rollout(RELEASE, NAMESPACE)
         user = make_user("billing")
         until("the user to be served", lambda: not make_topic(TOPIC, user), detail=lambda: make_topic(TOPIC, user), interval=1)

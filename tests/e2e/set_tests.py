@@ -7,7 +7,9 @@ from fault_tests import scene
 from harness import client_image, load, release
 from harness.killer import operator_killed_at_every_step
 from harness.load import until
+from harness.reader import Reader
 from harness.shell import say
+from page import example
 from suite import expect, test
 
 TOPIC = "spread"
@@ -25,8 +27,8 @@ def stored(broker):
 
 def blocked():
     """What holds broker sets back that are to go; None: nothing does."""
-    conditions = release.get("gantrycluster", f"{release.NAME}-gantry")["status"]["conditions"]
-    return next((c["message"] for c in conditions if c["type"] == "ScaleInBlocked" and c["status"] == "True"), None)
+    said = Reader(release.NAMESPACE).follow(example("docs/operations/kubernetes.md", "ScaleInBlocked"))
+    return said if said not in ("", "no broker set is to go") else None
 
 
 def way_of_second():

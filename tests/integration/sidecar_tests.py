@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Brokers with their sidecars before an API server made by the test: the leader label, and the drain."""
 import os
+import re
 import signal
 import subprocess
 import time
@@ -10,6 +11,7 @@ from harness.group import Group, Recorder
 from harness.kubernetes import ApiServer, Sidecar
 from harness.namesrv import NameServer
 from harness.runner import test
+from page import example
 
 FOLLOWS_SECONDS = 2.0  # a change of leader until the label, on a busy machine
 
@@ -218,6 +220,9 @@ def event_of_a_broker(context):
     assert answer.code == 0, answer
     ready = group.until("the Event about its end", lambda: api.event("b-0", "BrokerReady"))
     assert ready["type"] == "Normal" and "NameServerUnresolvable" in ready["message"], ready
+    for line, real in zip(example("docs/operations/sidecar.md", "BrokerReady").splitlines(), (event, ready), strict=True):
+        kind, reason, _, _, message = re.split(" {2,}", line)
+        assert (kind, reason) == (real["type"], real["reason"]) and real["message"].startswith(message.removesuffix("…")), real
     assert group.readiness(broker)[0] == 200
     assert len(api.events) == 2, api.events
 

@@ -18,6 +18,7 @@ rm -f /tmp/format.$$
 python3 tools/check-deps || bad=1
 python3 tools/check-style || bad=1
 python3 tools/check-names || bad=1
+python3 tools/check-examples || bad=1
 
 # Where this branch left the base (GANTRY_LINT_BASE, else origin/main or main); on the base itself,
 # the commit before.
