@@ -125,8 +125,11 @@ TEST_F(ScalerTest, ProvesWhoItIs) {
   const auto ask = [&](const kube::test::Identity& trusted) {
     grpc::SslCredentialsOptions options;
     options.pem_root_certs = kube::test::pem(trusted.certificate.get());
-    const auto stub = ExternalScaler::NewStub(
-        grpc::CreateChannel("localhost:" + std::to_string(*port), grpc::SslCredentials(options)));
+    // By its address, because c-ares leaks memory when it resolves localhost.
+    grpc::ChannelArguments arguments;
+    arguments.SetSslTargetNameOverride("localhost");
+    const auto stub = ExternalScaler::NewStub(grpc::CreateCustomChannel(
+        "127.0.0.1:" + std::to_string(*port), grpc::SslCredentials(options), arguments));
     grpc::ClientContext context;
     externalscaler::IsActiveResponse response;
     return stub->IsActive(&context, ref, &response).error_code();
