@@ -59,9 +59,13 @@ def look_at_members(reader):
 
 def drain_by_hand(reader):
     in_tool_pod(reader, "gantry topic create orders --queues 8; gantry group create billing")
-    said = follow_both(reader, example("docs/operations/kubernetes.md", "broker.dropSets"))
-    names = [item["metadata"]["name"] for item in get("statefulsets")["items"] if "deletionTimestamp" not in item["metadata"]]
-    expect(sorted(names) == ["mq-gantry-broker-0", "mq-gantry-namesrv"], f"{names} after {said}")
+    follow_both(reader, example("docs/operations/kubernetes.md", "broker.dropSets"))
+
+    def pods():
+        return reader.follow("kubectl -n mq get pods")
+
+    until("the pods of the set to end", lambda: "broker-1-" not in pods(), detail=pods, interval=1)
+    until("the NameServers to forget it", lambda: "broker-1" not in in_tool_pod(reader, "gantry cluster || true"), interval=1)
     reader.options += " --set broker.sets=1"
     release.wait_for_rollout("mq", NAMESPACE)
 
