@@ -12,7 +12,7 @@ BackgroundWork::BackgroundWork(runtime::Loop& home, std::size_t bytes_max)
 
 BackgroundWork::~BackgroundWork() = default;
 
-bool BackgroundWork::run(std::size_t bytes, Task work, Task done) {
+bool BackgroundWork::run(std::size_t bytes, Task work, Part done) {
   if (bytes_ != 0 && bytes_ + bytes > bytes_max_) return false;
   bytes_ += bytes;
   waiting_.push_back({bytes, std::move(work), std::move(done)});
@@ -28,13 +28,19 @@ void BackgroundWork::begin_next() {
   worker_->post(
       [this, &home = home_, owner = lifetime_.watch(), piece = std::move(next)]() mutable {
         piece.work();
-        home.post(owner.guard([this, piece = std::move(piece)]() mutable {
-          bytes_ -= piece.bytes;
-          piece.done();
-          worker_->post([finished = std::move(piece)] {});  // freeing a large result takes long too
-          begin_next();
-        }));
+        home.post(
+            owner.guard([this, piece = std::move(piece)]() mutable { finish(std::move(piece)); }));
       });
+}
+
+void BackgroundWork::finish(Piece piece) {
+  if (piece.done()) {
+    return home_.post(
+        lifetime_.guard([this, piece = std::move(piece)]() mutable { finish(std::move(piece)); }));
+  }
+  bytes_ -= piece.bytes;
+  worker_->post([finished = std::move(piece)] {});  // freeing a large result takes long too
+  begin_next();
 }
 
 }  // namespace gantry::namesrv

@@ -19,11 +19,12 @@ namespace gantry::namesrv {
 class LongWork {
  public:
   using Task = std::move_only_function<void()>;
+  using Part = std::move_only_function<bool()>;  // true: call it again, in a later turn
   virtual ~LongWork() = default;
   // On the shard. Runs `work` elsewhere and then `done` on the shard, in the order of the calls.
   // `bytes` is what they hold meanwhile. False: too much is waiting, neither runs.
   // Both may be destroyed on the other thread.
-  virtual bool run(std::size_t bytes, Task work, Task done) = 0;
+  virtual bool run(std::size_t bytes, Task work, Part done) = 0;
 };
 
 class BackgroundWork final : public LongWork {
@@ -32,17 +33,18 @@ class BackgroundWork final : public LongWork {
   BackgroundWork(runtime::Loop& home, std::size_t bytes_max);
   ~BackgroundWork() override;  // finishes what is under way; `done` of what is left never runs
 
-  bool run(std::size_t bytes, Task work, Task done) override;
+  bool run(std::size_t bytes, Task work, Part done) override;
 
  private:
   struct Piece {
     std::size_t bytes;
     Task work;
-    Task done;
+    Part done;
   };
   // Begins with the next only when the one before is done: one turn of the loop has one at most,
   // and only one result takes memory.
   void begin_next();
+  void finish(Piece piece);
 
   runtime::Loop& home_;
   const std::size_t bytes_max_;

@@ -132,13 +132,14 @@ void tell(const Services& s, const MinBrokerIdChange& change) {
   if (s.settings.config().notify_min_broker_id_changed) s.tell_brokers(change);
 }
 
-// One registration while its body is decoded.
+// One registration while its body is decoded and its topics are taken.
 struct Registration {
   protocol::RegisterBrokerHeader header;
   net::ConnectionId connection = 0;
   std::int32_t version = 0;
   std::string bytes;
   Result<protocol::RegisterBrokerBody> body{};
+  std::optional<RegisterResult> result{};
 };
 
 std::string warning_of(const RegisterResult& result) {
@@ -148,10 +149,21 @@ std::string warning_of(const RegisterResult& result) {
   return result.no_room ? "new topics get no route: " + result.no_room->message : std::string();
 }
 
-Result<Command> register_broker(Services& s, const Registration& registration) {
+// True: topics are left.
+bool take_part(Services& s, Registration& registration) {
+  auto& result = registration.result;
+  if (result) {
+    s.routes.take_more_topics(*result);
+  } else if (registration.body) {
+    result = s.routes.register_broker(registration.header, *registration.body,
+                                      registration.connection, s.now_ms());
+  }
+  return result && result->topics_left;
+}
+
+Result<Command> answer_to(Services& s, const Registration& registration) {
   if (!registration.body) return std::unexpected(registration.body.error());
-  const auto result = s.routes.register_broker(registration.header, *registration.body,
-                                               registration.connection, s.now_ms());
+  const RegisterResult& result = *registration.result;
   if (result.outcome == RegisterOutcome::kRefused) {
     return response(ResponseCode::kSystemError, Cause::kNotRegistered, "register broker failed");
   }
@@ -198,7 +210,10 @@ void on_register_broker(Services& s, Exchange& exchange) {
       },
       [&s, registration, late = exchange.late()] {
         // Who has gone meanwhile has taken its registration along.
-        if (late.connection() != nullptr) late.reply(register_broker(s, *registration));
+        if (late.connection() == nullptr) return false;
+        if (take_part(s, *registration)) return true;
+        late.reply(answer_to(s, *registration));
+        return false;
       });
   if (!runs) {
     exchange.reply(response(ResponseCode::kSystemBusy, Cause::kBusy,

@@ -87,12 +87,15 @@ RegisterResult RouteTable::register_broker(const protocol::RegisterBrokerHeader&
   const bool prime_slave = !master && header.enable_acting_master.has_value() &&
                            header.broker_id == addrs.begin()->first;
   if (master || prime_slave) {
-    if (options_.delete_topic_with_broker_registration && table.mapping_infos.empty()) {
-      drop_topics_not_in(broker, table);
-    }
-    auto merged = merge_topics(broker, table, first || version_changed,
-                               prime_slave && broker.data.enable_acting_master);
-    if (!merged) result.no_room = std::move(merged).error();
+    const bool deletes =
+        options_.delete_topic_with_broker_registration && table.mapping_infos.empty();
+    result.topics_left = TopicsLeft{.broker_name = header.broker_name,
+                                    .table = &table,
+                                    .rewrite_all = first || version_changed,
+                                    .unchecked = deletes ? broker.topics.size() : 0,
+                                    .topic = table.topics.begin(),
+                                    .mapping = table.mapping_infos.begin()};
+    take_more_topics(result);
   }
 
   if (live == live_.end()) {
@@ -210,36 +213,49 @@ bool RouteTable::put_address(Broker& broker, const protocol::RegisterBrokerHeade
   return first;
 }
 
-Result<void> RouteTable::merge_topics(Broker& broker, const protocol::TopicConfigTable& table,
-                                      bool rewrite_all, bool clear_write) {
-  Result<void> merged;
-  for (const auto& [name, config] : table.topics) {
-    if (!rewrite_all || !merged) {
-      const auto it = topics_.find(name);
-      const bool known = it != topics_.end() && holds(it->second, broker.data.broker_name);
-      if (known ? !rewrite_all : !merged) continue;
-    }
-    const std::int32_t perm = clear_write ? config.perm & ~protocol::kPermWrite : config.perm;
-    auto put = put_queues(
-        name, broker,
-        TopicQueues{config.read_queue_nums, config.write_queue_nums, perm, config.topic_sys_flag});
-    if (!put) merged = std::move(put);
+void RouteTable::take_more_topics(RegisterResult& result) {
+  const auto broker = brokers_.find(result.topics_left->broker_name);
+  bool more = broker != brokers_.end();
+  for (int taken = 0; more && taken < kTopicsAtOnce; ++taken) {
+    more = take_next_topic(broker->second, result);
   }
-  for (const auto& [name, info] : table.mapping_infos) {
-    const auto topic = topics_.find(name);
-    // A mapping without queues cannot be looked up.
-    if (topic == topics_.end()) continue;
-    if (!rewrite_all && topic->second.mappings.contains(info.broker_name)) continue;
-    if (auto put = put_mapping(topic->second, info); !put) merged = std::move(put);
-    cache_.erase(name);
-  }
-  return merged;
+  if (!more) result.topics_left.reset();
 }
 
-void RouteTable::drop_topics_not_in(const Broker& broker, const protocol::TopicConfigTable& table) {
-  for (auto it = topics_.begin(); it != topics_.end();) {
-    it = table.topics.contains(it->first) ? std::next(it) : remove_from_topic(it, broker);
+bool RouteTable::take_next_topic(Broker& broker, RegisterResult& result) {
+  TopicsLeft& left = *result.topics_left;
+  const protocol::TopicConfigTable& table = *left.table;
+  Result<void> taken;
+  left.unchecked = std::min(left.unchecked, broker.topics.size());
+  if (left.unchecked > 0) {
+    Topics::value_type& topic = *broker.topics[--left.unchecked];
+    if (!table.topics.contains(topic.first)) remove_from_topic(topic, broker);
+  } else if (left.topic != table.topics.end()) {
+    const auto& [name, config] = *left.topic++;
+    if (!left.rewrite_all || result.no_room) {
+      const auto it = topics_.find(name);
+      const bool known = it != topics_.end() && holds(it->second, left.broker_name);
+      if (known ? !left.rewrite_all : result.no_room.has_value()) return true;
+    }
+    const bool only_readable = broker.data.enable_acting_master &&
+                               !broker.data.broker_addrs.contains(protocol::kMasterBrokerId);
+    const std::int32_t perm = only_readable ? config.perm & ~protocol::kPermWrite : config.perm;
+    taken = put_queues(
+        name, broker,
+        TopicQueues{config.read_queue_nums, config.write_queue_nums, perm, config.topic_sys_flag});
+  } else if (left.mapping != table.mapping_infos.end()) {
+    const auto& [name, info] = *left.mapping++;
+    const auto topic = topics_.find(name);
+    // A mapping without queues cannot be looked up.
+    if (topic == topics_.end()) return true;
+    if (!left.rewrite_all && topic->second.mappings.contains(info.broker_name)) return true;
+    taken = put_mapping(topic->second, info);
+    cache_.erase(name);
+  } else {
+    return false;
   }
+  if (!taken) result.no_room = std::move(taken).error();
+  return true;
 }
 
 void RouteTable::point_to_master(const Broker& broker, const protocol::RegisterBrokerHeader& header,
@@ -361,17 +377,14 @@ void RouteTable::remove_address(std::string_view broker_name, std::string_view a
 }
 
 void RouteTable::remove_broker_set(BrokerSets::iterator broker) {
-  remove_from_topics(broker->second);
+  const auto& topics = broker->second.topics;
+  while (!topics.empty()) remove_from_topic(*topics.back(), broker->second);
   for (auto it = clusters_.begin(); it != clusters_.end();) {
     it->second.erase(broker->first);
     it = it->second.empty() ? clusters_.erase(it) : std::next(it);
   }
   cache_.clear();
   brokers_.erase(broker);
-}
-
-void RouteTable::remove_from_topics(const Broker& broker) {
-  for (auto it = topics_.begin(); it != topics_.end();) it = remove_from_topic(it, broker);
 }
 
 // With acting masters a set without its master stays readable, and its routes must say read-only.

@@ -62,6 +62,16 @@ enum class RegisterOutcome {
   kNoRoom,   // for another broker
 };
 
+// The topics of a registration that the table has not taken yet; see RouteTable::take_more_topics.
+struct TopicsLeft {
+  std::string broker_name;
+  const protocol::TopicConfigTable* table = nullptr;
+  bool rewrite_all = false;
+  std::size_t unchecked = 0;  // of the broker's topics, which go unless `table` has them
+  decltype(table->topics)::const_iterator topic;
+  decltype(table->mapping_infos)::const_iterator mapping;
+};
+
 struct RegisterResult {
   RegisterOutcome outcome = RegisterOutcome::kAccepted;
   // For a slave: where its master is, when that is registered.
@@ -72,6 +82,7 @@ struct RegisterResult {
   std::optional<std::string> rival;
   // Why the broker was not taken, or else why some of its new topics were left out.
   std::optional<Error> no_room;
+  std::optional<TopicsLeft> topics_left;
 };
 
 struct Removal {
@@ -107,6 +118,10 @@ class RouteTable {
   RegisterResult register_broker(const protocol::RegisterBrokerHeader& header,
                                  const protocol::RegisterBrokerBody& body, ChannelId channel,
                                  std::int64_t now_ms);
+  // One call takes only kTopicsAtOnce, so that others are served in between. The caller goes on
+  // with this until `result` has no topics left. It keeps the body, and registers nobody meanwhile.
+  void take_more_topics(RegisterResult& result);
+  static constexpr int kTopicsAtOnce = 4000;
   // A broker that says goodbye. Ignored when another open connection holds that address with a
   // state version above 0: then a newer leader lives there already.
   Removal unregister_broker(std::string_view cluster, std::string_view broker_addr,
@@ -153,15 +168,18 @@ class RouteTable {
     std::int32_t topic_sys_flag = 0;
     bool operator==(const TopicQueues&) const = default;
   };
+  struct Topic;
   // A broker set. Its address is stable; topics point at it.
   struct Broker {
     protocol::BrokerData data;
+    std::vector<std::pair<const std::string, Topic>*> topics;  // in no order
     // Its absence from the outer view stands in the log.
     mutable bool said_to_be_missing = false;
   };
   struct TopicOnBroker {
     Broker* broker = nullptr;
     TopicQueues queues;
+    std::size_t index = 0;  // in the broker's topics
   };
   using Mappings = std::map<std::string, protocol::TopicQueueMappingInfo, std::less<>>;
   struct Topic {
@@ -199,13 +217,12 @@ class RouteTable {
   Broker& broker_set(const protocol::RegisterBrokerHeader& header);
   // Puts the address in; true when that id was not taken before. `news`: a change is worth a line.
   bool put_address(Broker& broker, const protocol::RegisterBrokerHeader& header, bool news);
-  // Topics without room are left out, and the error says why.
-  Result<void> merge_topics(Broker& broker, const protocol::TopicConfigTable& table,
-                            bool rewrite_all, bool clear_write);
-  void drop_topics_not_in(const Broker& broker, const protocol::TopicConfigTable& table);
+  // False: none is left. A topic without room is left out, and `result` says why.
+  bool take_next_topic(Broker& broker, RegisterResult& result);
   Result<void> put_queues(std::string_view topic, Broker& broker, const TopicQueues& queues);
   Result<void> put_mapping(Topic& topic, const protocol::TopicQueueMappingInfo& info);
-  Topics::iterator erase_topic(Topics::iterator topic);
+  void erase_topic(Topics::value_type& topic);
+  static void unlist(const TopicOnBroker& on);
   static std::size_t footprint(const Topics::value_type& topic);
   Result<void> room_for(const protocol::RegisterBrokerHeader& header,
                         const protocol::RegisterBrokerBody& body);
@@ -216,9 +233,8 @@ class RouteTable {
   void remove_registration(LiveTable::iterator entry, Removal& removal);
   void remove_address(std::string_view broker_name, std::string_view addr, Removal& removal);
   void remove_broker_set(BrokerSets::iterator broker);
-  void remove_from_topics(const Broker& broker);
-  // Erases the broker from the topic; the topic goes with its last broker. Returns the next topic.
-  Topics::iterator remove_from_topic(Topics::iterator topic, const Broker& broker);
+  // The topic goes with its last broker.
+  void remove_from_topic(Topics::value_type& topic, const Broker& broker);
   void clear_write_without_master(const Broker& broker);
   bool channel_in_use(ChannelId channel) const;
 

@@ -82,18 +82,17 @@ std::int32_t RouteTable::add_write_perm(std::string_view broker_name) {
 }
 
 std::int32_t RouteTable::change_perm(std::string_view broker_name, PermChange change) {
-  std::int32_t topics = 0;
-  for (auto& [name, topic] : topics_) {
-    const auto at = find_on(topic, broker_name);
-    if (at == topic.on_brokers.end() || at->broker->data.broker_name != broker_name) continue;
-    ++topics;
-    std::int32_t& perm = at->queues.perm;
+  const auto broker = brokers_.find(broker_name);
+  if (broker == brokers_.end()) return 0;
+  const auto topics = static_cast<std::int32_t>(broker->second.topics.size());
+  for (Topics::value_type* topic : broker->second.topics) {
+    std::int32_t& perm = find_on(topic->second, broker_name)->queues.perm;
     const std::int32_t wanted = change == PermChange::kWipeWrite
                                     ? perm & ~protocol::kPermWrite
                                     : protocol::kPermRead | protocol::kPermWrite;
     if (perm == wanted) continue;
     perm = wanted;
-    cache_.erase(name);
+    cache_.erase(topic->first);
   }
   kLog.info("write permission {} broker={} topics={}",
             change == PermChange::kWipeWrite ? "wiped" : "added", broker_name, topics);
@@ -104,7 +103,7 @@ void RouteTable::delete_topic(std::string_view topic) {
   const auto it = topics_.find(topic);
   if (it == topics_.end()) return;
   kLog.info("topic deleted topic={}", topic);
-  erase_topic(it);
+  erase_topic(*it);
 }
 
 void RouteTable::delete_topic(std::string_view topic, std::string_view cluster) {
@@ -114,7 +113,7 @@ void RouteTable::delete_topic(std::string_view topic, std::string_view cluster) 
     const auto it = topics_.find(topic);
     if (it == topics_.end()) return;
     const auto broker = brokers_.find(name);
-    if (broker != brokers_.end()) remove_from_topic(it, broker->second);
+    if (broker != brokers_.end()) remove_from_topic(*it, broker->second);
   }
   kLog.info("topic deleted topic={} cluster={}", topic, cluster);
 }
@@ -180,7 +179,7 @@ std::optional<protocol::TopicRouteData> RouteTable::route(std::string_view topic
   protocol::TopicRouteData out;
   out.queue_datas.reserve(it->second.on_brokers.size());
   out.broker_datas.reserve(it->second.on_brokers.size());
-  for (const auto& [broker, queues] : it->second.on_brokers) {
+  for (const auto& [broker, queues, index] : it->second.on_brokers) {
     auto data = shown(*broker, view);
     if (!data) continue;
     out.queue_datas.push_back({broker->data.broker_name, queues.read_queue_nums,

@@ -13,7 +13,7 @@ using room::key_bytes;
 using room::text_bytes;
 
 constexpr std::size_t kTopicBytes = 96;     // without its name and brokers
-constexpr std::size_t kOnBrokerBytes = 32;  // one broker of a topic
+constexpr std::size_t kOnBrokerBytes = 48;  // one broker of a topic
 constexpr std::size_t kEntryBytes = 384;    // a broker set or a registration, without texts
 
 std::size_t bytes_of(const protocol::TopicQueueMappingInfo& info) {
@@ -46,7 +46,9 @@ Result<void> RouteTable::put_queues(std::string_view topic, Broker& broker,
     GANTRY_TRY(topic_share_.admit(topic_bytes_, more));
     topic_bytes_ += more;
     if (is_new) it = topics_.emplace(std::string(topic), Topic{}).first;
-    it->second.on_brokers.insert(find_on(it->second, broker.data.broker_name), {&broker, queues});
+    it->second.on_brokers.insert(find_on(it->second, broker.data.broker_name),
+                                 {&broker, queues, broker.topics.size()});
+    broker.topics.push_back(&*it);
   } else {
     TopicQueues& known = find_on(it->second, broker.data.broker_name)->queues;
     if (known == queues) return {};
@@ -65,22 +67,30 @@ Result<void> RouteTable::put_mapping(Topic& topic, const protocol::TopicQueueMap
   return {};
 }
 
-RouteTable::Topics::iterator RouteTable::erase_topic(Topics::iterator topic) {
-  topic_bytes_ -= footprint(*topic);
-  cache_.erase(topic->first);
-  return topics_.erase(topic);
+// The broker's last topic takes the place of this one.
+void RouteTable::unlist(const TopicOnBroker& on) {
+  auto& topics = on.broker->topics;
+  find_on(topics.back()->second, on.broker->data.broker_name)->index = on.index;
+  topics[on.index] = topics.back();
+  topics.pop_back();
 }
 
-RouteTable::Topics::iterator RouteTable::remove_from_topic(Topics::iterator topic,
-                                                           const Broker& broker) {
-  auto& on = topic->second.on_brokers;
-  const auto at = find_on(topic->second, broker.data.broker_name);
-  if (at == on.end() || at->broker != &broker) return std::next(topic);
+void RouteTable::erase_topic(Topics::value_type& topic) {
+  for (const TopicOnBroker& on : topic.second.on_brokers) unlist(on);
+  topic_bytes_ -= footprint(topic);
+  cache_.erase(topic.first);
+  topics_.erase(topics_.find(topic.first));
+}
+
+void RouteTable::remove_from_topic(Topics::value_type& topic, const Broker& broker) {
+  auto& on = topic.second.on_brokers;
+  const auto at = find_on(topic.second, broker.data.broker_name);
+  if (at == on.end() || at->broker != &broker) return;
   if (on.size() == 1) return erase_topic(topic);
-  cache_.erase(topic->first);
+  cache_.erase(topic.first);
+  unlist(*at);
   on.erase(at);
   topic_bytes_ -= kOnBrokerBytes;
-  return std::next(topic);
 }
 
 // Counted anew each time: few registrations add anything, and there are few brokers.

@@ -96,11 +96,11 @@ class ManualFileWriter final : public FileWriter {
 // Runs work at once, or when the test says so.
 class ManualWork final : public LongWork {
  public:
-  bool run(std::size_t /*bytes*/, Task work, Task done) override {
+  bool run(std::size_t /*bytes*/, Task work, Part done) override {
     if (full) return false;
     pending.push_back([work = std::move(work), done = std::move(done)]() mutable {
       work();
-      done();
+      for (bool more = true; more;) more = done();
     });
     if (!held) finish();
     return true;

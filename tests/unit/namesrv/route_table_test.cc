@@ -36,6 +36,44 @@ class RouteTableTest : public ::testing::Test {
   RouteTable table{RouteTableOptions{}};
 };
 
+BrokerSpec with_many_topics(const std::string& prefix, std::int64_t counter) {
+  BrokerSpec spec{.version = version(counter), .topics = {}};
+  for (int i = 0; i < 2 * RouteTable::kTopicsAtOnce + 1; ++i) {
+    spec.topics.push_back({prefix + std::to_string(i)});
+  }
+  return spec;
+}
+
+TEST_F(RouteTableTest, ManyTopicsComeAndGoInParts) {
+  reset({.delete_topic_with_broker_registration = true});
+  register_broker(table,
+                  {.name = "broker-b", .addr = "b:1", .topics = {{"old7"}, {"own"}}, .channel = 2});
+  std::int64_t counter = 0;
+  for (const std::string prefix : {"old", "new"}) {
+    const BrokerSpec spec = with_many_topics(prefix, ++counter);
+    const auto body = test::body_of(spec);
+    auto result = table.register_broker(test::header_of(spec), body, spec.channel, 0);
+    EXPECT_EQ(perm(prefix + "999"), -1) << "the last one by name";
+    table.delete_topic("old1");
+    while (result.topics_left) table.take_more_topics(result);
+    EXPECT_EQ(perm(prefix + "999"), 6);
+  }
+  EXPECT_EQ(table.stats().topics, 2U * RouteTable::kTopicsAtOnce + 3);
+  EXPECT_EQ(perm("old7"), -1);
+  table.channel_closed(1);
+  EXPECT_THAT(table.all_topics()->topics, ElementsAre("old7", "own"));
+}
+
+TEST_F(RouteTableTest, ABrokerThatLeavesBetweenTwoPartsLeavesNoTopics) {
+  const BrokerSpec spec = with_many_topics("T", 1);
+  const auto body = test::body_of(spec);
+  auto result = table.register_broker(test::header_of(spec), body, spec.channel, 0);
+  table.channel_closed(spec.channel);
+  table.take_more_topics(result);
+  EXPECT_FALSE(result.topics_left);
+  EXPECT_EQ(table.stats().topic_bytes, 0U);
+}
+
 TEST_F(RouteTableTest, FirstRegistrationOfAMasterBringsItsTopics) {
   const auto result = register_broker(table, {});
   EXPECT_EQ(result.outcome, RegisterOutcome::kAccepted);
