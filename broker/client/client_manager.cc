@@ -51,7 +51,7 @@ std::string too_much(const protocol::HeartbeatData& data) {
 // its retry topic, they always want all.
 bool begins_now(const protocol::ConsumerData& data, std::string_view topic) {
   return data.consume_from_where == protocol::ConsumeFromWhere::kLastOffset &&
-         data.consume_type == protocol::ConsumeType::kPassively &&
+         data.consume_type != protocol::ConsumeType::kActively &&
          data.message_model == protocol::MessageModel::kClustering && !state::is_retry_topic(topic);
 }
 

@@ -16,9 +16,16 @@ namespace {
 
 using protocol::ResponseCode;
 
-// Where a group begins that has no offset: with the first message that was stored after its first
-// heartbeat of the topic. Without that, it would begin with the first one after it has asked for
-// the queue's end. Nothing: the group is not online, or begins elsewhere.
+// Queues that a topic has lost are still read to their end.
+bool queue_exists(BrokerContext& context, const protocol::TopicConfig& topic,
+                  std::int32_t queue_id) {
+  if (queue_id < 0) return false;
+  return queue_id < std::max(topic.read_queue_nums, topic.write_queue_nums) ||
+         context.storage.queues().find(topic.topic_name, queue_id) != nullptr;
+}
+
+}  // namespace
+
 std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
                                               std::string_view topic, std::int32_t queue_id) {
   const ConsumerGroup* online = context.clients->consumers(group);
@@ -44,16 +51,6 @@ std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::strin
   }
   return low;
 }
-
-// Queues that a topic has lost are still read to their end.
-bool queue_exists(BrokerContext& context, const protocol::TopicConfig& topic,
-                  std::int32_t queue_id) {
-  if (queue_id < 0) return false;
-  return queue_id < std::max(topic.read_queue_nums, topic.write_queue_nums) ||
-         context.storage.queues().find(topic.topic_name, queue_id) != nullptr;
-}
-
-}  // namespace
 
 bool first_message_in_memory(BrokerContext& context, std::string_view topic,
                              std::int32_t queue_id) {

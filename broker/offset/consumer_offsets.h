@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <optional>
 #include <string_view>
 
 #include "broker/core/context.h"
@@ -21,6 +22,12 @@ struct GroupQueue {
 // says. `may_begin`: false if only an offset that was committed counts.
 std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const GroupQueue& queue,
                                                 bool may_begin);
+
+// The first message that was stored after the group's first heartbeat for the topic. A group
+// without an offset begins there, so it misses nothing while its consumers start. Nothing: the
+// group is not online, or does not begin with the latest messages.
+std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
+                                              std::string_view topic, std::int32_t queue_id);
 
 // Whether the first message of the queue is still near the end of the log: then a new group starts
 // at 0 instead of where its consumeFromWhere says.

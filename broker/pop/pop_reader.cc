@@ -231,7 +231,9 @@ QueueOffset PopReader::begin_of(const PopRequest& request, const PoppedQueue& qu
       first_message_in_memory(context_, queue.of.topic, queue.of.queue_id)) {
     return QueueOffset(0);
   }
-  return std::max(stored.min, stored.max - 1);
+  const QueueOffset last = std::max(stored.min, stored.max - 1);
+  const auto& [group, topic, queue_id] = queue.of;
+  return std::min(last, begin_of_new_group(context_, group, topic, queue_id).value_or(last));
 }
 
 // The second half of the room for leases is for those who hold few, so that a group which never

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where consumer groups begin that have no offset yet."""
+from grpc_tests import GROUP, TOPIC, one_broker
 from harness.broker import send_ext
 from harness.runner import test
+from rpc.client import Client, ok
 from wire.framework import heartbeat_body
 
 QUERY_CONSUMER_OFFSET, NOT_FOUND = 14, 22
@@ -35,3 +37,15 @@ def first_heartbeat(context):
         assert begin(client, "latest", 1).ext["offset"] == "0", "the first message there ever is"
         assert begin(client, "all", 0).code == NOT_FOUND, "the client begins with the first message by itself"
         assert begin(client, "offline", 0).code == NOT_FOUND
+
+
+@test("new-group.misses-nothing-since-its-grpc-client-came")
+def first_settings(context):
+    broker = one_broker(context, "accessMessageInMemoryMaxRatio=0")
+    producer, consumer = Client(broker.grpc), Client(broker.grpc)
+    producer.send(TOPIC, b"before")
+    ok(consumer.introduce(TOPIC, GROUP))
+    after = [b"first", b"second", b"third"]
+    for body in after:
+        producer.send(TOPIC, body)
+    assert [one.body for one in consumer.receive(TOPIC, GROUP)] == after
