@@ -22,7 +22,7 @@
 namespace gantry::broker {
 
 // A pass keeps copies of its records. Whoever reads many stops when they add up to this.
-inline constexpr std::size_t kLookupBytesMax = 8U << 20;
+inline constexpr std::size_t kLookupBytesMax = 1U << 20;
 
 class LogLookup {
  public:
