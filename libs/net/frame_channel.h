@@ -37,6 +37,8 @@ class FrameChannel {
   // concatenation of its pieces. False: not sent, because the queue is full, the frame is over the
   // limits or the channel is closed.
   virtual bool send(std::string_view header, std::span<const std::string_view> body) = 0;
+  // Offers the queue to the kernel now.
+  virtual void flush() = 0;
   // The handler is content with the peer. Until it says so, a dialled channel that ends counts as a
   // failed attempt, and the pause before the next one grows.
   virtual void accept_peer() = 0;

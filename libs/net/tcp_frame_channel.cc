@@ -189,6 +189,12 @@ bool TcpFrameChannel::send(std::string_view header, std::span<const std::string_
   return true;
 }
 
+void TcpFrameChannel::flush() {
+  if (!open_ || pending_ == 0) return;
+  offer_output();
+  touch();
+}
+
 void TcpFrameChannel::append(std::string_view bytes) {
   pending_ += bytes.size();
   while (!bytes.empty()) {

@@ -35,6 +35,7 @@ class TcpFrameChannel final : public FrameChannel,
   const std::string& dialled() const override { return dialled_; }
   bool open() const override { return open_; }
   bool send(std::string_view header, std::span<const std::string_view> body) override;
+  void flush() override;
   void accept_peer() override { peer_accepted_ = true; }
   void close(std::string_view reason) override { fail(reason, false); }
   void reject(std::string_view reason) override { fail(reason, true); }

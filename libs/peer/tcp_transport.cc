@@ -152,6 +152,10 @@ void TcpTransport::send(const raft::Member& to, const raft::Message& message,
   if (!link->channel->send(encode(message), pieces_)) ++dropped_;
 }
 
+void TcpTransport::flush() {
+  for (const auto& [id, link] : links_) link.channel->flush();
+}
+
 // --- receiving --------------------------------------------------------------------------------
 
 void TcpTransport::on_open(net::FrameChannel& channel) {

@@ -91,6 +91,7 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
 
   void send(const raft::Member& to, const raft::Message& message,
             std::span<const io::Slice> bytes) override;
+  void flush() override;
   std::optional<bool> takes_pieces(const raft::MemberId& to) const override;
 
   const Hello& self() const { return self_; }

@@ -148,6 +148,16 @@ Message Core::compose(const MemberId& to, decltype(Message::body) body) const {
   return compose_with_term(to, hard_.term, std::move(body));
 }
 
+std::vector<Message> Core::signs_of_life() const {
+  std::vector<Message> signs;
+  if (output_.save || output_.cut || output_.accept) return signs;  // they have to happen first
+  if (has_leader_to_answer()) signs.push_back(compose(leader_, append_answer()));
+  if (!leading()) return signs;
+  for (const auto& [id, progress] : progress_)
+    signs.push_back(compose(id, heartbeat_for(progress)));
+  return signs;
+}
+
 Message Core::compose_with_term(const MemberId& to, Term term, decltype(Message::body) body) const {
   const auto it = progress_.find(to);
   const std::uint64_t receiver_start = it == progress_.end() ? 0 : it->second.start;

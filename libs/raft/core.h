@@ -135,7 +135,8 @@ class Core {
   void tick();
   // What check() refuses has no effect.
   void step(const Message& message);
-  // Whether a message counts: a member has sent it, and its term can be.
+  // Whether a message counts: a member has sent it, and its numbers can be true. kCorrupt: no
+  // correct member would ever send it.
   Result<void> check(const Message& message) const;
   // Who is connected, all of them. A member that was away while the membership changed, or that
   // belongs to no group yet, learns from them whom to listen to besides those that its own log
@@ -199,6 +200,8 @@ class Core {
 
   // A message of this member as it is now, for what the driver says on its own.
   Message compose(const MemberId& to, decltype(Message::body) body) const;
+  // A leader's heartbeats, or a follower's answer: for a driver that cannot tick for a while.
+  std::vector<Message> signs_of_life() const;
   // What a member is told that needs a snapshot of this leader.
   InstallSnapshot describe_install() const;
   // Whether this member would have to be replaced by what is offered.
@@ -212,6 +215,8 @@ class Core {
   // Leads, has begun its term and is not handing it over: appends are welcome.
   bool accepting() const { return leading() && !term_pending_ && transfer_to_.empty(); }
   bool recovering() const { return hard_.recovering; }
+  // Since its start, this member has led, or has lacked no more than may be on its way to it.
+  bool has_caught_up() const { return has_caught_up_; }
   LogPosition committed() const { return commit_; }
   LogPosition begin() const { return begin_; }
   LogPosition end() const { return end_; }
@@ -275,6 +280,7 @@ class Core {
   void send_appends(const MemberId& to, Progress& progress);
   void send_append(const MemberId& to, Progress& progress, LogPosition from, LogPosition end);
   void broadcast();
+  Append heartbeat_for(const Progress& progress) const;
   void heartbeat(const MemberId& to, Progress& progress);
   void follow_membership();
 
@@ -285,6 +291,8 @@ class Core {
   std::optional<LogPosition> first_difference(const Append& append, LogPosition from) const;
   bool cut_conflict(LogPosition at, LogPosition from);
   void refuse(const Message& message, const Append& append);
+  bool has_leader_to_answer() const;
+  AppendAnswer append_answer() const;
   void answer_append();
   void advance_commit_to(LogPosition commit);
   void note_leader_end(const Message& message, LogPosition leader_end);
@@ -313,6 +321,7 @@ class Core {
   LogPosition matched_;
   LogPosition leader_end_;
   bool answer_due_ = false;
+  bool has_caught_up_ = false;
   std::optional<LogPosition> recover_to_;  // see note_leader_end()
   bool installing_ = false;
   bool passive_ = false;

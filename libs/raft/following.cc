@@ -54,6 +54,7 @@ void Core::on_append(const Message& message, const Append& append) {
     if (entry.start >= append.to) memberships_.adopt(entry);
   }
   matched_ = std::max(matched_, append.to);
+  if (append.commit - matched_ <= options_.inflight_bytes_max) has_caught_up_ = true;
   advance_commit_to(std::min(append.commit, matched_));
   note_recovered();
 }
@@ -118,16 +119,22 @@ void Core::refuse(const Message& message, const Append& append) {
   send(message.from, std::move(refusal));
 }
 
-void Core::answer_append() {
-  if (role_ != Role::kFollower || leader_.empty() || leader_ == options_.self || installing_)
-    return;
+bool Core::has_leader_to_answer() const {
+  return role_ == Role::kFollower && !leader_.empty() && leader_ != options_.self && !installing_;
+}
+
+AppendAnswer Core::append_answer() const {
   AppendAnswer answer;
   answer.matched = std::min(matched_, end_);
   answer.written = std::min(matched_, written_);
   answer.durable = std::min(matched_, std::min(written_, durable_));
   answer.recovering = hard_.recovering;
   answer.passive = passive_;
-  send(leader_, answer);
+  return answer;
+}
+
+void Core::answer_append() {
+  if (has_leader_to_answer()) send(leader_, append_answer());
 }
 
 // How far a recovering member has to come: the leader's end at a time when it knew of this start,

@@ -52,6 +52,7 @@ void Core::on_term_started(LogPosition start, LogPosition end, CommitMode mode) 
   epochs_.add({hard_.term, start, false});
   term_start_ = start;
   term_pending_ = false;
+  has_caught_up_ = true;
   mode_ = mode;
   output_.role_changed = true;
   on_appended(end);
@@ -113,14 +114,18 @@ void Core::send_append(const MemberId& to, Progress& progress, LogPosition from,
 }
 
 // An append without bytes at a place that is known to match, so that it is never refused.
-void Core::heartbeat(const MemberId& to, Progress& progress) {
+Append Core::heartbeat_for(const Progress& progress) const {
   Append beat;
   beat.from = beat.to = progress.matched();
   beat.term_before = epochs_.term_before(beat.from);
   beat.commit = commit_;
   beat.leader_end = end_;
+  return beat;
+}
+
+void Core::heartbeat(const MemberId& to, Progress& progress) {
   progress.commit_told = true;
-  send(to, std::move(beat));
+  send(to, heartbeat_for(progress));
 }
 
 InstallSnapshot Core::describe_install() const {
@@ -158,9 +163,6 @@ Progress* Core::progress_of(const Message& message) {
 void Core::on_append_answer(const Message& message, const AppendAnswer& answer) {
   Progress* progress = progress_of(message);
   if (progress == nullptr) return;
-  if (std::max(answer.matched, answer.written) > end_) {
-    return fault("member " + message.from + " claims to match beyond the end of this log");
-  }
   const bool counts_now = progress->recovering && !answer.recovering;
   progress->recovering = answer.recovering;
   progress->passive = answer.passive;

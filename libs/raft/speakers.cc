@@ -49,6 +49,11 @@ Result<void> Core::check(const Message& message) const {
                           ", which cannot follow term " + std::to_string(hard_.term.v) +
                           " by elections that this member has missed");
   }
+  const auto* answer = std::get_if<AppendAnswer>(&message.body);
+  if (answer != nullptr && leading() && message.term == hard_.term &&
+      std::max({answer->matched, answer->written, answer->durable}) > end_) {
+    return make_error(ErrorCode::kCorrupt, "it claims to have more of the log than its leader");
+  }
   return {};
 }
 

@@ -19,6 +19,8 @@ class PeerTransport {
   // valid during the call only.
   virtual void send(const raft::Member& to, const raft::Message& message,
                     std::span<const io::Slice> bytes) = 0;
+  // If messages wait for the end of the turn, they leave now.
+  virtual void flush() {}
   // Whether the member takes a state snapshot in pieces; nullopt: it is not connected. Earlier
   // releases take it as one message only.
   virtual std::optional<bool> takes_pieces(const raft::MemberId& to) const = 0;

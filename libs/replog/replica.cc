@@ -118,6 +118,14 @@ void Replica::stop() {
   }
 }
 
+void Replica::show_life() {
+  const std::int64_t now_us = clock_.steady_us();
+  if (core_ == nullptr || stopped_ || now_us < next_sign_us_) return;
+  next_sign_us_ = now_us + std::chrono::microseconds(options_.heartbeat).count();
+  for (const raft::Message& sign : core_->signs_of_life()) send(sign);
+  transport_.flush();
+}
+
 Result<void> Replica::form(const raft::Membership& membership) {
   if (formed()) return make_error(ErrorCode::kConflict, "this member belongs to a group already");
   HardState hard = log_.hard_state().state();

@@ -66,6 +66,11 @@ class Replica final : public LogDriver, public raft::RecordBounds {
     if (core_) core_->set_introductions(introductions);
   }
 
+  // For work that keeps the shard busy for a long time and cannot be divided: if it calls this
+  // often, the others hear from this member at every heartbeat and hold no election. Changes
+  // nothing here.
+  void show_life();
+
   // Hands over leadership; see raft::Core.
   Result<void> transfer(const raft::MemberId& target, bool leaves = false);
   // Changes the membership; `done` when it is committed, or why not.
@@ -148,6 +153,7 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   bool term_ready_ = false;  // ... and the term's first record is applied
   LogPosition term_end_;     // of the term-start record
   bool group_changed_ = false;
+  std::int64_t next_sign_us_ = 0;  // of life
   Stats stats_;
   raft::MemberId last_leader_;
   log::News news_;  // of messages that do not count

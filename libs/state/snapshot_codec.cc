@@ -29,7 +29,8 @@ std::uint64_t fnv1a(std::string_view bytes, std::uint64_t hash) {
 // waits for this.
 class Writer {
  public:
-  explicit Writer(const std::function<void(std::string_view)>& take) : take_(take) {}
+  Writer(const std::function<void(std::string_view)>& take, const std::function<void()>& meanwhile)
+      : take_(take), meanwhile_(meanwhile) {}
 
   // To be filled; each call of write() begins the next one.
   proto::Snapshot part;
@@ -38,11 +39,19 @@ class Writer {
     part.SerializeToString(&bytes_);
     part.Clear();
     take_(bytes_);
+    unbroken_bytes_ += bytes_.size();
+    if (unbroken_bytes_ < kUnbrokenBytesMax || !meanwhile_) return;
+    unbroken_bytes_ = 0;
+    meanwhile_();
   }
 
  private:
+  static constexpr std::size_t kUnbrokenBytesMax = 64U << 10;
+
   const std::function<void(std::string_view)>& take_;
+  const std::function<void()>& meanwhile_;
   std::string bytes_;
+  std::size_t unbroken_bytes_ = 0;  // since the last call of `meanwhile_`
 };
 
 void offsets_to_proto(const OffsetTable& table, Writer& out) {
@@ -190,7 +199,7 @@ void request_modes_to_proto(const protocol::MessageRequestModeTable& table, prot
 // The fields in the order of their numbers, see Writer.
 void StateMachine::serialize(LogPosition applied,
                              const std::function<void(std::string_view)>& take) const {
-  Writer writer(take);
+  Writer writer(take, while_encoding_);
   proto::Snapshot& out = writer.part;
   out.set_feature_level(feature_level_);
   out.set_applied(applied.v);

@@ -82,6 +82,10 @@ class StateMachine {
   void add_listener(Listener* listener);
   void remove_listener(Listener* listener);
 
+  // Encoding the state for a snapshot or a digest can take long. It calls `call` every now and
+  // then, which must not change the state. Empty: nothing is called.
+  void while_encoding(std::function<void()> call) { while_encoding_ = std::move(call); }
+
   // Applies a command record's body. kUnsupported: the command needs a newer Gantry (both levels
   // are in the message); kCorrupt: not a command. After any error the member must stop applying.
   Result<void> apply(LogPosition record_end, std::string_view command_body);
@@ -242,6 +246,7 @@ class StateMachine {
   LogPosition last_import_;
   StateDigest last_digest_;
   std::vector<Listener*> listeners_;
+  std::function<void()> while_encoding_;
 };
 
 }  // namespace gantry::state

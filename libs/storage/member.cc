@@ -29,7 +29,14 @@ Member::Member(Parts& parts, Checkpoints& checkpoints, replog::PeerTransport& tr
       store_time_(parts.loop, *parts.log, parts.state, proposals_),
       topic_begins_(parts, proposals_),
       queue_ends_(parts, proposals_),
-      replica_(parts.loop, *parts.log, transport, *this, parts.clock, options) {}
+      replica_(parts.loop, *parts.log, transport, *this, parts.clock, options) {
+  parts.state.while_encoding([this] { replica_.show_life(); });
+}
+
+Member::~Member() {
+  lifetime_.end();
+  parts_.state.while_encoding({});
+}
 
 Result<void> Member::start(const replog::RecoveredLog& recovered) {
   GANTRY_TRY(replica_.start(recovered));

@@ -24,7 +24,7 @@ class Member final : private replog::ReplicaListener {
   // `import`: what the first term begins with in a store of Apache RocketMQ.
   Member(Parts& parts, Checkpoints& checkpoints, replog::PeerTransport& transport,
          const replog::ReplicaOptions& options, std::optional<state::ImportedState> import);
-  ~Member() override { lifetime_.end(); }
+  ~Member() override;
   Member(const Member&) = delete;
   Member& operator=(const Member&) = delete;
 

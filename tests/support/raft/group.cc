@@ -152,6 +152,10 @@ void Group::deliver(const Packet& packet) {
   if (!to.up()) return;
   if (!takes(packet)) return meet(to, member(packet.message.from));
   to.core->set_introductions({{packet.message.from, packet.group, true}});
+  if (const auto counts = to.core->check(packet.message);
+      !counts && counts.error().code == ErrorCode::kCorrupt) {
+    impossible_ = "member " + packet.message.from + ": " + counts.error().message;
+  }
   to.core->step(packet.message);
   drain(to, &packet);
 }
@@ -193,7 +197,8 @@ void Group::drain(Member& member, const Packet* packet) {
 // False when there was nothing to do.
 bool Group::carry_out(Member& member, const Packet* packet) {
   if (!member.up() || member.fault) return false;
-  const Output output = member.core->take_output();
+  Output output = member.core->take_output();
+  if (impossible_) output.fault = std::exchange(impossible_, std::nullopt);
   if (!output.save && !output.cut && !output.install && !output.accept && !output.start_term &&
       !output.role_changed && !output.commit_advanced && !output.recovered &&
       output.messages.empty() && !output.fault) {

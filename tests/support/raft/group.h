@@ -120,6 +120,9 @@ class Group {
   std::vector<std::set<MemberId>> sides_;
   std::uint64_t next_id_ = 1;
   std::uint64_t recoveries_ = 0;
+  // About the message being delivered. The core ignores it, but among correct members it is a
+  // fault.
+  std::optional<std::string> impossible_;
 };
 
 }  // namespace gantry::raft::model

@@ -3,7 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <map>
 #include <optional>
+#include <thread>
 
 #include "peer/formation.h"
 #include "peer_test_util.h"
@@ -29,6 +31,9 @@ class Cable final : public replog::PeerTransport {
   void send(const raft::Member& to, const raft::Message& message,
             std::span<const io::Slice> bytes) override {
     if (plugged_in != nullptr) plugged_in->send(to, message, bytes);
+  }
+  void flush() override {
+    if (plugged_in != nullptr) plugged_in->flush();
   }
   std::optional<bool> takes_pieces(const raft::MemberId& to) const override {
     return plugged_in == nullptr ? std::nullopt : plugged_in->takes_pieces(to);
@@ -145,6 +150,7 @@ class GroupMember final : public replog::LogListener, public replog::ReplicaList
   std::vector<Applied> applied;
   bool leads = false;
   Term led_term;
+  std::map<raft::MemberId, int> heard_from;  // how many messages
 
  private:
   void open_store() {
@@ -190,6 +196,7 @@ class GroupMember final : public replog::LogListener, public replog::ReplicaList
   void open_transport(std::uint16_t port) {
     TcpTransport::Callbacks callbacks;
     callbacks.receive = [this](raft::Message message, std::string_view body) {
+      board_.change([&] { ++heard_from[message.from]; });
       replica->receive(std::move(message), body);
     };
     callbacks.peers_changed = [this] {
@@ -321,6 +328,28 @@ TEST_P(GroupTest, FormsElectsAndAppliesTheSameEverywhere) {
           << "the log's epochs";
     });
   }
+}
+
+TEST_P(GroupTest, ALeaderIsHeardWhileItsShardIsBusy) {
+  append("a", 1);
+  ASSERT_TRUE(wait_for(names("a", 1))) << state();
+  GroupMember* const busy = leader();
+  ASSERT_NE(busy, nullptr);
+  GroupMember& other = *members[members[0].get() == busy ? 1 : 0];
+  busy->run([&] {
+    const auto heard = [&] {
+      int count = 0;
+      board.change([&] { count = other.heard_from[busy->log->member_uuid()]; });
+      return count;
+    };
+    const int enough = heard() + 50;
+    const auto deadline = std::chrono::steady_clock::now() + kPatience / 2;
+    while (heard() < enough && std::chrono::steady_clock::now() < deadline) {
+      busy->replica->show_life();
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));  // the long work
+    }
+    EXPECT_GE(heard(), enough);
+  });
 }
 
 TEST_P(GroupTest, GoesOnWithoutTheOldLeaderAndTakesItBack) {

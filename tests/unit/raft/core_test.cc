@@ -462,6 +462,40 @@ TEST_F(CoreTest, AfterARefusalTheWindowOpensWithTheAnswers) {
       << "its log has grown since";
 }
 
+TEST_F(CoreTest, SignsOfLifeKeepAGroupTogetherWhileAMemberCannotTick) {
+  const Membership two = voters({"1", "2"});
+  Core leader = core_of("1", log_of(0, 100, {kFirst}, two));
+  Core follower = core_of("2", log_of(0, 100, {kFirst}, two));
+  EXPECT_TRUE(follower.signs_of_life().empty()) << "it has no leader";
+  lead(leader);
+  const Term term = leader.term();
+  for (auto [busy, other] : {std::pair{&leader, &follower}, std::pair{&follower, &leader}}) {
+    for (int tick = 0; tick < 100; ++tick) {
+      for (const Message& sign : busy->signs_of_life()) other->step(sign);
+      other->tick();
+      other->take_output();
+    }
+    EXPECT_TRUE(leader.leading());
+    EXPECT_EQ(follower.leader(), "1");
+    EXPECT_EQ(follower.term(), term);
+  }
+}
+
+TEST_F(CoreTest, AMemberHasCaughtUpOnceItWasNearItsLeader) {
+  Core core = core_of("2", log_of(0, 100, {kFirst}));
+  const auto beat = [&](std::int64_t leader_end) {
+    Append append;
+    append.from = append.to = at(100);
+    append.term_before = Term(1);
+    append.commit = append.leader_end = at(leader_end);
+    step(core, "1", 1, append);
+    return core.has_caught_up();
+  };
+  EXPECT_FALSE(beat(1 << 30));
+  EXPECT_TRUE(beat(1000));
+  EXPECT_TRUE(beat(1 << 30)) << "under load it would come and go";
+}
+
 TEST_F(CoreTest, AStartKnowsThatWhatIsBelowItsLogIsCommitted) {
   Core core = core_of("1", log_of(100, 200, {kFirst}));
   EXPECT_EQ(core.committed(), at(100));

@@ -108,6 +108,24 @@ TEST_F(SpeakersTest, ATermThatCannotBeChangesNothing) {
   EXPECT_EQ(follower.term(), Term(1'000'000));
 }
 
+TEST_F(SpeakersTest, AnAnswerBeyondTheLogNeitherCountsNorEndsTheLeader) {
+  Core core = core_of(members_named({"1", "2"}));
+  core.campaign();
+  const Term term = core.term() + 1;
+  for (const bool pre : {true, false}) {
+    core.step({"2", "1", term, 1, 0, VoteAnswer{.pre = pre, .granted = true}});
+  }
+  ASSERT_TRUE(core.leading());
+  const LogPosition committed = core.committed(), end = core.end() + 10;
+  core.on_term_started(core.end(), end, CommitMode::kWritten);
+  core.on_written(end);
+  const LogPosition far(1LL << 59);
+  core.step({"2", "1", term, 1, 0, AppendAnswer{.matched = far, .written = far, .durable = far}});
+  EXPECT_EQ(core.take_output().fault, std::nullopt);
+  EXPECT_EQ(core.committed(), committed);
+  EXPECT_TRUE(core.leading());
+}
+
 TEST_F(SpeakersTest, AMemberThatMissedAChangeLearnsOfItFromAMember) {
   const Message beat{"4", "1", Term(3), 1, 0, Append{}};
   Core core = core_of(members_named({"1", "2", "3"}));

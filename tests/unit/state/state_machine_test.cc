@@ -404,6 +404,20 @@ TEST(StateMachineTest, ApplyingALogTwiceChangesNothing) {
   }
 }
 
+TEST(StateMachineTest, EncodingALargeStateLetsItsOwnerDoSomethingInBetween) {
+  Machine m;
+  int calls = 0;
+  m.machine.while_encoding([&] { ++calls; });
+  for (int i = 0; i < 2000; ++i) {
+    const std::vector topics{topic(std::string(100, 't') + std::to_string(i))};
+    ASSERT_TRUE(m.apply(put_topics_command(kStamp, topics)));
+  }
+  m.machine.digest();
+  EXPECT_GE(std::exchange(calls, 0), 3);
+  m.machine.write_snapshot([](std::string_view) {});
+  EXPECT_GE(calls, 3);
+}
+
 TEST(StateMachineTest, DigestDependsOnContentNotOnTheWay) {
   Machine a;
   Machine b;
