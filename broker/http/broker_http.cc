@@ -117,7 +117,7 @@ class BrokerHttp::Impl {
     auto body = std::make_shared<std::optional<std::string>>();
     const bool ran = shard_.call(
         [this, body] {
-          if (sources_) *body = node_status_json(sources_->context, GANTRY_VERSION);
+          if (sources_) *body = node_status_.json(sources_->context, GANTRY_VERSION);
         },
         kShardTimeout);
     if (!ran || !*body) return not_serving();
@@ -130,6 +130,7 @@ class BrokerHttp::Impl {
   std::atomic<std::int64_t> last_tick_us_{0};
   std::optional<MetricSources> sources_;  // shard only
   std::unique_ptr<runtime::Timer> tick_;  // shard only
+  NodeStatus node_status_;                // shard only
   http::HealthChecks health_;
   MetricsPath metrics_, exporter_;
   http::HttpServer server_;

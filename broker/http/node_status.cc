@@ -7,7 +7,18 @@
 
 namespace gantry::broker {
 
-std::string node_status_json(BrokerContext& context, std::string_view version) {
+std::optional<std::uint64_t> NodeStatus::state_digest(BrokerContext& context) {
+  constexpr std::int64_t kTimeShare = 20;  // digests take at most one part in so many
+  const state::StateMachine& state = context.storage.state();
+  if (digest_ && digest_->position == state.applied()) return digest_->digest;
+  const std::int64_t began_us = context.clock.steady_us();
+  if (began_us < next_digest_us_) return std::nullopt;
+  digest_ = state::StateDigest{state.applied(), state.digest()};
+  next_digest_us_ = began_us + kTimeShare * (context.clock.steady_us() - began_us);
+  return digest_->digest;
+}
+
+std::string NodeStatus::json(BrokerContext& context, std::string_view version) {
   const replog::Log& log = context.storage.log();
   nlohmann::json node;
   node["version"] = version;
@@ -34,7 +45,8 @@ std::string node_status_json(BrokerContext& context, std::string_view version) {
   }
   node["topics"] = context.storage.state().topics().size();
   node["groups"] = context.storage.state().groups().size();
-  node["stateDigest"] = context.storage.state().digest();
+  node["stateDigest"] = nullptr;
+  if (const auto digest = state_digest(context)) node["stateDigest"] = *digest;
   node["nameServers"] = nlohmann::json::array();
   for (const auto& s : context.registrar->status()) {
     node["nameServers"].push_back({{"address", s.address},

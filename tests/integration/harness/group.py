@@ -100,7 +100,7 @@ class Group:
         def equal():
             nodes = [self.node(m) for m in self.alive()]
             logs = {(n["log"]["end"], n["log"]["committed"], n["stateDigest"]) for n in nodes}
-            return len(logs) == 1 and any(n["brokerId"] == 0 for n in nodes)
+            return len(logs) == 1 and nodes[0]["stateDigest"] is not None and any(n["brokerId"] == 0 for n in nodes)
         self.until("the members to agree", equal)
 
     def equal_logs(self):

@@ -129,7 +129,11 @@ TEST_F(Subscriptions, ServeClientsThatAreNotBackYet) {
 
 TEST_F(Subscriptions, FollowHeartbeatsWhenTheirIntervalIsOver) {
   const auto digest = [&] {
-    const std::string node = rig_.http_get("/v1/node");
+    std::string node;
+    EXPECT_TRUE(rig_.eventually([&] {
+      node = rig_.http_get("/v1/node");
+      return !node.contains("\"stateDigest\": null");
+    }));
     const std::size_t at = node.find("\"stateDigest\"");
     return at == std::string::npos ? std::string() : node.substr(at, node.find(',', at) - at);
   };
