@@ -22,7 +22,6 @@ namespace {
 constexpr Logger kLog("group");
 constexpr std::chrono::seconds kInvitedFor{60};
 constexpr std::chrono::seconds kSecretsPeriod{1};
-constexpr std::int64_t kAnyTimeMs = 100LL * 365 * 86'400'000;
 
 // Each member dials all others, and one connection serves both directions. So a permissive member
 // need not dial without TLS: a member that has none yet dials it.
@@ -284,24 +283,18 @@ std::optional<peer::Hello> GroupPeers::hello_at(const std::string& address) cons
 
 replog::StoreClock::Median GroupPeers::median_wall() const {
   const std::int64_t now_ms = clock_.wall_ms();
-  std::vector<std::int64_t> low_ms, high_ms;
+  std::vector<std::optional<std::int64_t>> clocks_ms;
   for (const raft::Member& member : known_.members) {
     if (!member.voter) continue;
-    const auto hello = hello_of(member.id);
-    const bool self = member.id == this->self().member_uuid;
-    if (self || (hello && hello->clock_ms != 0)) {
-      const std::int64_t clock_ms = now_ms + (self ? 0 : clock_ahead_ms(member.id));
-      low_ms.push_back(clock_ms);
-      high_ms.push_back(clock_ms);
-    } else {
-      // Whoever is not heard may say anything.
-      low_ms.push_back(now_ms - kAnyTimeMs);
-      high_ms.push_back(now_ms + kAnyTimeMs);
+    auto& clock_ms = clocks_ms.emplace_back();
+    if (member.id == self().member_uuid) {
+      clock_ms = now_ms;
+    } else if (const auto hello = hello_of(member.id); hello && hello->clock_ms != 0) {
+      clock_ms = now_ms + clock_ahead_ms(member.id);
     }
   }
-  using Median = replog::StoreClock::Median;
-  if (low_ms.empty()) return Median::of({now_ms});  // not started yet: this member is alone
-  return {Median::of(std::move(low_ms)).low_ms, Median::of(std::move(high_ms)).high_ms};
+  if (clocks_ms.empty()) clocks_ms.emplace_back(now_ms);  // not started yet: this member is alone
+  return replog::StoreClock::Median::of(clocks_ms);
 }
 
 std::int64_t GroupPeers::clock_ahead_ms(const raft::MemberId& uuid) const {

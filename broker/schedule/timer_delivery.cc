@@ -14,7 +14,6 @@
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 #include "storage/apache_timers.h"
-#include "storage/real_target.h"
 #include "storage/record_facts.h"
 
 namespace gantry::broker {
@@ -27,11 +26,19 @@ using storage::TimerEntry;
 constexpr Logger kLog("schedule");
 constexpr int kTimersPerRun = 512;
 constexpr milliseconds kRetryTimersAfter{200};
-constexpr std::int64_t kWaitMaxMs = 1000;  // a machine that was suspended looks again soon
-constexpr std::int32_t kTimerQueue = 0;    // the only one of the timer topic
+constexpr std::int64_t kWaitMaxMs = 1000;           // a machine that was suspended looks again soon
+constexpr std::int32_t kTimerQueue = 0;             // the only one of the timer topic
+constexpr std::int64_t kPostponeMaxMs = 3'600'000;  // the clock may be corrected meanwhile
 constexpr std::size_t kMovesAtOnce = 64;
 constexpr std::size_t kHandedOverMax = 10'000;
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
+
+// The sender sees to that. Timers of earlier releases and of Apache RocketMQ may have none.
+bool has_room_for_notes(std::string_view properties) {
+  constexpr std::size_t kNotesBytes = 80;
+  return properties.size() + kNotesBytes + protocol::kCrcPropertyBytes <=
+         protocol::kPropertiesBytesMax;
+}
 
 }  // namespace
 
@@ -191,31 +198,84 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
   const auto target = storage::real_target(stored->properties);
   const std::string_view unique_key =
       protocol::find_property(stored->properties, property::kUniqKey).value_or("");
-  if (!target) {
+  if (!target || target->topic == state::kTimerTopic) {
     kLog.error("the message at {} that waited for its time names no target and is skipped",
                timer.position.v);
   } else if (!recalled(target->topic, unique_key)) {
-    OutgoingMessage message = written_again(*stored);
-    std::string properties(message.properties);
-    protocol::append_property(properties, property::kTimerEnqueueMs,
-                              std::to_string(stored->store_timestamp_ms));
-    protocol::append_property(properties, property::kTimerDequeueMs,
-                              std::to_string(context_.storage.log().store_time_ms()));
-    message.topic = target->topic;
-    message.queue_id = target->queue_id;
-    message.properties = properties;
-    message.step = storage::TimerStep{timer.position};
-    message.lite = lite_of(context_, message.topic, message.properties);
-    if (const auto appended = context_.appender->append(message); !appended) {
+    const std::int64_t early_ms = too_early_ms(*stored);
+    // Not worth a record: the clocks of two leaders may differ by so much.
+    if (early_ms > 0 && early_ms <= kWaitMaxMs) return Wait{milliseconds(early_ms)};
+    const auto done =
+        early_ms > 0 ? postpone(*stored, timer, early_ms) : send_to_topic(*stored, *target, timer);
+    if (!done) {
       static RateLimit limit(10000);
-      kLog.warn(limit, "delivering messages that are due waits: {}", appended.error().message);
+      kLog.warn(limit, "delivering messages that are due waits: {}", done.error().message);
       return Wait{kRetryTimersAfter};
     }
-    ++counts_[std::string(target->topic)].delivered;
   }
   if (target) census_.over(timer.position, target->topic);
   newest_ = timer;
   return std::nullopt;
+}
+
+// 0 also for a timer that cannot be postponed.
+std::int64_t TimerDelivery::too_early_ms(const protocol::RecordView& stored) const {
+  storage::Storage& storage = context_.storage;
+  if (storage.proposals().feature_level() < state::kPostponedTimersLevel ||
+      !has_room_for_notes(stored.properties)) {
+    return 0;
+  }
+  return ms_until_time_of_day(stored.properties, storage.log().store_clock());
+}
+
+Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
+                                          const storage::RealTarget& target,
+                                          const state::TimerKey& timer) {
+  OutgoingMessage message = written_again(stored);
+  std::string properties(message.properties);
+  if (properties.contains(property::kTimerPostponedMs)) {
+    auto edited = protocol::Properties::parse(properties);
+    edited.erase(property::kTimerPostponedMs);
+    properties = edited.text();
+  }
+  if (has_room_for_notes(properties)) {
+    protocol::append_property(properties, property::kTimerEnqueueMs,
+                              std::to_string(stored.store_timestamp_ms));
+    protocol::append_property(properties, property::kTimerDequeueMs,
+                              std::to_string(context_.storage.log().store_time_ms()));
+  }
+  message.topic = target.topic;
+  message.queue_id = target.queue_id;
+  message.properties = properties;
+  message.step = storage::TimerStep{timer.position};
+  message.lite = lite_of(context_, message.topic, message.properties);
+  GANTRY_TRY(context_.appender->append(message));
+  ++counts_[std::string(target.topic)].delivered;
+  return {};
+}
+
+// Somebody has set the wall clock back since the timer came. One record ends it and begins another.
+Result<void> TimerDelivery::postpone(const protocol::RecordView& stored,
+                                     const state::TimerKey& timer, std::int64_t by_ms) {
+  const std::int64_t out_ms =
+      std::max(out_ms_in(std::min(by_ms, kPostponeMaxMs)), timer.out_ms + 1);
+  OutgoingMessage message = written_again(stored);
+  auto edited = protocol::Properties::parse(message.properties);
+  for (const auto& [name, value] : {std::pair{property::kTimerOutMs, out_ms},
+                                    std::pair{property::kTimerPostponedMs, timer.out_ms}}) {
+    edited.erase(name);
+    edited.set(name, std::to_string(value));
+  }
+  const std::string properties = edited.text();
+  message.topic = state::kTimerTopic;
+  message.queue_id = kTimerQueue;
+  message.properties = properties;
+  message.step = storage::TimerStep{timer.position};
+  const auto appended = context_.appender->append(message);
+  if (!appended) return std::unexpected(appended.error());
+  uncommitted_.add(appended->end, out_ms);
+  uncommitted_from_ms_ = std::min(uncommitted_from_ms_, out_ms);
+  return {};
 }
 
 std::int64_t TimerDelivery::behind_ms() const {

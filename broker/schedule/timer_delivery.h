@@ -24,6 +24,7 @@
 #include "broker/schedule/timer_window.h"
 #include "broker/send/message_appender.h"
 #include "replog/commit_queue.h"
+#include "storage/real_target.h"
 
 namespace gantry::broker {
 
@@ -95,6 +96,11 @@ class TimerDelivery final : private Scheduler::Source,
   Wait wait_until_due(std::int64_t out_ms);
   Wait fetch(const storage::TimerEntry& timer);
   std::optional<Wait> deliver(const protocol::RecordView& record, const state::TimerKey& timer);
+  std::int64_t too_early_ms(const protocol::RecordView& stored) const;
+  Result<void> send_to_topic(const protocol::RecordView& stored, const storage::RealTarget& target,
+                             const state::TimerKey& timer);
+  Result<void> postpone(const protocol::RecordView& stored, const state::TimerKey& timer,
+                        std::int64_t by_ms);
   bool recalled(std::string_view topic, std::string_view unique_key) const;
 
   Result<std::vector<StoredTimer>> next_stored(LogPosition limit, std::size_t max) const {

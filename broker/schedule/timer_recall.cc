@@ -53,7 +53,7 @@ std::expected<protocol::RecallHandle, Refusal> read_handle(const BrokerContext& 
   if (handle->topic != topic) return refuse_it("topic not match");
   if (handle->broker_name != context.config.broker_name) return refuse_it("broker not match");
   if (!context.timers->can_recall(out_ms_of(*handle))) {
-    return refuse_it("timestamp invalid: the message has been delivered");
+    return refuse_it("timestamp invalid: the message is due or has been delivered");
   }
   return *std::move(handle);
 }

@@ -26,6 +26,8 @@ bool dropped(std::string_view name) {
       return name == property::kMsgRegion;
     case 20:
       return name == property::kLiteQueue;
+    case 23:
+      return name == property::kTimerPostponedMs || name.starts_with(kReservedPrefix);
     case 24:
       return name == property::kLiteOffset;
     default:

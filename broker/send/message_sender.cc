@@ -31,6 +31,19 @@ void edit(std::string& properties, const auto& change) {
   properties = edited.text();
 }
 
+// The broker adds properties when it delivers a timer, or a message to its lite topic. A message
+// without room for them would stop all that wait behind it.
+std::optional<Refusal> refuses_for_room(std::string_view properties, std::size_t name_bytes) {
+  constexpr std::size_t kAddedBytes = 256;
+  constexpr std::size_t kRoom = protocol::kPropertiesBytesMax - kAddedBytes;
+  const std::size_t most = kRoom - std::min(name_bytes, kRoom);
+  if (properties.size() <= most) return std::nullopt;
+  return Refusal{ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                 fmt::format("the properties have {} bytes with those of the broker, but a message "
+                             "that is delivered later may have only {}",
+                             properties.size(), most)};
+}
+
 }  // namespace
 
 MessageSender::MessageSender(BrokerContext& context)
@@ -158,8 +171,10 @@ std::optional<Refusal> MessageSender::refuses_lite(std::string_view topic,
 std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
     const TimerProperties& timer) const {
   // Store time may be some milliseconds behind the wall clock, and it is what the record will show.
+  replog::Log& log = context_.storage.log();
   const std::int64_t now_ms =
-      std::min(context_.clock.wall_ms(), context_.storage.log().store_time_ms());
+      timer.deliver_ms.empty() ? 0
+                               : std::min(log.store_clock().time_of_day_ms(), log.store_time_ms());
   const auto wait = wait_ms(context_.config, timer, now_ms);
   if (!wait || *wait == 0) return wait;
   const std::int32_t level = context_.storage.proposals().feature_level();
@@ -212,6 +227,7 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
     if (!timer) return std::unexpected(timer.error());
     out_ms = *timer;
   }
+  const std::size_t lite_bytes = properties.lite.size();
   if (properties.sharding) target.type = MessageType::kFifo;
   if (delayed || dead || half || out_ms > 0) {
     uniq_key_ = properties.uniq_key;  // it points into what is edited now
@@ -231,8 +247,12 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
     wait_for_time(out_ms, target, properties_);
   }
   // What has to wait goes there when its time has come.
-  const std::string_view lite =
-      delayed || half || out_ms > 0 ? std::string_view() : properties.lite;
+  const bool waits = delayed || half || out_ms > 0;
+  if (out_ms > 0 || (waits && lite_bytes > 0)) {
+    if (auto refusal = refuses_for_room(properties_, send.topic.size() + lite_bytes))
+      return std::unexpected(*std::move(refusal));
+  }
+  const std::string_view lite = waits ? std::string_view() : properties.lite;
   const auto appended = append(send, target, send.flag, send.body, lite, out_ms);
   if (!appended) return std::unexpected(appended.error());
   if (dead) {

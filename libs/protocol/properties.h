@@ -38,6 +38,7 @@ inline constexpr std::string_view kPushReplyTime = "PUSH_REPLY_TIME";
 inline constexpr std::string_view kTimerOutMs = "TIMER_OUT_MS";
 inline constexpr std::string_view kTimerEnqueueMs = "TIMER_ENQUEUE_MS";
 inline constexpr std::string_view kTimerDequeueMs = "TIMER_DEQUEUE_MS";
+inline constexpr std::string_view kTimerPostponedMs = "TIMER_POSTPONED_FROM_MS";  // Gantry only
 inline constexpr std::string_view kTimerRecalledKey = "TIMER_DEL_UNIQKEY";
 // The lite topic that a message is for, and what the broker adds: its queue, and the offset there.
 inline constexpr std::string_view kLiteTopic = "__LITE_TOPIC";

@@ -8,11 +8,26 @@ namespace {
 constexpr std::int64_t kStoreMsMax = 1'000'000'000'000'000;  // the year 33658; members may say more
 constexpr std::int64_t kSlowness = 4;  // one part in so many is lost while the wall clock is behind
 constexpr std::int64_t kFreshUs = 100;  // so long, nobody looks at the wall clock again
+constexpr std::int64_t kCloseMs = 500;  // members do not know each other's clocks much better
 }  // namespace
 
-StoreClock::Median StoreClock::Median::of(std::vector<std::int64_t> clocks_ms) {
-  std::ranges::sort(clocks_ms);
-  return {clocks_ms[(clocks_ms.size() - 1) / 2], clocks_ms[clocks_ms.size() / 2]};
+StoreClock::Median StoreClock::Median::of(
+    const std::vector<std::optional<std::int64_t>>& clocks_ms) {
+  const auto nth = [&](std::size_t n, std::int64_t unknown_ms) {
+    std::vector<std::int64_t> sorted;
+    sorted.reserve(clocks_ms.size());
+    for (const auto& clock_ms : clocks_ms) sorted.push_back(clock_ms.value_or(unknown_ms));
+    std::ranges::sort(sorted);
+    return sorted[n];
+  };
+  return {nth((clocks_ms.size() - 1) / 2, -kStoreMsMax), nth(clocks_ms.size() / 2, kStoreMsMax)};
+}
+
+std::int64_t StoreClock::time_of_day_ms() const {
+  const std::int64_t own_ms = clock_.wall_ms();
+  const std::int64_t judged_ms = judged_wall_ms();
+  const bool is_known = judged_ms != -kStoreMsMax;
+  return is_known && judged_ms < own_ms - kCloseMs ? judged_ms : own_ms;
 }
 
 StoreClock::Median StoreClock::median() const {

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "base/clock.h"
@@ -24,12 +25,15 @@ class StoreClock {
   // The median of the members' wall clocks; of an even number, the two in the middle.
   struct Median {
     std::int64_t low_ms, high_ms;
-    static Median of(std::vector<std::int64_t> clocks_ms);  // at least one
+    // Of at least one clock. One that is not known may show any time.
+    static Median of(const std::vector<std::optional<std::int64_t>>& clocks_ms);
   };
   // The own wall clock unless set.
   void judge_by(std::function<Median()> median) { median_ = std::move(median); }
   // No later than most members would say.
   std::int64_t judged_wall_ms() const { return median().low_ms; }
+  // This member's wall clock, unless it is clearly ahead of judged_wall_ms().
+  std::int64_t time_of_day_ms() const;
 
   // The last record of the log has this store time. It was written just now / at some time before
   // this process began.

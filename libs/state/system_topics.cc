@@ -84,7 +84,8 @@ std::vector<std::string> SystemTopics::names() const {
 bool is_internal_topic(std::string_view topic) { return topic.starts_with(kInternalTopicPrefix); }
 
 bool is_forbidden_send_target(std::string_view topic) {
-  return is_internal_topic(topic) ||
+  // RocketMQ takes messages for the timer topic, with which a client could forge timers.
+  return is_internal_topic(topic) || topic == kTimerTopic ||
          std::find(kForbiddenSendTargets.begin(), kForbiddenSendTargets.end(), topic) !=
              kForbiddenSendTargets.end();
 }

@@ -17,6 +17,12 @@ namespace {
 
 constexpr Logger kLog("storage");
 
+// The TIMER_OUT_MS of the timer that this record delivers or postpones.
+std::int64_t due_ms(const protocol::RecordView& record, const RecordFacts& facts) {
+  const bool postpones = record.topic == state::kTimerTopic && facts.postponed_from_ms > 0;
+  return postpones ? facts.postponed_from_ms : facts.timer_out_ms;
+}
+
 }  // namespace
 
 void Applier::begin_replay(LogPosition from, LogPosition queued) {
@@ -91,7 +97,7 @@ bool Applier::apply_step(const protocol::RecordView& record, const RecordFacts& 
            StepResult::kDuplicate;
   }
   if (const auto* delivered = std::get_if<TimerStep>(&step)) {
-    const auto applied = state.apply_timer_step(end, {facts.timer_out_ms, delivered->timer});
+    const auto applied = state.apply_timer_step(end, {due_ms(record, facts), delivered->timer});
     parts_.timers.drop_before(state.timers().delivered().out_ms);
     return applied != StepResult::kDuplicate;
   }

@@ -15,7 +15,8 @@ struct RecordFacts {
   std::string_view keys;
   std::string_view uniq_key;
   std::int32_t delay_level = 0;
-  std::int64_t timer_out_ms = 0;  // TIMER_OUT_MS
+  std::int64_t timer_out_ms = 0;       // TIMER_OUT_MS
+  std::int64_t postponed_from_ms = 0;  // the TIMER_OUT_MS that it had before
   std::string_view recalled_key;  // TIMER_DEL_UNIQKEY: of the timer that is not to be delivered
   std::string_view lite;          // its lite topic
   std::int64_t lite_offset = -1;  // in the queue of that; -1: it is in none
@@ -47,6 +48,11 @@ struct RecordFacts {
           break;
         case 17:
           if (name == protocol::property::kTimerRecalledKey) facts.recalled_key = value;
+          break;
+        case 23:
+          if (name == protocol::property::kTimerPostponedMs) {
+            std::from_chars(value.data(), value.data() + value.size(), facts.postponed_from_ms);
+          }
           break;
         case 24:
           if (name == protocol::property::kLiteOffset) {

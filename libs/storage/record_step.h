@@ -27,7 +27,9 @@ struct TransactionStep {
   bool operator==(const TransactionStep&) const = default;
 };
 struct TimerStep {
-  LogPosition timer;  // of the delivered message's record in rmq_sys_wheel_timer
+  // Of the delivered message's record in rmq_sys_wheel_timer. A postponed timer is delivered to
+  // that topic again.
+  LogPosition timer;
   bool operator==(const TimerStep&) const = default;
 };
 struct TimerMove {

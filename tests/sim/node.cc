@@ -94,19 +94,15 @@ void Node::start() {
   process_->loop.enter(boot);
 }
 
-// As GroupPeers does it: whoever is not there may say anything.
 replog::StoreClock::Median Node::median_wall() const {
-  constexpr std::int64_t kAnyTimeMs = 1'000'000'000'000;
-  std::vector<std::int64_t> low_ms, high_ms;
+  std::vector<std::optional<std::int64_t>> clocks_ms;
   for (const raft::Member& member : process_->storage->replica().core().membership().members) {
     if (!member.voter) continue;
     const Node* node = cluster_.by_uuid(member.id);
-    const bool heard = node != nullptr && (node == this || node->up());
-    low_ms.push_back(heard ? node->clock.wall_ms() : clock.wall_ms() - kAnyTimeMs);
-    high_ms.push_back(heard ? node->clock.wall_ms() : clock.wall_ms() + kAnyTimeMs);
+    auto& clock_ms = clocks_ms.emplace_back();
+    if (node != nullptr && (node == this || node->up())) clock_ms = node->clock.wall_ms();
   }
-  using Median = replog::StoreClock::Median;
-  return {Median::of(std::move(low_ms)).low_ms, Median::of(std::move(high_ms)).high_ms};
+  return replog::StoreClock::Median::of(clocks_ms);
 }
 
 void Node::drop() {
@@ -235,6 +231,10 @@ void Node::receive(const raft::Message& message, const std::string& bytes,
   process_->loop.post([this, message, bytes, hello] {
     replog::Replica& replica = process_->storage->replica();
     replica.set_introductions({hello});
+    if (const auto counts = replica.core().check(message);
+        !counts && counts.error().code == ErrorCode::kCorrupt) {
+      throw sim::ProcessEnded{"member " + message.from + ": " + counts.error().message};
+    }
     replica.receive(message, bytes);
   });
 }

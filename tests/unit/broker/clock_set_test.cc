@@ -2,6 +2,10 @@
 // A whole broker whose wall clock is set while messages wait for their delay.
 #include <gtest/gtest.h>
 
+#include <array>
+
+#include "state/commands.h"
+#include "tests/support/free_port.h"
 #include "tests/unit/broker/broker_rig.h"
 
 namespace gantry::broker::test {
@@ -54,6 +58,46 @@ TEST_F(ClockSetTest, ADelayThatHasPassedIsOver) {
   rig_.clock.move(hours(2));
   rig_.restart();
   EXPECT_TRUE(rig_.eventually([&] { return arrived().size() == 1; }));
+}
+
+TEST(ClockOfALeader, DoesNotMakeATimeOfDayComeEarlyIfTheOthersDisagree) {
+  const std::array<gantry::testing::FreePort, 3> ports;
+  std::vector<std::string> addresses;
+  addresses.reserve(ports.size());
+  for (const auto& port : ports) addresses.push_back("127.0.0.1:" + std::to_string(port.number()));
+  std::array<BrokerRig, 3> set;
+  for (std::size_t i = 0; i < set.size(); ++i) {
+    config::BrokerConfig& config = set[i].config;
+    config.raft_initial_members = addresses;
+    config.raft_listen_port = ports[i].number();
+    config.raft_advertised_address = addresses[i];
+    set[i].start();
+  }
+  BrokerRig* leader = nullptr;
+  const auto has_leader = [&] {
+    const auto it = std::ranges::find_if(
+        set, [](BrokerRig& rig) { return rig.http_get("/v1/node").contains("\"brokerId\": 0"); });
+    leader = it == set.end() ? nullptr : &*it;
+    return leader != nullptr;
+  };
+  ASSERT_TRUE(set[0].eventually(has_leader) || set[0].eventually(has_leader));
+  ASSERT_TRUE(leader->eventually([&] {
+    const std::string page = leader->http_get("/metrics");
+    const std::size_t end = page.find('\n', page.find("\ngantry_state_feature_level") + 1);
+    return page.substr(0, end).ends_with(" " + std::to_string(state::kSupportedFeatureLevel));
+  }));
+  leader->create_topic("T");
+
+  leader->clock.set(hours(2));
+  leader->send("T", "a second",
+               "TIMER_DELAY_SEC\x01"
+               "1\x02");  // store time follows meanwhile
+  const auto arrived = [&] { return BrokerRig::bodies(leader->pull("T")); };
+  ASSERT_TRUE(leader->eventually([&] { return !arrived().empty(); }));
+  const std::int64_t in_an_hour = system_clock().wall_ms() + 3'600'000;
+  leader->send("T", "in an hour", "TIMER_DELIVER_MS\x01" + std::to_string(in_an_hour) + "\x02");
+  leader->send("T", "now");
+  EXPECT_EQ(arrived(), (std::vector<std::string>{"a second", "now"}));
 }
 
 }  // namespace

@@ -91,6 +91,61 @@ TEST_F(TimersTest, ComeInTheOrderOfTheirTimesAndNotBefore) {
   expect_to_arrive({"now", "was due", "a second later", "early", "late"});
 }
 
+TEST_F(TimersTest, ATimeOfDayFollowsTheWallClockAndADelayDoesNot) {
+  start();
+  const std::int64_t in_an_hour = rig_.clock.wall_ms() + 3'600'000;
+  rig_.send("T", "time of day", property("TIMER_DELIVER_MS", std::to_string(in_an_hour)));
+  rig_.send("T", "delay", after(61min));
+  rig_.clock.set(-90min);
+  rig_.clock.move(62min);
+  expect_to_arrive({"delay"});
+  EXPECT_TRUE(rig_.eventually([&] { return waiting() == decltype(waiting()){{"T", 1}}; }));
+  rig_.send("T", "later delay", after(70min));
+  rig_.clock.move(71min);  // it is postponed a second time
+  expect_to_arrive({"delay", "later delay"});
+  rig_.restart();
+  rig_.clock.move(2h);
+  expect_to_arrive({"delay", "later delay", "time of day"});
+  rig_.restart_cold();
+  rig_.send("T", "last", after(1s));
+  expect_to_arrive({"delay", "later delay", "time of day", "last"});
+}
+
+TEST_F(TimersTest, NoLengthOfPropertiesStopsThoseBehind) {
+  rig_.config.mapped_file_size_commit_log = 8 << 20;
+  start();
+  std::int64_t taken = 0, refused = 0;
+  for (std::size_t bytes = 32'000; bytes < 32'700; bytes += 20) {
+    const auto answer = send_raw("long", after(1s) + property("long", std::string(bytes, 'x')));
+    ++(answer.code == 0 ? taken : refused);
+  }
+  EXPECT_GT(taken, 0);
+  EXPECT_GT(refused, 0);
+  rig_.send("T", "behind", after(2s));
+  const Fields last = {{"queueOffset", std::to_string(taken)}};
+  EXPECT_TRUE(rig_.eventually([&] { return !BrokerRig::bodies(rig_.pull("T", last)).empty(); }));
+}
+
+TEST_F(TimersTest, CannotBeForged) {
+  start();
+  const auto answer = rig_.call(RequestCode::kSendMessageV2,
+                                {{"a", "P"},
+                                 {"b", "rmq_sys_wheel_timer"},
+                                 {"c", "TBW102"},
+                                 {"d", "4"},
+                                 {"e", "0"},
+                                 {"f", "0"},
+                                 {"g", "1"},
+                                 {"h", "0"},
+                                 {"i", property("REAL_TOPIC", "T")}},
+                                "forged");
+  EXPECT_THAT(answer.remark.value_or(""), HasSubstr("forbidden"));
+  rig_.send("T", "first", after(1s) + property("TIMER_POSTPONED_FROM_MS", "9000000000000000"));
+  expect_to_arrive({"first"});
+  rig_.send("T", "second", after(1s));
+  expect_to_arrive({"first", "second"});
+}
+
 TEST_F(TimersTest, AreDeliveredOnceOverRestarts) {
   start();
   for (int i = 0; i < 3; ++i) rig_.send("T", std::to_string(i), after(1h * (i + 1)));

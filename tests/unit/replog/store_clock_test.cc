@@ -92,6 +92,25 @@ TEST_F(StoreClockTest, WhatWasLostBeforeTheLeaderJudgesIsMadeUpFor) {
   EXPECT_EQ(store_.lost_ms(), 0);
 }
 
+TEST_F(StoreClockTest, AClockThatIsNotKnownMayShowAnyTime) {
+  const auto median = StoreClock::Median::of({7, std::nullopt, 3});
+  EXPECT_EQ(median.low_ms, 3);
+  EXPECT_EQ(median.high_ms, 7);
+}
+
+TEST_F(StoreClockTest, TheTimeOfDayIsNotThatOfAClockThatIsAheadOfMost) {
+  const std::int64_t own = clock_.wall_ms();
+  const auto with = [&](std::optional<std::int64_t> second, std::optional<std::int64_t> third) {
+    store_.judge_by([=] { return StoreClock::Median::of({own, second, third}); });
+    return store_.time_of_day_ms() - own;
+  };
+  EXPECT_EQ(with(own - 90'000, own - 91'000), -90'000);
+  EXPECT_EQ(with(own - 90'000, std::nullopt), -90'000);
+  EXPECT_EQ(with(own - 90'000, own), 0);
+  EXPECT_EQ(with(own - 20, own - 20), 0);
+  EXPECT_EQ(with(std::nullopt, std::nullopt), 0);
+}
+
 TEST_F(StoreClockTest, OfTwoClocksBothAreTheMedian) {
   EXPECT_EQ(StoreClock::Median::of({7, 3, 90}).low_ms, 7);
   EXPECT_EQ(StoreClock::Median::of({7, 3, 90}).high_ms, 7);

@@ -97,11 +97,11 @@ TEST(SystemTopicsTest, SendTargets) {
   for (const char* name :
        {"SCHEDULE_TOPIC_XXXX", "SELF_TEST_TOPIC", "OFFSET_MOVED_EVENT", "RMQ_SYS_TRANS_HALF_TOPIC",
         "RMQ_SYS_TRANS_OP_HALF_TOPIC", "TRANS_CHECK_MAX_TIME_TOPIC",
-        "RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC", "rmq_sys_GANTRY_LOG"}) {
+        "RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC", "rmq_sys_GANTRY_LOG", "rmq_sys_wheel_timer"}) {
     EXPECT_TRUE(is_forbidden_send_target(name)) << name;
   }
-  for (const char* name : {"BenchmarkTest", "RMQ_SYS_TRACE_TOPIC", "rmq_sys_wheel_timer", "TBW102",
-                           "CHECKPOINT_TOPIC", "orders"}) {
+  for (const char* name :
+       {"BenchmarkTest", "RMQ_SYS_TRACE_TOPIC", "TBW102", "CHECKPOINT_TOPIC", "orders"}) {
     EXPECT_FALSE(is_forbidden_send_target(name)) << name;
   }
   EXPECT_EQ(send_forbidden_remark("X"), "Sending message to topic[X] is forbidden.");
