@@ -128,6 +128,8 @@ void export_deliveries(const ScrapeTurn& turn, const std::string& group, const s
                        const Labels& labels) {
   static constexpr MetricSpec kMessages{.name = "rocketmq_consumer_tps",
                                         .help = "Messages delivered to a group a second"};
+  static constexpr MetricSpec kSameMessages{.name = "rocketmq_group_consume_tps",
+                                            .help = kMessages.help};
   static constexpr MetricSpec kBytes{.name = "rocketmq_consumer_message_size",
                                      .help = "Bytes delivered to a group a second"};
   static constexpr MetricSpec kSentBack{
@@ -136,6 +138,7 @@ void export_deliveries(const ScrapeTurn& turn, const std::string& group, const s
   const BrokerStats& stats = turn.sources.context.stats;
   const std::string key = BrokerStats::group_topic_key(topic, group);
   sample_rate(turn, kMessages, StatName::kGroupGetNums, key, labels);
+  sample_rate(turn, kSameMessages, StatName::kGroupGetNums, key, labels);
   sample_rate(turn, kBytes, StatName::kGroupGetSize, key, labels);
   if (stats.has_item(StatName::kSendBackPutNums, key)) {
     turn.sink.sample(kSentBack, labels,
@@ -143,11 +146,23 @@ void export_deliveries(const ScrapeTurn& turn, const std::string& group, const s
   }
 }
 
+Labels labels_of_diff(const ScrapeTurn& turn, const std::string& group, const std::string& topic) {
+  const ConsumerGroup* online = turn.sources.clients.consumers(group);
+  Labels labels = with_broker(turn, {{"topic", topic}, {"group", group}});
+  labels.emplace_back("countOfOnlineConsumers",
+                      std::to_string(online != nullptr ? online->channels.size() : 0));
+  labels.emplace_back("msgModel",
+                      std::to_string(static_cast<int>(protocol::MessageModel::kClustering)));
+  return labels;
+}
+
 // Where consumers keep their offsets themselves, nothing is known of their lag.
 void export_group_topic(const ScrapeTurn& turn, const std::string& group,
                         const std::string& topic) {
   static constexpr MetricSpec kOffset{.name = "rocketmq_consumer_offset",
                                       .help = "Offsets of a group, added up over the queues"};
+  static constexpr MetricSpec kSameOffset{.name = "rocketmq_group_consume_total_offset",
+                                          .help = kOffset.help};
   static constexpr MetricSpec kAge{
       .name = "rocketmq_group_get_latency_by_storetime",
       .help = "Age of the oldest message not yet consumed in milliseconds"};
@@ -165,14 +180,10 @@ void export_group_topic(const ScrapeTurn& turn, const std::string& group,
   const auto lag = consumer_lag(turn, group, topic);
   if (!lag) return;
   turn.sink.sample(kOffset, labels, number(lag->committed));
+  turn.sink.sample(kSameOffset, labels, number(lag->committed));
   turn.sink.sample(kAge, labels, number(lag->oldest_unacknowledged_ms));
-  const ConsumerGroup* online = sources.clients.consumers(group);
-  Labels with_model = labels;
-  with_model.emplace_back("countOfOnlineConsumers",
-                          std::to_string(online != nullptr ? online->channels.size() : 0));
-  with_model.emplace_back("msgModel",
-                          std::to_string(static_cast<int>(protocol::MessageModel::kClustering)));
-  turn.sink.sample(retry ? kRetryDiff : kDiff, std::move(with_model), number(lag->behind));
+  turn.sink.sample(retry ? kRetryDiff : kDiff, labels_of_diff(turn, group, topic),
+                   number(lag->behind));
 }
 
 void export_topic(const ScrapeTurn& turn, const std::string& topic) {
@@ -183,6 +194,8 @@ void export_topic(const ScrapeTurn& turn, const std::string& topic) {
       .help = "Ends of the queues of messages to be consumed again, added up"};
   static constexpr MetricSpec kDlqOffset{.name = "rocketmq_topic_dlq_offset",
                                          .help = "Ends of a group's dead-letter queues, added up"};
+  static constexpr MetricSpec kDlqDiff{.name = "rocketmq_group_dlqdiff",
+                                       .help = "Dead letters that their group has not consumed"};
   static constexpr MetricSpec kMessages{.name = "rocketmq_producer_tps",
                                         .help = "Messages stored a second"};
   static constexpr MetricSpec kBytes{.name = "rocketmq_producer_message_size",
@@ -197,6 +210,8 @@ void export_topic(const ScrapeTurn& turn, const std::string& topic) {
   }
   if (state::is_dlq_topic(topic)) {
     const std::string group = topic.substr(state::kDlqTopicPrefix.size());
+    turn.sink.sample(kDlqDiff, labels_of_diff(turn, group, topic),
+                     number(messages_behind(context, group, topic)));
     return turn.sink.sample(kDlqOffset, with_broker(turn, {{"group", group}}), number(end));
   }
   const Labels labels = with_broker(turn, {{"topic", topic}});

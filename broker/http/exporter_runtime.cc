@@ -123,6 +123,20 @@ constexpr std::array<MetricSpec, 3> kWaits = {{
     {.name = "rocketmq_brokeruntime_query_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
 }};
 
+// Requests are handled as they come, and the log is written without a lock or a pool of buffers.
+constexpr std::string_view kNoneHelp = "Always 0: Gantry has no such queue, buffer or lock";
+constexpr auto kAlwaysZero = std::to_array<MetricSpec>({
+    {.name = "rocketmq_brokeruntime_send_threadpoolqueue_capacity", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_pull_threadpoolqueue_capacity", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_query_threadpool_queue_capacity", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_send_threadpool_queue_size", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_pull_threadpoolqueue_size", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_query_threadpoolqueue_size", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_remain_transientstore_buffer_numbs", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_dispatch_maxbuffer", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_pagecache_lock_time_mills", .help = kNoneHelp},
+});
+
 void export_log(const ScrapeTurn& turn, const Labels& labels) {
   static constexpr MetricSpec kMax{.name = "rocketmq_brokeruntime_commitlog_maxoffset",
                                    .help = "Commit position of the log"};
@@ -200,6 +214,7 @@ void collect_exporter_runtime(const ScrapeTurn& turn) {
   for (const MetricSpec& wait : kWaits) {
     turn.sink.sample(wait, labels, number(turn.waited_us) / 1000);
   }
+  for (const MetricSpec& none : kAlwaysZero) turn.sink.sample(none, labels, 0);
   export_log(turn, labels);
   collect_disks(turn, labels);
 }

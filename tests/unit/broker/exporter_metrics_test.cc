@@ -24,11 +24,6 @@ using protocol::RequestCode;
 
 constexpr std::chrono::seconds kScrapeTimeout{10};
 
-std::string page_text() {
-  std::ifstream file(GANTRY_SOURCE_DIR "/docs/operations/metrics.md");
-  return {std::istreambuf_iterator<char>(file), {}};
-}
-
 std::map<std::string, std::set<std::string>> exporter_families() {
   std::map<std::string, std::set<std::string>> found;
   std::ifstream file(GANTRY_BROKER_FIXTURES "/exporter_metrics.tsv");
@@ -164,7 +159,7 @@ class ExporterMetricsTest : public ::testing::Test {
   BrokerRig rig;
 };
 
-TEST_F(ExporterMetricsTest, HasTheExportersFamiliesExceptThoseThatThePageNames) {
+TEST_F(ExporterMetricsTest, HasAllFamiliesOfTheExporter) {
   start();
   Consumer consumer(rig);
   consumer.heartbeat();
@@ -176,15 +171,12 @@ TEST_F(ExporterMetricsTest, HasTheExportersFamiliesExceptThoseThatThePageNames) 
   ASSERT_TRUE(appears("rocketmq_producer_tps"));
 
   const Families shown = families(rig.http_get("/metrics/exporter"));
-  const std::string page = page_text();
-  const std::string missing = page.substr(page.find("These are missing"));
   std::size_t present = 0;
   for (const auto& [name, labels] : exporter_families()) {
     const auto family = shown.find(name);
     // Of other members: a set of one has none.
     if (name == "rocketmq_broker_commitlog_diff") continue;
-    EXPECT_EQ(family == shown.end(), missing.find("`" + name + "`") != std::string::npos) << name;
-    if (family == shown.end()) continue;
+    ASSERT_NE(family, shown.end()) << name;
     ++present;
     EXPECT_EQ(family->second.type, "gauge") << name;
     std::set<std::string> more = family->second.labels;
@@ -194,7 +186,9 @@ TEST_F(ExporterMetricsTest, HasTheExportersFamiliesExceptThoseThatThePageNames) 
     more.erase("broker");
     EXPECT_THAT(more, ::testing::IsEmpty()) << name;
   }
-  EXPECT_EQ(present, 76U);
+  EXPECT_EQ(present, 88U);
+  EXPECT_THAT(rig.http_get("/metrics/exporter"),
+              ::testing::ContainsRegex("\nrocketmq_group_dlqdiff[^\n]* 1\n"));
   EXPECT_EQ(shown.size(), present + 1);  // gantry_metrics_left_out
 }
 
