@@ -39,6 +39,7 @@ gantry_library(NAME broker_app
     group/group_peers.cc
     group/leader_gate.cc
     group/maintenance.cc
+    group/member_rules.cc
     group/no_leader.cc
     group/passed_on.cc
     group/state_comparison.cc

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "broker/group/group_peers.h"
+#include "broker/group/member_rules.h"
 #include "log/log.h"
 
 namespace gantry::broker {
@@ -160,21 +161,7 @@ Result<GroupMembers::Plan> GroupMembers::plan_promotion(const raft::MemberId& uu
   const raft::Member* known = next.find(uuid);
   if (known == nullptr) return no_member(uuid);
   if (known->voter) return Plan{};
-  const auto progress = core().progress().find(uuid);
-  const bool heard = progress != core().progress().end() &&
-                     progress->second.state() == raft::Progress::State::kReplicate &&
-                     core().answers(progress->second);
-  if (!heard) {
-    return make_error(ErrorCode::kUnavailable,
-                      fmt::format("learner {} does not follow the log yet", uuid));
-  }
-  const std::int64_t lag = core().end() - progress->second.written();
-  if (lag > kKeepsUpLagMax || progress->second.recovering) {
-    return make_error(
-        ErrorCode::kUnavailable,
-        fmt::format("learner {} lags by {} bytes, at most {} are allowed; ask again later", uuid,
-                    lag, kKeepsUpLagMax));
-  }
+  GANTRY_TRY(check_promotion(core(), permits_, *known));
   raft::Member member = *known;
   member.voter = true;
   GANTRY_TRY(check_address(next, member));
@@ -182,35 +169,14 @@ Result<GroupMembers::Plan> GroupMembers::plan_promotion(const raft::MemberId& uu
   return Plan{std::move(next), fmt::format("member {} is a voter", uuid)};
 }
 
-// The voters that stay must have a majority that answers, and is not about to stop, or nothing
-// could be decided any more.
-Result<void> GroupMembers::check_removal(const raft::Membership& next) const {
-  if (next.voter_count() == 0) {
-    return make_error(ErrorCode::kConflict, "the last voter of a broker set cannot be removed");
-  }
-  std::size_t answering = 0;
-  for (const raft::Member& member : next.members) {
-    if (!member.voter || permits_.given(core(), member.id)) continue;
-    const auto progress = core().progress().find(member.id);
-    answering += member.id == core().self() ||
-                 (progress != core().progress().end() && !progress->second.recovering &&
-                  core().answers(progress->second));
-  }
-  if (answering >= next.quorum()) return {};
-  return make_error(ErrorCode::kConflict,
-                    fmt::format("of the {} voters that would stay only {} answer, {} are needed",
-                                next.voter_count(), answering, next.quorum()));
-}
-
 Result<GroupMembers::Plan> GroupMembers::plan_removal(const raft::MemberId& uuid) {
   raft::Membership next = core().membership();
   const raft::Member* known = next.find(uuid);
   if (known == nullptr) return no_member(uuid);
-  const bool voter = known->voter;
+  GANTRY_TRY(check_removal(core(), permits_, *known));
   next.remove(uuid);
-  if (voter) GANTRY_TRY(check_removal(next));
   if (uuid == core().self()) {
-    GANTRY_TRY(transfer({}));
+    GANTRY_TRY(begin_transfer({}, true));
     return make_error(ErrorCode::kUnavailable,
                       "the leader hands over before it is removed; ask again in a moment");
   }

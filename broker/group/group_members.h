@@ -32,10 +32,6 @@ namespace gantry::broker {
 
 class GroupPeers;
 
-// A member keeps up when it lags by no more than what may be on its way to it anyway. A learner
-// that lags further does not become a voter, it would hold up commits.
-inline constexpr std::int64_t kKeepsUpLagMax = 16 << 20;
-
 class GroupMembers final : private storage::RoleObserver {
  public:
   using Done = replog::Replica::Done;
@@ -73,7 +69,6 @@ class GroupMembers final : private storage::RoleObserver {
   const raft::Core& core() const { return storage_.replica().core(); }
   Result<peer::Hello> candidate(const raft::MemberId& uuid, const std::string& address);
   Result<void> check_candidate(const peer::Hello& hello) const;
-  Result<void> check_removal(const raft::Membership& next) const;
   Result<void> check_address(const raft::Membership& group, const raft::Member& member) const;
   Result<Plan> plan_join(const raft::MemberId& uuid, const std::string& address);
   Result<Plan> plan_promotion(const raft::MemberId& uuid) const;

@@ -12,6 +12,7 @@ namespace {
 
 // To hand over, linger, stop and be gone. Who has not gone by then has changed its mind.
 constexpr std::int64_t kStopMaxUs = 300'000'000;
+constexpr std::int64_t kAsksAgainUs = 3'000'000;  // a hook that waits asks twice a second
 
 }  // namespace
 
@@ -23,17 +24,19 @@ bool StopPermits::given(const raft::Core& leader, const raft::MemberId& member) 
          progress->second.start == permit->second.start;
 }
 
-// Whether the member is there and will be: a permit counts from when it is given, long before its
-// member stops answering. Who is in maintenance may have a permit of an earlier leader, and who has
-// not been heard since this one leads may be gone.
+// A permit counts from when it is given, long before its member stops answering. A member in
+// maintenance may have a permit from an earlier leader. One that this leader has not heard from may
+// be gone.
 bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) const {
   if (given(leader, member.id)) return false;
-  if (member.id == leader.self()) return !leader.passive();
+  const auto waiting = waits_until_us_.find(member.id);
+  const bool waits = waiting != waits_until_us_.end() && clock_.steady_us() < waiting->second;
+  if (member.id == leader.self()) return waits || !leader.passive();
   const auto found = leader.progress().find(member.id);
   if (found == leader.progress().end()) return false;
   const raft::Progress& progress = found->second;
-  return progress.start != 0 && !progress.recovering && !progress.passive &&
-         leader.answers(progress);
+  return progress.start != 0 && !progress.recovering && (waits || !progress.passive) &&
+         leader.answers(progress) && leader.committed() - progress.written() <= kKeepsUpLagMax;
 }
 
 Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& member) {
@@ -43,14 +46,34 @@ Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& me
     return make_error(ErrorCode::kNotFound,
                       fmt::format("member {} does not belong to this broker set", member));
   }
-  // Nobody counts on a learner, and nobody can stand in for the only voter.
-  if (!who->voter || group.voter_count() == 1) return {};
   const auto progress = leader.progress().find(member);
-  const bool heard = progress != leader.progress().end() && progress->second.start != 0;
-  if (member != leader.self() && !heard) {
-    return make_error(ErrorCode::kUnavailable,
-                      fmt::format("member {} has not been heard yet", member));
+  const std::uint64_t start = progress == leader.progress().end() ? 0 : progress->second.start;
+  // Nobody counts on a learner, and nobody can stand in for the only voter.
+  if (who->voter && group.voter_count() > 1) {
+    if (member != leader.self() && start == 0) {
+      return make_error(ErrorCode::kUnavailable,
+                        fmt::format("member {} has not been heard yet", member));
+    }
+    if (auto spared = check_others_stay(leader, member); !spared) {
+      note_waiting(member);
+      return spared;
+    }
   }
+  std::erase_if(permits_, [&](const auto& entry) { return group.find(entry.first) == nullptr; });
+  permits_[member] = {.start = start, .until_us = clock_.steady_us() + kStopMaxUs};
+  waits_until_us_.erase(member);
+  return {};
+}
+
+void StopPermits::note_waiting(const raft::MemberId& member) {
+  const std::int64_t now_us = clock_.steady_us();
+  std::erase_if(waits_until_us_, [&](const auto& entry) { return entry.second <= now_us; });
+  waits_until_us_[member] = now_us + kAsksAgainUs;
+}
+
+Result<void> StopPermits::check_others_stay(const raft::Core& leader,
+                                            const raft::MemberId& member) const {
+  const raft::Membership& group = leader.membership();
   std::size_t staying = 0;
   std::vector<std::string> away;
   for (const raft::Member& other : group.members) {
@@ -63,13 +86,11 @@ Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& me
   }
   if (staying < group.quorum()) {
     return make_error(ErrorCode::kConflict,
-                      fmt::format("the others would have no majority: {} of {} voters {} away, or "
-                                  "about to stop: {}",
+                      fmt::format("the others would have no majority: {} of {} voters {} away, far "
+                                  "behind or about to stop: {}",
                                   away.size(), group.voter_count(), away.size() == 1 ? "is" : "are",
                                   fmt::join(away, ", ")));
   }
-  permits_[member] = {.start = heard ? progress->second.start : 0,
-                      .until_us = clock_.steady_us() + kStopMaxUs};
   return {};
 }
 

@@ -14,6 +14,9 @@
 
 namespace gantry::broker {
 
+// A member keeps up when it lags by no more than what may be on its way to it anyway.
+inline constexpr std::int64_t kKeepsUpLagMax = 16 << 20;
+
 class StopPermits {
  public:
   explicit StopPermits(const Clock& clock) : clock_(clock) {}
@@ -21,8 +24,11 @@ class StopPermits {
   // May be asked for again. Errors: kConflict: not now, the message says whom it waits for;
   // kNotFound: not a member.
   Result<void> ask(const raft::Core& leader, const raft::MemberId& member);
-  // It may stop at any moment, or has just done so.
-  bool given(const raft::Core& leader, const raft::MemberId& member) const;
+  // The member has asked to go, and waits for its turn. For a moment it counts as one that stays,
+  // even in maintenance; otherwise two such members would wait for each other.
+  void note_waiting(const raft::MemberId& member);
+  // Whether the member is there, keeps up, and is not about to stop.
+  bool stays(const raft::Core& leader, const raft::Member& member) const;
 
  private:
   struct Permit {
@@ -30,10 +36,13 @@ class StopPermits {
     std::int64_t until_us = 0;
   };
 
-  bool stays(const raft::Core& leader, const raft::Member& member) const;
+  Result<void> check_others_stay(const raft::Core& leader, const raft::MemberId& member) const;
+  // It may stop at any moment, or has just done so.
+  bool given(const raft::Core& leader, const raft::MemberId& member) const;
 
   const Clock& clock_;
   std::map<raft::MemberId, Permit> permits_;
+  std::map<raft::MemberId, std::int64_t> waits_until_us_;
 };
 
 }  // namespace gantry::broker

@@ -92,7 +92,7 @@ std::optional<NotReady> group_obstacle(const BrokerContext& context, const Group
   if (core.leader().empty()) {
     return NotReady{.text = why_no_leader(core, peers), .reason = reason::kNoLeader};
   }
-  if (core.recovering()) {
+  if (core.recovering() || !core.has_caught_up()) {
     return NotReady{.text = "this member catches up with its broker set",
                     .reason = reason::kCatchingUp};
   }

@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 
 from acknowledged import Acknowledged
-from harness.broker import BINARIES, Load, check_acked, pull
+from harness.broker import BINARIES, Load, check_acked, pull, send_ext
 from harness.group import Group, Recorder
 from harness.namesrv import NameServer
 from harness.runner import test
@@ -130,6 +130,8 @@ def one_at_a_time(context):
         group.until("the learner to catch up", lambda: any(
             m["uuid"] == uuid and m["progress"]["state"] == "replicate" and m["progress"]["lagBytes"] == 0
             for m in group.leader().request("GET", "/v1/members")[1]["members"] if "progress" in m))
+        status, text = group.readiness(group.members[-1])
+        assert status == 503, f"a learner is not ready: {text}"
         return uuid
 
     def voters(asked):
@@ -295,6 +297,33 @@ def permits(context):
     assert ask(second)[0] == 409
     first.start()
     group.until("the next one to be allowed", lambda: ask(second)[0] == 200)
+
+
+@test("members.who-is-far-behind-is-not-ready-and-not-counted-on")
+def far_behind(context):
+    group = Group(context, "mappedFileSizeCommitLog=8388608")
+    group.start()
+    leader = group.leader()
+    leader.create_topic("Large", 1)
+    late, other = group.followers(leader)
+    group.converge()
+    late.stop()
+    with leader.connect() as client:
+        for _ in range(200):
+            assert client.call(310, send_ext("Large", 0), bytes(1 << 20)).code == 0
+    end = group.node(leader)["log"]["committed"]
+    late.start()
+    asked_while_behind = []
+
+    def both():
+        ready = group.readiness(late)[0] == 200
+        may_stop = group.ask_leader("POST", f"/v1/members/{group.uuid(other)}/stop")[0] == 200
+        missing = end - group.node(late)["log"]["end"]
+        assert not (ready or may_stop) or missing <= 16 << 20, f"ready: {ready}, counted on: {may_stop}, {missing} bytes are missing"
+        asked_while_behind.append(16 << 20 < missing < 190 << 20)
+        return ready and may_stop
+    group.until("the member to have caught up", both)
+    print(f"    asked {sum(asked_while_behind)} times while it was catching up")
 
 
 @test("members.maintenance-drains-a-leader")
