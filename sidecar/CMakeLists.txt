@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_library(NAME sidecar_app
-  SRCS app.cc broker_client.cc departure.cc drain.cc event_loop.cc event_plan.cc
+  SRCS app.cc broker_client.cc departure.cc departure_rules.cc drain.cc event_loop.cc event_plan.cc
        external_address.cc external_address_loop.cc grow_volumes.cc label_keeper.cc label_loop.cc
        leader_judgement.cc leader_label.cc leader_watch.cc lost_volume.cc make_certificates.cc make_secret.cc
        pause.cc set_keeper.cc set_plan.cc

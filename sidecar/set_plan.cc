@@ -138,12 +138,14 @@ class Plan {
 
   // Pods that ended without a word: by force, or with their node.
   SetStep going() const {
+    std::string waiting;
     for (const SetMember& member : view_.set.members) {
       const auto ordinal = place_of(member);
       if (!ordinal || *ordinal < view_.wanted.replicas) continue;
       const PodView* pod = pod_at(*ordinal);
       if (member.connected || pod == nullptr || !pod->gone) {
-        return {.waiting = pod_name(*ordinal) + " is about to leave"};
+        if (waiting.empty()) waiting = pod_name(*ordinal) + " is about to leave";
+        continue;  // it may have to wait for one that is gone
       }
       std::string obstacle = staying_obstacle(view_.set, view_.wanted.name, view_.wanted.replicas);
       if (!obstacle.empty()) {
@@ -153,7 +155,7 @@ class Plan {
       }
       return {.act = Act::kRemove, .uuid = member.uuid, .ordinal = *ordinal};
     }
-    return {};
+    return {.waiting = std::move(waiting)};
   }
 
   SetStep restarts() const {
