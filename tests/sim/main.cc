@@ -90,9 +90,10 @@ void run(const Run& chosen, bool verbose, Totals& totals) {
 }
 
 Generation to_generation(int number) {
+  if (number == static_cast<int>(Generation::kPods)) return Generation::kPods;
   if (number < 1 || number > static_cast<int>(simtest::kNewestGeneration)) {
-    throw std::runtime_error(fmt::format("there is no generation {}: expected 1 to {}", number,
-                                         static_cast<int>(simtest::kNewestGeneration)));
+    throw std::runtime_error(fmt::format("there is no generation {}: expected 1 to {}, or 100",
+                                         number, static_cast<int>(simtest::kNewestGeneration)));
   }
   return static_cast<Generation>(number);
 }
@@ -154,8 +155,9 @@ int main(int argc, char** argv) {
   Options options;
   app.add_option("--seeds", options.seeds, "How many seeds, from --seed on");
   app.add_option("--seed", options.first, "The first seed");
-  app.add_option("--generation", options.generation,
-                 "Which faults the seeds stand for; the newest has all");
+  app.add_option(
+      "--generation", options.generation,
+      "Which faults the seeds stand for; the newest has all. 100: pods that come and go");
   app.add_option("--list", options.list,
                  "Further runs: a generation and a seed a line, '#' for comments")
       ->check(CLI::ExistingFile);

@@ -496,7 +496,7 @@ class Scenario {
 
 RunResult run_seed(std::uint64_t seed, Generation generation) {
   try {
-    return Scenario(seed, generation).run();
+    return generation == Generation::kPods ? run_pod_churn(seed) : Scenario(seed, generation).run();
   } catch (const sim::StepsExhausted& end) {
     throw Violation{fmt::format("does not end: {} steps, and only {} ms have passed", end.steps,
                                 end.at_us / kMs)};
