@@ -176,6 +176,7 @@ external:
   address: $HOST:$PORT
   nodeAddress: ""
   nodePorts: []
+  checkNodePorts: true
   loadBalancerClass: ""
   sourceRanges: []
   annotations: {}

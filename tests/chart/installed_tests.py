@@ -45,6 +45,23 @@ def removed_by_sidecars():
     expect(not text, f"refused: {text}")
 
 
+@test("installed.fewer-replicas-without-the-hook")
+def nobody_leaves():
+    expect_all(said(THREE, CLASSES, settings=["broker.replicas=1", "broker.drain.enabled=false"]), "would have no majority")
+
+
+@test("installed.node-ports-that-are-taken")
+def node_ports():
+    settings = ["external.enabled=true", "external.nodePorts={30911}"]
+    text = said(THREE, CLASSES, fake_api.service("other", "web", "mq", 30909), settings=settings)
+    expect_all(text, "node port 30909, for the fast port of set 0", "Service web in namespace other")
+    text = said(THREE, CLASSES, fake_api.service(helm.NAMESPACE, "own", "mq", 30911), settings=settings)
+    expect(not text, f"the release's own port is refused: {text}")
+    expect_all(said(THREE, CLASSES, settings=settings, forbidden=["services"]), "set external.checkNodePorts=false")
+    text = said(THREE, CLASSES, settings=[*settings, "external.checkNodePorts=false"], forbidden=["services"])
+    expect(not text, f"refused without the check: {text}")
+
+
 @test("installed.same-and-more-replicas")
 def same():
     for replicas in (3, 5):

@@ -2,9 +2,10 @@
 """The official Java client outside of the pod and Service networks, by way of NodePorts."""
 import time
 
+from driver import install
 from fault_tests import leader, wait_until_well
 from harness import client_image, load, outside, release
-from harness.shell import run, say
+from harness.shell import ROOT, run, say
 from suite import expect, test
 
 TOPIC = "outside"
@@ -37,3 +38,22 @@ def java_outside():
             load.wait_until_received(load.check(TOPIC, [client]), [client])
         finally:
             client.end()
+
+
+@test("external.tools-work-outside")
+def tools_outside():
+    with outside.place() as inside:
+        names = outside.name_server()
+
+        def mqadmin(*arguments):
+            return run(*inside, "java", "-XX:TieredStopAtLevel=1", "-Duser.home=/tmp", "-Drocketmq.home.dir=.", "-cp", install.jars("java5"),
+                       "org.apache.rocketmq.tools.command.MQAdminStartup", *arguments, "-n", names)
+
+        def gantry(*arguments):
+            return run(*inside, "env", f"NAMESRV_ADDR={names}", ROOT / "build/release/bin/gantry", *arguments)
+
+        gantry("topic", "create", "tools", "--queues", "1")
+        gantry("produce", "tools", "from-outside")
+        for said, wanted in ((mqadmin("clusterList"), outside.node_address()), (mqadmin("topicStatus", "-t", "tools"), "broker-0"),
+                             (mqadmin("printMsg", "-t", "tools"), "from-outside"), (gantry("cluster"), outside.node_address())):
+            expect(wanted in said, f"{wanted} is not in: {said}")

@@ -58,14 +58,18 @@ def registered():
         expect(len(servers) == NAME_SERVERS and all(s["registered"] for s in servers), f"{pod}: {servers}")
 
 
-@test("install.the-tool-runs-as-the-notes-say")
-def tool():
-    """In a namespace that enforces `restricted`."""
+def in_the_pod_of_the_notes(commands):
     notes = release.helm("get", "notes", release.NAME)
     command = re.search(r"^ *(kubectl \S+ \S+ run gantry-cli (?:.*\\\n)+.*--command -- bash)$", notes, re.M)
     expect(command, f"no such command in {notes}")
     # The shell waits for its input, so kubectl is there before the tool says anything.
-    said = run("bash", "-c", command[1].replace(" -it ", " -i "), text_in="gantry cluster\n")
+    return run("bash", "-c", command[1].replace(" -it ", " -i "), text_in=commands + "\n")
+
+
+@test("install.the-tool-runs-as-the-notes-say")
+def tool():
+    """In a namespace that enforces `restricted`."""
+    said = in_the_pod_of_the_notes("gantry cluster")
     expect(re.search(r"broker-0 +0 +master", said), f"the tool says: {said}")
 
 

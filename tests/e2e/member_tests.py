@@ -9,6 +9,7 @@ from fault_tests import follower, leader, namespaced, pod, present, received, sc
 from harness import client_image, cluster, load, outside, release
 from harness.load import delete_pods, until
 from harness.shell import ROOT, kubectl, run, say
+from install_tests import in_the_pod_of_the_notes
 from suite import expect, test
 
 AWAY_SECONDS = 120
@@ -133,6 +134,8 @@ def even():
         until(f"{surplus} to learn", lambda: (surplus, False) in members(), detail=members)
         said = until("an Event that says why it does not vote", lambda: the_set_waits_for(f"{surplus} stays a learner"), interval=1)
         say(f"    {said}")
+        table = in_the_pod_of_the_notes("gantry cluster members")
+        expect(f"waiting: {surplus} stays a learner" in table, f"gantry cluster members does not say so: {table}")
         expect((surplus, False) in members(), f"four members vote: {members()}")
         kubectl_replicas(3)
         until_members_are_pods()
@@ -143,8 +146,12 @@ def even():
 def one():
     with change("three members become one, by kubectl", 1, kubectl_replicas):
         pass
-    with change("one member becomes three, by kubectl", 3, kubectl_replicas):
+    with change("the values follow, which gives the set another update strategy", 1, helm_replicas):
         pass
+    with change("one member becomes three, by helm", 3, helm_replicas):
+        notes = release.helm("get", "notes", release.NAME).splitlines()
+        run("bash", "-ec", "\n".join(line for line in notes if " wait statefulset/" in line))
+        expect(members() == [(f"{release.SET}-{i}", True) for i in range(3)], f"after the command of the notes: {members()}")
 
 
 @test("members.a-bad-upgrade-while-a-member-is-missing")

@@ -87,6 +87,23 @@ loadBalancerSourceRanges:
 {{- $_ := set $taken $number $what -}}
 {{- end -}}
 {{- end -}}
+{{- if and $taken $external.checkNodePorts -}}
+{{- range $service := default list (include "set external.checkNodePorts=false where Helm may not list all Services" . | fromJson).items -}}
+{{- $labels := default dict $service.metadata.labels -}}
+{{- $ours := and (eq $service.metadata.namespace $.Release.Namespace) (eq (toString (get $labels "app.kubernetes.io/instance")) $.Release.Name) -}}
+{{- range $service.spec.ports -}}
+{{- $number := toString (int .nodePort) -}}
+{{- if and (not $ours) (hasKey $taken $number) -}}
+{{- include "gantry.refuse" (printf "node port %s, for %s, belongs to Service %s in namespace %s. Choose another one, or name none and let Kubernetes choose" $number (get $taken $number) $service.metadata.name $service.metadata.namespace) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Helm shows this name if the lookup is forbidden. */}}
+{{- define "set external.checkNodePorts=false where Helm may not list all Services" -}}
+{{- lookup "v1" "Service" "" "" | toJson -}}
 {{- end -}}
 
 {{/* What Kubernetes will fill in differs from set to set: a load balancer's host, a free port of the nodes. */}}

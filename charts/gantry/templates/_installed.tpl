@@ -3,7 +3,7 @@ Values against what is installed and what the cluster has. `lookup` gives nothin
 and what builds on it), and then nothing is refused here.
 */}}
 
-{{/* Without sidecars nobody removes a member whose pod Kubernetes takes away. */}}
+{{/* Without sidecars and their preStop hook, nobody removes a member whose pod Kubernetes takes away. */}}
 {{- define "gantry.validate.shrink" -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $commands := list -}}
@@ -22,7 +22,7 @@ and what builds on it), and then nothing is refused here.
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- if and $larger (not (and .Values.sidecar.enabled .Values.sidecar.manageMembers)) -}}
+{{- if and $larger (not (and .Values.sidecar.enabled .Values.sidecar.manageMembers .Values.broker.drain.enabled)) -}}
 {{- $loss := ternary "would have no majority, and serve nobody" "would bear fewer failures" (le (mul 2 $replicas) $most) -}}
 {{- include "gantry.refuse" (printf "broker.replicas: %d, but StatefulSet %s. The pods that go would still be members: a set of %d of which %d are left %s. Remove the members first, in a pod with the image of the command line tool (helm get notes %s):\n%s\nWhen gantry cluster members shows %d of them in each set, scale each StatefulSet down (kubectl scale --replicas=%d) and upgrade again"
   $replicas (join ", " $larger) $most $replicas $loss .Release.Name (join "\n" $commands) $replicas $replicas) -}}

@@ -9,7 +9,7 @@
 {{- end -}}
 
 {{- define "gantry.validate.resources" -}}
-{{- range $name, $least := dict "broker" "64Mi" "namesrv" "16Mi" "sidecar" "16Mi" "console" "16Mi" -}}
+{{- range $name, $least := dict "broker" "64Mi" "namesrv" "16Mi" "sidecar" "16Mi" "operator" "16Mi" "console" "16Mi" -}}
 {{- $resources := default dict (index $.Values $name).resources -}}
 {{- $limits := default dict $resources.limits -}}
 {{- if and (hasKey $limits "memory") (lt (include "gantry.quantity" $limits.memory | float64) (include "gantry.quantity" $least | float64)) -}}

@@ -40,7 +40,7 @@ tests:
     template: templates/broker/statefulsets.yaml
     set: {sidecar.enabled: false}
     asserts:
-      - notExists: {path: spec.updateStrategy}
+      - equal: {path: spec.updateStrategy, value: {type: RollingUpdate}}
       - equal:
           path: spec.template.spec.containers[0].lifecycle.preStop.exec.command
           value: [/usr/local/bin/gantry-sidecar, drain, --broker-http-address, "http://127.0.0.1:5557", --timeout, "60", --linger, "12"]
@@ -48,12 +48,12 @@ tests:
     template: templates/broker/statefulsets.yaml
     set: {broker.replicas: 1}
     asserts:
-      - notExists: {path: spec.updateStrategy}
+      - equal: {path: spec.updateStrategy, value: {type: RollingUpdate}}
   - it: leaves restarts to Kubernetes when told so
     template: templates/broker/statefulsets.yaml
     set: {sidecar.manageMembers: false}
     asserts:
-      - notExists: {path: spec.updateStrategy}
+      - equal: {path: spec.updateStrategy, value: {type: RollingUpdate}}
   - it: does not drain when told so
     template: templates/broker/statefulsets.yaml
     set: {broker.drain.enabled: false}
@@ -90,7 +90,7 @@ tests:
       broker.extraEnv: [{name: TZ, value: UTC}]
       broker.priorityClassName: high
       broker.minReadySeconds: 9
-      broker.terminationGracePeriodSeconds: 200
+      broker.terminationGracePeriodSeconds: 300
       image.pullSecrets: [mirror]
     asserts:
       - equal: {path: spec.template.metadata.labels.tier, value: data}
@@ -98,5 +98,5 @@ tests:
       - contains: {path: "spec.template.spec.containers[0].env", content: {name: TZ, value: UTC}}
       - equal: {path: spec.template.spec.priorityClassName, value: high}
       - equal: {path: spec.minReadySeconds, value: 9}
-      - equal: {path: spec.template.spec.terminationGracePeriodSeconds, value: 200}
+      - equal: {path: spec.template.spec.terminationGracePeriodSeconds, value: 300}
       - equal: {path: spec.template.spec.imagePullSecrets, value: [{name: mirror}]}

@@ -44,9 +44,9 @@ tests:
       - matchRegex: {path: 'data["broker.yaml"]', pattern: 'flushDiskType: "SYNC_FLUSH"'}
   - it: tells the sidecar how long its pod may take
     template: templates/sidecar/configmap.yaml
-    set: {broker.terminationGracePeriodSeconds: 200, sidecar.leaderLabel: example.com/leads}
+    set: {broker.terminationGracePeriodSeconds: 300, sidecar.leaderLabel: example.com/leads}
     asserts:
-      - matchRegex: {path: 'data["sidecar.yaml"]', pattern: 'stopTimeoutMillis: "198s"'}
+      - matchRegex: {path: 'data["sidecar.yaml"]', pattern: 'stopTimeoutMillis: "298s"'}
       - matchRegex: {path: 'data["sidecar.yaml"]', pattern: 'leaderLabel: "example.com/leads"'}
   - it: keeps what a NameServer writes on its volume
     template: templates/namesrv/configmap.yaml

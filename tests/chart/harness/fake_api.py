@@ -9,13 +9,14 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 KINDS = {
+    "/api/v1": {"name": "services", "kind": "Service", "namespaced": True},
     "/apis/apps/v1": {"name": "statefulsets", "kind": "StatefulSet", "namespaced": True},
     "/apis/storage.k8s.io/v1": {"name": "storageclasses", "kind": "StorageClass", "namespaced": False},
 }
 
 
 def discovery(group_version, kind):
-    return {"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": group_version.removeprefix("/apis/"),
+    return {"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": group_version.removeprefix("/apis/").removeprefix("/api/"),
             "resources": [{**kind, "singularName": "", "verbs": ["get", "list"]}]}
 
 
@@ -74,6 +75,13 @@ def storage_classes(*names, default=None, growing=()):
               "metadata": {"name": name, **({"annotations": mark} if name == default else {})}} for name in names]
     return "/apis/storage.k8s.io/v1/storageclasses", {
         "apiVersion": "storage.k8s.io/v1", "kind": "StorageClassList", "metadata": {}, "items": items}
+
+
+def service(namespace, name, release, node_port):
+    """(path, object): it is the only one in the cluster."""
+    item = {"apiVersion": "v1", "kind": "Service", "spec": {"ports": [{"port": 1}, {"port": 2, "nodePort": node_port}]},
+            "metadata": {"name": name, "namespace": namespace, "labels": {"app.kubernetes.io/instance": release}}}
+    return "/api/v1/services", {"apiVersion": "v1", "kind": "ServiceList", "metadata": {}, "items": [item]}
 
 
 @contextlib.contextmanager

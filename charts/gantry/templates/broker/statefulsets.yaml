@@ -22,11 +22,15 @@ spec:
   serviceName: {{ include "gantry.set.name" $ctx }}
   podManagementPolicy: Parallel
   minReadySeconds: {{ $values.minReadySeconds }}
-  {{- if eq (include "gantry.set.restartedBySidecar" $) "true" }}
-  # The sidecars replace pods of an earlier template: they know whom the set can spare.
   updateStrategy:
+    {{- if eq (include "gantry.set.restartedBySidecar" $) "true" }}
+    # The sidecars replace pods of an earlier template: they know whom the set can spare.
     type: OnDelete
-  {{- end }}
+    # The API server may have filled this in for the other type, and refuses it for this one.
+    rollingUpdate: null
+    {{- else }}
+    type: RollingUpdate
+    {{- end }}
   {{- if $values.persistence.enabled }}
   persistentVolumeClaimRetentionPolicy:
     {{- toYaml $values.persistence.retention | nindent 4 }}
