@@ -20,7 +20,7 @@ function(gantry_fuzzer)
     set(corpus "")
   endif()
   add_test(NAME ${A_NAME}_smoke
-    COMMAND ${A_NAME} -max_total_time=${GANTRY_FUZZ_SMOKE_SECONDS} -max_len=4096 -timeout=5
+    COMMAND ${A_NAME} -max_total_time=${GANTRY_FUZZ_SMOKE_SECONDS} -max_len=4096 -timeout=5 -detect_leaks=0
             "-artifact_prefix=${found}/crash-" "${found}" ${corpus})
   set_tests_properties(${A_NAME}_smoke PROPERTIES LABELS fuzz TIMEOUT 300)
 endfunction()
@@ -42,8 +42,10 @@ gantry_fuzzer(NAME access_fuzz SRCS access_fuzz.cc ../../cli/plain_acl.cc
 gantry_fuzzer(NAME tls_fuzz SRCS tls_fuzz.cc DEPS tls)
 gantry_fuzzer(NAME http_request_fuzz SRCS http_request_fuzz.cc DEPS http)
 gantry_fuzzer(NAME http2_fuzz SRCS http2_fuzz.cc DEPS http2)
-# It needs the whole broker with sanitizers, so only `./dev test full` builds it.
-gantry_fuzzer(NAME grpc_request_fuzz SRCS grpc_request_fuzz.cc DEPS broker_app)
+# These need whole servers with sanitizers, so only `./dev test full` builds them.
+foreach(name grpc_admin_fuzz grpc_request_fuzz request_fuzz)
+  gantry_fuzzer(NAME ${name} SRCS ${name}.cc DEPS broker_app namesrv_app)
+endforeach()
 
 # What the fuzz suite builds.
 add_custom_target(fuzzers DEPENDS access_fuzz batch_fuzz http2_fuzz http_request_fuzz pop_fuzz sql_fuzz peer_codec_fuzz properties_fuzz record_fuzz

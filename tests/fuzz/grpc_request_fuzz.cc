@@ -5,71 +5,19 @@
 #include <fuzzer/FuzzedDataProvider.h>
 
 #include <cstdlib>
-#include <filesystem>
 
-#include "broker/app.h"
 #include "broker/grpc/methods.h"
 #include "broker/grpc/relay_headers.h"
-#include "log/log.h"
-#include "net/remoting_client.h"
-#include "secrets/secret_text.h"
+#include "tests/fuzz/servers.h"
 
 namespace gantry::broker::grpc {
 namespace {
 
-constexpr std::chrono::seconds kTimeout{60};
-
-class Broker {
- public:
-  Broker() {
-    log::set_level(log::Level::kOff);
-    config::Inputs inputs;
-    inputs.overrides = {"brokerName=b",
-                        "brokerIP1=127.0.0.1",
-                        "bindAddress=127.0.0.1",
-                        "listenPort=0",
-                        "httpAddress=127.0.0.1",
-                        "httpPort=0",
-                        "namesrvAddr=",
-                        "enablePropertyFilter=true",
-                        "recallMessageEnable=true",
-                        "mappedFileSizeCommitLog=16777216",
-                        "storePathRootDir=" + store_};
-    app_ = std::make_unique<BrokerApp>(config::load_broker_config(inputs).value().config);
-    if (!app_->start()) std::abort();
-    client_ =
-        net::BlockingClient::connect("127.0.0.1:" + std::to_string(app_->remoting_port()), kTimeout)
-            .value();
-    ask(protocol::Command::request(18),
-        R"({"topicConfigList":[{"topicName":"plain"},{"topicName":"lite","attributes":{"+message.type":"LITE"}}]})");
-    ask(protocol::Command::request(200),
-        R"({"groupName":"ordered","consumeMessageOrderly":true,"retryMaxTimes":1})");
-    ask(protocol::Command::request(200),
-        R"({"groupName":"lite","attributes":{"+lite.bind.topic":"lite"}})");
-  }
-  ~Broker() {
-    client_.reset();
-    app_.reset();
-    std::error_code ignored;
-    std::filesystem::remove_all(store_, ignored);
-  }
-
-  std::string ask(protocol::Command request, std::string body) {
-    request.body = std::move(body);
-    protocol::Command answer = client_->call(std::move(request), kTimeout).value();
-    if (answer.code != 0) std::abort();
-    return std::move(answer.body);
-  }
-
- private:
-  const std::string store_ = std::filesystem::temp_directory_path() / secrets::random_secret();
-  std::unique_ptr<BrokerApp> app_;
-  std::unique_ptr<net::BlockingClient> client_;
-};
+using fuzz::Servers;
 
 class Player {
  public:
-  Player(Broker& broker, FuzzedDataProvider& input) : broker_(broker), input_(input) {}
+  Player(Servers& servers, FuzzedDataProvider& input) : servers_(servers), input_(input) {}
 
   void call_any() {
     constexpr std::array kCalls = {&Player::send, &Player::receive, &Player::answer, &Player::end,
@@ -107,7 +55,7 @@ class Player {
     // Without time left, nothing waits.
     const CallHeader header{method, "client", {}, {}, "10.0.0.1:1", rarely() ? "" : "b", number(0)};
     const std::string answer =
-        broker_.ask(make_request(protocol::RequestCode::kGrpcCall, header), bytes);
+        servers_.ask(make_request(protocol::RequestCode::kGrpcCall, header), bytes);
     std::vector<Response> responses;
     for (std::string_view frames = answer; !frames.empty();) {
       if (!parse(http2::take_frame(frames).value(), responses.emplace_back())) std::abort();
@@ -211,7 +159,7 @@ class Player {
     call(rarely() ? "NotifyClientTermination" : "Heartbeat", request);
   }
 
-  Broker& broker_;
+  Servers& servers_;
   FuzzedDataProvider& input_;
   const std::string group_ = input_.PickValueInArray({"plain", "ordered", "lite"});
   const std::string topic_ = group_ == "lite" ? "lite" : "plain";
@@ -220,8 +168,7 @@ class Player {
 };
 
 void run(FuzzedDataProvider input) {
-  static Broker broker;
-  Player caller(broker, input);
+  Player caller(Servers::for_next_input(), input);
   for (int i = 0; i < 30 && input.remaining_bytes() > 0; ++i) caller.call_any();
 }
 
