@@ -2,12 +2,15 @@
 """The Admin service of gRPC. No release of Apache RocketMQ has it, so there is nothing to compare with."""
 import contextlib
 import json
+import os
+import signal
 import time
 
 from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, call
 from authority import Authority, served
 from grpc_tests import GROUP, TOPIC, start
 from harness.broker import free_port
+from harness.limited import Innocent, assert_within_memory, little, produce_and_consume
 from harness.namesrv import NameServer
 from harness.runner import test
 from harness.tool import gantry
@@ -106,6 +109,24 @@ def progress(context):
         until("a refusal", lambda: any(one.done() and status(one.result()) == "TOO_MANY_REQUESTS" for one in calls))
         a.stop()
         b.resume()
+
+
+@test("limits.grpc-calls-of-the-admin-service")
+def waiting_calls(context):
+    names = NameServer(context)
+    broker = context.broker(f"namesrvAddr={names.address}", inside=little(context))
+    address = with_admin(broker)
+    start(broker)
+    with Innocent(produce_and_consume(broker)), contextlib.closing(Admin(address)) as admin:
+        too_large = admin.begin("AdminSendMessage", topic=TOPIC, body=bytes(256 << 10))
+        assert too_large.code().name == "RESOURCE_EXHAUSTED", too_large
+        os.kill(names.process.pid, signal.SIGSTOP)
+        try:
+            calls = [admin.begin("GetTopicRoute", topic=TOPIC) for _ in range(100)]
+            until("refusals", lambda: any(one.done() and "32 calls" in one.result().status.message for one in calls))
+        finally:
+            os.kill(names.process.pid, signal.SIGCONT)
+    assert_within_memory(broker)
 
 
 @test("grpc-admin.consumers-of-both-protocols")

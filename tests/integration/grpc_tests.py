@@ -372,6 +372,48 @@ def renewed(context):
     assert_within_memory(broker)
 
 
+@test("limits.grpc-calls-that-are-too-large-or-do-not-move")
+def stuck(context):
+    broker = one_broker(context, "serverChannelMaxIdleTimeSeconds=4", inside=little(context))
+    with Innocent(produce_and_consume(broker)):
+        client = Client(broker.grpc)
+        stream = client.connection.open(SERVICE + "SendMessage", client.headers)
+        client.connection.write(stream, http2.prefixed(bytes(16 << 20))[:5])
+        assert list(client.connection.messages(stream)) == [], "it ends without waiting for the rest"
+        unfinished = client.connection.open(SERVICE + "SendMessage", client.headers)
+        client.connection.write(unfinished, http2.prefixed(bytes(100))[:-1])
+        while client.connection.read_frame() != (http2.RESET, unfinished):
+            pass
+
+        client.send(TOPIC, b"for somebody")
+        deaf = Client(broker.grpc, window=0)
+        unread = deaf.begin_receive(TOPIC, GROUP, invisible=3600)
+        while deaf.connection.read_frame() != (http2.RESET, unread):
+            pass
+        assert [one.body for one in Client(broker.grpc).take(TOPIC, GROUP)] == [b"for somebody"]
+
+
+@test("limits.grpc-calls-and-clients-beyond-their-shares")
+def shares(context):
+    broker = one_broker(context, inside=little(context))
+    with Innocent(produce_and_consume(broker)):
+        with contextlib.closing(Client(broker.grpc)) as client:
+            for _ in range(1000):
+                client.begin_receive(TOPIC, GROUP, wait=20, tags="x" * 30_000)
+            first = until("a refusal", lambda: client.connection.read_frame() and min(client.connection.ended, default=None))
+            [answer] = client.answers("ReceiveMessage", first)
+            assert status(answer) == "TOO_MANY_REQUESTS" and "not answered yet" in answer.status.message, answer
+            ok(Client(broker.grpc).route(TOPIC))
+        clients = []
+        while len(clients) < 100:
+            clients.append(client := Client(broker.grpc))
+            client.tell(settings={"client_type": "PRODUCER", "publishing": {"topics": [{"name": f"T{i}"} for i in range(2000)]}})
+            if status(answer := client.command()) != "OK":
+                break
+        assert status(answer) == "TOO_MANY_REQUESTS" and "more gRPC clients" in answer.status.message, answer.status
+    assert_within_memory(broker)
+
+
 def attack(name):
     """The function gets a connection, again and again; the broker may close it."""
     def register(function):

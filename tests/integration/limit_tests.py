@@ -134,23 +134,24 @@ def kept_by_the_kernel(port):
 @test("limits.answers-that-the-kernel-keeps")
 def kernel_buffers(context):
     """The send buffers of connections that have read fast, and then stop, are as large as they get."""
-    broker = context.broker("mappedFileSizeCommitLog=67108864")
+    broker = context.broker("mappedFileSizeCommitLog=67108864", inside=little(context))
     broker.start()
     broker.create_topic("Large", 1)
     with broker.connect() as c:
         assert c.call(310, send_ext("Large", 0), bytes(4_000_000)).code == 0
     deaf = [broker.connect() for _ in range(30)]
-    for c in deaf:
-        for _ in range(3):
-            assert pull(c, "Large", 0, 0).code == 0
-        for _ in range(12):  # more than the client's own kernel takes
-            c.request(11, pull_ext("Large", 0, 0))
-    with broker.connect() as c:
+    with Innocent(produce_and_consume(broker)), broker.connect() as other:
+        for c in deaf:
+            for _ in range(3):
+                assert pull(c, "Large", 0, 0).code == 0
+            for _ in range(12):  # more than the client's own kernel takes
+                c.request(11, pull_ext("Large", 0, 0))
         for _ in range(10):
-            assert pull(c, "Large", 0, 0).code == 0
-    kept = kept_by_the_kernel(broker.port)
-    print(f"  {kept / len(deaf) / 1024:.0f} KiB a connection")
-    assert 0 < kept < len(deaf) << 20, kept
+            assert pull(other, "Large", 0, 0).code == 0
+    kept = kept_by_the_kernel(broker.port) // len(deaf)
+    print(f"    {kept >> 10} KiB per connection")
+    assert 0 < kept < 1 << 20, kept
+    assert_within_memory(broker)
     for c in deaf:
         c.close()
 

@@ -62,6 +62,24 @@ def much(context):
     assert_within_memory(broker)
 
 
+def http_connections(broker):
+    """Those that the broker has not closed."""
+    established = "01"
+    sockets = [line.split() for line in Path("/proc/net/tcp").read_text().splitlines()]
+    return sum(s[1].endswith(f":{broker.http_port:04X}") and s[3] == established for s in sockets)
+
+
+def unread_answer(broker, path):
+    """A connection on which the answer has begun to arrive."""
+    s = socket.socket()
+    s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+    s.settimeout(60)
+    s.connect((broker.host, broker.http_port))
+    s.sendall(f"GET {path} HTTP/1.1\r\n\r\n".encode())
+    assert s.recv(12) == b"HTTP/1.1 200"
+    return s
+
+
 @test("limits.scrapes-of-many-groups")
 def scrapes(context):
     broker = context.broker("metricsOtelCardinalityLimit=20000", inside=little(context))
@@ -86,6 +104,9 @@ def scrapes(context):
                 print(f"    {path}: {series} series in {time.monotonic() - began:.2f} s", flush=True)
                 left_out = int(re.search(r'gantry_metrics_left_out{.*of="groups".*} (\d+)', page)[1])
                 assert 20_000 < series < 20_500 and 0 < left_out < groups, f"{series} series, {left_out} groups are left out"
+            deaf = [unread_answer(broker, "/metrics") for _ in range((64 << 20) // len(page) * 2)]
+            assert 0 < http_connections(broker) < len(deaf) * 3 // 4, "the largest answers are dropped"
+            until("the time to read them to be over", lambda: http_connections(broker) == 0, 90)
     assert broker.log_text().count("does not show everything") == 2, "once for each path"
     assert_within_memory(broker)
 
@@ -282,6 +303,11 @@ def registrations(context):
             ext, body = registration("greedy", [f"T{i}" for i in range(300_001)])
             answer = greedy.call(103, ext, body)
             assert answer.code == 1 and "300001 topics" in answer.remark, answer
+            for _ in range(3):  # it comes and goes
+                with remoting.Connection(names.address, 60) as large:
+                    assert large.call(103, *registration("large", [f"T{i}" for i in range(120_000)])).code == 0
+                    assert names.master("T99999"), "the last one by name"
+                until("it to be gone", lambda: not names.master("T0"))
             bomb = zlib.compress(bytes((64 << 20) + 1), 1)
             waiting = [greedy.request(103, ext, bomb) for _ in range(8)]
             for opaque in waiting:
