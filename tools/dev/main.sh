@@ -18,9 +18,10 @@ usage: ./dev COMMAND [ARG...]
                    TARGET: something else, "all" with every test
   test [SUITE...]  run the tests that need no cluster, or only the suites named: unit fuzz integration interop
                    interop-set; on request: sanitized (all unit tests with sanitizers),
-                   races (what several threads run, with ThreadSanitizer), packages (installs them),
+                   races (what several threads run, with ThreadSanitizer),
+                   upgrade (from an earlier commit: GANTRY_EARLIER), packages (installs them),
                    source (./dev run on a bare Debian 12); the last two need Docker
-  test full        every test of every suite that needs no cluster; takes hours
+  test full        every test, none by turns, also those in a cluster (e2e); takes hours
   e2e [ARG...]     images and chart in a Kubernetes cluster: that of KUBECONFIG, else ../shared/cluster
   sim [ARG...]     broker sets in a simulated, failing world: --seeds N [--seed S] [--fresh N] [--logs];
                    --mistakes [--only REGEX]: whether it finds mistakes that are planted

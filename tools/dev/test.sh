@@ -11,7 +11,7 @@ cd "$here/../.."
 suites=("$@")
 case "${1:-}" in
   '') suites=(unit fuzz integration interop interop-set) ;;
-  full) suites=(integration interop interop-set sanitized fuzz races) ;;
+  full) suites=(integration interop interop-set sanitized fuzz races upgrade e2e) && unset GANTRY_TURN ;;
 esac
 passed=0
 failed=0
@@ -77,6 +77,8 @@ run_races() { # LOG
     END { printf "%d passed, %d failed\n", passed, failed }' "$1" | tee -a "$1"
 }
 
+earlier() { GANTRY_EARLIER_BIN_DIR=${GANTRY_EARLIER_BIN_DIR:-$("$here/earlier.sh")} && export GANTRY_EARLIER_BIN_DIR; }
+
 run_suite() { # SUITE LOG
   case "$1" in
     unit) run_unit "$2" ;;
@@ -84,7 +86,9 @@ run_suite() { # SUITE LOG
     races) run_races "$2" ;;
     fuzz) build dev fuzzers && tests/fuzz/run | tee "$2" ;;
     integration) build release products && tests/integration/run | tee "$2" ;;
+    upgrade) build release products && earlier && tests/integration/run --only '^upgrade\.' | tee "$2" ;;
     interop) build release products && tests/interop/run --target gantry | tee "$2" ;;
+    e2e) tests/e2e/run | tee "$2" ;;
     packages) "$here/package.sh" && tests/package/run | tee "$2" ;;
     source) tests/package/from-source | tee "$2" ;;
     interop-set) build release products && tests/interop/run --target gantry-set | tee "$2" ;;
