@@ -17,6 +17,8 @@ using protocol::ResponseCode;
 Result<QueuesOfClient> read_queues(const Exchange& exchange) {
   auto body = protocol::LockBatchRequest::from_json(exchange.request().body);
   if (!body) return std::unexpected(body.error());
+  // Earlier releases cannot load a snapshot with such a lock.
+  if (body->client_id.empty()) return make_error(ErrorCode::kInvalidArgument, "clientId is empty");
   return QueuesOfClient{std::move(body->consumer_group), std::move(body->client_id),
                         std::move(body->mq_set)};
 }

@@ -237,10 +237,6 @@ Result<void> StateMachine::load_progress(const proto::Snapshot& in) {
     delays_.set(entry.level(), QueueOffset(entry.offset()));
   }
   for (const proto::QueueLock& lock : in.locks()) {
-    if (lock.client().empty()) {
-      return std::unexpected(
-          bad_snapshot(fmt::format("a queue lock of {} has no owner", lock.group())));
-    }
     locks_.put(lock.group(), from_proto(lock.queue()), {lock.client(), lock.renewed_ms()});
   }
   for (const proto::OpenTransaction& open : in.transactions()) {

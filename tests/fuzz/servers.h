@@ -51,6 +51,8 @@ class Servers {
   ~Servers() {
     client_.reset();
     broker.reset();
+    start_broker();  // whatever clients have stored
+    broker.reset();
     name_server.reset();
     std::error_code ignored;
     std::filesystem::remove_all(folder_, ignored);

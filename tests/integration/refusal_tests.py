@@ -75,6 +75,17 @@ def changes(context):
         assert b"Kept" in c.call(21).body
 
 
+@test("refuse.a-lock-without-an-owner")
+def lock_without_owner(context):
+    broker = context.broker()
+    broker.start()
+    with broker.connect() as client:
+        answer = client.call(41, {}, b'{"consumerGroup":"g","clientId":"","mqSet":[{"topic":"t","brokerName":"b","queueId":0}]}')
+        assert answer.code == 1 and "clientId is empty" in answer.remark, answer
+    broker.stop()
+    broker.start()
+
+
 @test("refuse.foreign-store")
 def foreign(context):
     broker = context.broker()
