@@ -2,6 +2,8 @@
 // Who needs stored messages again, although their log files are old enough to be deleted.
 #pragma once
 
+#include <chrono>
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <string_view>
@@ -9,6 +11,12 @@
 #include "base/types.h"
 
 namespace gantry::broker {
+
+// How long to wait after writing so many bytes again: 100 MB per second leave the disk to clients,
+// and give the next log file time to be allocated.
+inline std::chrono::milliseconds pause_after(std::size_t bytes) {
+  return std::chrono::milliseconds(bytes / 100'000);
+}
 
 class LogUser {
  public:

@@ -345,13 +345,15 @@ void TimerDelivery::make_way(LogPosition limit, std::move_only_function<void()> 
       records.push_back(lookup.record(stored.timer.key.position).value_or(""));
     }
     if (!lookup.complete()) return;
+    std::size_t bytes = 0;
     for (std::size_t i = 0; i < next.size(); ++i) {
+      bytes += records[i].size();
       if (!active() || !write_again(next[i].timer, records[i])) return done();
       stored_from_ = next[i].offset + 1;
     }
-    // In a turn of its own, so that these records are freed and others are served first.
-    context_.loop.post(lifetime_.guard(
-        [this, limit, done = std::move(done)]() mutable { make_way(limit, std::move(done)); }));
+    move_timer_ = context_.loop.after(
+        pause_after(bytes),
+        [this, limit, done = std::move(done)]() mutable { make_way(limit, std::move(done)); });
   });
 }
 

@@ -9,12 +9,12 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "base/lifetime.h"
 #include "base/string_hash.h"
 #include "broker/core/context.h"
 #include "broker/core/log_lookup.h"
@@ -123,7 +123,7 @@ class TimerDelivery final : private Scheduler::Source,
   mutable QueueOffset stored_from_;  // in the timer topic: nothing before waits
   StringMap<TopicCounts> counts_;
   TimerCensus census_{context_, *this};
-  Lifetime lifetime_;
+  std::unique_ptr<runtime::Timer> move_timer_;
 };
 
 }  // namespace gantry::broker

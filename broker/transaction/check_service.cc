@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/client/client_manager.h"
+#include "broker/retention/log_user.h"
 #include "log/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
@@ -98,15 +99,17 @@ void CheckService::give_up_from(LogPosition from, LogPosition limit,
   if (slice.empty()) return done();
   read(std::move(slice),
        [this, limit, done = std::move(done)](const std::shared_ptr<Slice>& due) mutable {
+         std::size_t bytes = 0;
          for (const Due& each : *due) {
+           bytes += each.bytes.size();
            const auto half = protocol::decode_record(each.bytes);
            if (half && ender_.find(each.half) != nullptr) give_up(*half);
          }
-         // In a turn of its own, so that this slice is freed and others are served first.
-         context_.loop.post(lifetime_.guard(
+         give_up_timer_ = context_.loop.after(
+             pause_after(bytes),
              [this, next = due->back().half + 1, limit, done = std::move(done)]() mutable {
                give_up_from(next, limit, std::move(done));
-             }));
+             });
        });
 }
 

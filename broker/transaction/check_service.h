@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "base/lifetime.h"
 #include "broker/client/client_session.h"
 #include "broker/core/context.h"
 #include "broker/core/log_lookup.h"
@@ -61,7 +60,7 @@ class CheckService final : private Scheduler::Source {
   LogPosition next_;  // where the round goes on; 0: a new one begins
   std::uint64_t round_robin_ = 0;
   std::uint64_t asked_ = 0, unheard_ = 0;
-  Lifetime lifetime_;
+  std::unique_ptr<runtime::Timer> give_up_timer_;
 };
 
 }  // namespace gantry::broker

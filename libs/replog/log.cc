@@ -500,8 +500,11 @@ Checkpoint Log::make_checkpoint(LogPosition queues_applied, LogPosition index_ap
 }
 
 Result<std::int64_t> Log::trim(LogPosition position) {
+  auto open = files_->files_in(files_->begin(), position);
   auto freed = files_->remove_before(std::min(position, applied_));
   if (freed && *freed > 0) {
+    // At the last close, the kernel frees a file's blocks and cached pages, which can take long.
+    if (upkeep_) upkeep_->post([open = std::move(open)]() mutable { open.clear(); });
     reader_->forget_below(files_->begin());
     epochs_.trim(files_->begin());
     if (driver_ != nullptr) driver_->on_trimmed(files_->begin());
