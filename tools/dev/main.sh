@@ -21,7 +21,7 @@ usage: ./dev COMMAND [ARG...]
                    races (what several threads run, with ThreadSanitizer),
                    upgrade (from an earlier commit: GANTRY_EARLIER), packages (installs them),
                    source (./dev run on a bare Debian 12); the last two need Docker
-  test full        every test, none by turns, also those in a cluster (e2e); takes hours
+  test full        all suites except packages and source, and e2e as well; takes hours
   e2e [ARG...]     images and chart in a Kubernetes cluster: that of KUBECONFIG, else ../shared/cluster
   sim [ARG...]     broker sets in a simulated, failing world: --seeds N [--seed S] [--fresh N] [--logs];
                    --mistakes [--only REGEX]: whether it finds mistakes that are planted
