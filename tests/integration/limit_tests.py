@@ -133,8 +133,19 @@ def kept_by_the_kernel(port):
 
 @test("limits.answers-that-the-kernel-keeps")
 def kernel_buffers(context):
-    """The send buffers of connections that have read fast, and then stop, are as large as they get."""
+    """With memory to spare, the broker closes no connection, so each of them counts."""
+    stop_reading(context.broker("mappedFileSizeCommitLog=67108864"))
+
+
+@test("limits.answers-that-the-kernel-keeps-with-little-memory")
+def kernel_buffers_with_little(context):
     broker = context.broker("mappedFileSizeCommitLog=67108864", inside=little(context))
+    stop_reading(broker)
+    assert_within_memory(broker)
+
+
+def stop_reading(broker):
+    """The send buffers of connections that have read fast, and then stop, are as large as they get."""
     broker.start()
     broker.create_topic("Large", 1)
     with broker.connect() as c:
@@ -151,7 +162,6 @@ def kernel_buffers(context):
     kept = kept_by_the_kernel(broker.port) // len(deaf)
     print(f"    {kept >> 10} KiB per connection")
     assert 0 < kept < 1 << 20, kept
-    assert_within_memory(broker)
     for c in deaf:
         c.close()
 
