@@ -48,12 +48,7 @@ class PodChurn {
     loaded_ = false;
     cluster_.world.run_until(cluster_.world.now_us() + 3000 * kMs);
     cluster_.check_converged();
-    result_.acknowledged = cluster_.acknowledged();
-    result_.committed_bytes = cluster_.committed_bytes();
-    result_.trace = cluster_.trace_hash();
-    result_.virtual_ms = now_ms();
-    result_.steps = cluster_.world.steps();
-    return result_;
+    return RunResult::of(cluster_, faults_);
   }
 
  private:
@@ -87,15 +82,15 @@ class PodChurn {
     switch (random(6)) {
       case 0:
       case 1:
-        ++result_.faults["scaled"];
+        ++faults_["scaled"];
         kubernetes_.wanted.replicas = 1 + random(kReplicasMax);
         break;
       case 2:
-        ++result_.faults["template changed"];
+        ++faults_["template changed"];
         kubernetes_.wanted.update_revision = std::to_string(now_ms());
         break;
       case 3:
-        ++result_.faults["pods deleted"];
+        ++faults_["pods deleted"];
         for (int i = random(3); i >= 0; --i) any_pod().begin_deletion();
         break;
       default:
@@ -107,7 +102,7 @@ class PodChurn {
 
   void lose(Pod& pod) {
     const bool with_disk = random(2) == 0;
-    ++result_.faults[with_disk ? "pod lost with its disk" : "pod deleted by force"];
+    ++faults_[with_disk ? "pod lost with its disk" : "pod deleted by force"];
     pod.end();
     if (with_disk) pod.node().wipe();
   }
@@ -169,9 +164,9 @@ class PodChurn {
     return text;
   }
 
-  RunResult result_;
+  std::map<std::string, int> faults_;
   Cluster cluster_;
-  Kubernetes kubernetes_{cluster_, result_.faults};
+  Kubernetes kubernetes_{cluster_, faults_};
   raft::Membership members_;  // as the newest leader has them
   std::int64_t led_ms_ = 0, turns_ = 0;
   bool loaded_ = true;

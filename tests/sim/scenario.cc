@@ -53,7 +53,7 @@ class Scenario {
   Scenario(std::uint64_t seed, Generation generation)
       : generation_(generation),
         cluster_(seed, options_for(seed, generation)),
-        operator_(cluster_, result_.faults) {
+        operator_(cluster_, faults_) {
     cluster_.on_process_ended = [this](Node& node) { restart_later(node); };
     if (generation >= Generation::kElectionStorms) {
       cluster_.on_leader = [this](Node& node) { storm_hits(node); };
@@ -96,12 +96,7 @@ class Scenario {
           fmt::format("healed, but term {} did not last: now it is {}", term, leading_term())};
     }
     if (changing_members()) operator_.check_done();
-    result_.acknowledged = cluster_.acknowledged();
-    result_.committed_bytes = cluster_.committed_bytes();
-    result_.trace = cluster_.trace_hash();
-    result_.virtual_ms = now_ms();
-    result_.steps = cluster_.world.steps();
-    return result_;
+    return RunResult::of(cluster_, faults_);
   }
 
  private:
@@ -140,7 +135,7 @@ class Scenario {
     });
   }
 
-  void count(const char* name) { ++result_.faults[name]; }
+  void count(const char* name) { ++faults_[name]; }
 
   void fault() {
     switch (random(kinds_of_faults())) {
@@ -483,16 +478,25 @@ class Scenario {
   }
 
   const Generation generation_;
-  RunResult result_;
+  std::map<std::string, int> faults_;
   Cluster cluster_;
   Operator operator_;
   ClockFaults clocks_{cluster_};
-  Stranger stranger_{cluster_, result_.faults};
-  Clients clients_{cluster_, result_.faults};
+  Stranger stranger_{cluster_, faults_};
+  Clients clients_{cluster_, faults_};
   std::int64_t load_until_ms_ = kFaultsForMs, storm_until_ms_ = 0;
 };
 
 }  // namespace
+
+RunResult RunResult::of(const Cluster& cluster, std::map<std::string, int> faults) {
+  return {.acknowledged = cluster.acknowledged(),
+          .committed_bytes = cluster.committed_bytes(),
+          .trace = cluster.trace_hash(),
+          .virtual_ms = cluster.world.now_us() / kMs,
+          .steps = cluster.world.steps(),
+          .faults = std::move(faults)};
+}
 
 RunResult run_seed(std::uint64_t seed, Generation generation) {
   try {

@@ -9,7 +9,11 @@
 
 namespace gantry::simtest {
 
+class Cluster;
+
 struct RunResult {
+  static RunResult of(const Cluster& cluster, std::map<std::string, int> faults);
+
   std::uint64_t acknowledged = 0;
   std::uint64_t committed_bytes = 0;
   std::uint64_t trace = 0;  // equal for equal seeds
