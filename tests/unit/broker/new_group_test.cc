@@ -55,24 +55,6 @@ TEST_F(NewGroup, GetsWhatIsStoredAfterItsFirstHeartbeat) {
   EXPECT_EQ(begin("G", "%RETRY%G"), -1) << "of these, clients read all";
 }
 
-TEST_F(NewGroup, GetsItByPopToo) {
-  const auto popped = [&](const std::string& group) {
-    return BrokerRig::bodies(
-        rig_.call(RequestCode::kPopMessage, {{"consumerGroup", group},
-                                             {"topic", "T"},
-                                             {"queueId", "-1"},
-                                             {"maxMsgNums", "32"},
-                                             {"invisibleTime", "60000"},
-                                             {"pollTime", "0"},
-                                             {"bornTime", std::to_string(rig_.clock.wall_ms())},
-                                             {"initMode", "1"}}));
-  };
-  heartbeat("G", "T");
-  for (const char* body : {"d", "e"}) rig_.send("T", body);
-  EXPECT_EQ(popped("G"), (std::vector<std::string>{"d", "e"}));
-  EXPECT_EQ(popped("Offline"), std::vector<std::string>{"e"});
-}
-
 TEST_F(NewGroup, GetsTheFirstMessageOfATopicThatWasEmptyOrMissing) {
   heartbeat("G", "New");
   EXPECT_EQ(begin("G", "New"), 0);

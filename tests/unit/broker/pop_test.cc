@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/heartbeat.h"
 #include "protocol/properties.h"
 #include "tests/unit/broker/broker_rig.h"
 
@@ -57,6 +58,20 @@ class PopTest : public ::testing::Test {
 
   BrokerRig rig_;
 };
+
+TEST_F(PopTest, ANewGroupGetsWhatIsStoredAfterItsFirstHeartbeat) {
+  rig_.config.access_message_in_memory_max_ratio = 0;  // or it would begin with the first message
+  start();
+  for (const char* body : {"a", "b", "c"}) rig_.send("T", body);
+  protocol::HeartbeatData heartbeat;
+  heartbeat.client_id = "client";
+  heartbeat.consumers.push_back(
+      {.group_name = "G", .subscriptions = {*protocol::build_subscription("T", "*", "TAG")}});
+  ASSERT_EQ(rig_.call(RequestCode::kHeartBeat, {}, heartbeat.to_json()).code, 0);
+  for (const char* body : {"d", "e"}) rig_.send("T", body);
+  EXPECT_THAT(popped({{"initMode", "1"}}), ElementsAre("d", "e"));
+  EXPECT_THAT(popped({{"initMode", "1"}, {"consumerGroup", "Offline"}}), ElementsAre("e"));
+}
 
 TEST_F(PopTest, MessagesComeAgainUntilTheyAreAcknowledged) {
   start();
