@@ -135,7 +135,7 @@ everything_at_once("with-small-entries", fill_with_small_entries)
 @test("limits.everything-at-once-in-a-broker-set")
 def broker_set(context):
     """With full tables and buffers, a leader sends its state to a member that has full tables and buffers too, and serves
-    a backup. That member does not vote, because on a busy machine a snapshot of this state could cause an election."""
+    a backup. That member does not vote, so that the test does not depend on who leads on a busy machine."""
     group = Group.of_one(context, "mappedFileSizeCommitLog=67108864", "fileReservedTime=0", "transactionCheckInterval=1h",
                          inside=lambda: little(context))
     late = group.add_empty()
