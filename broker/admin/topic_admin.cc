@@ -9,6 +9,7 @@
 #include "broker/client/client_manager.h"
 #include "broker/core/stats.h"
 #include "broker/offset/offset_by_time.h"
+#include "broker/route/namesrv_registrar.h"
 #include "state/attribute_rules.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
@@ -73,7 +74,15 @@ void delete_topic(BrokerContext& context, const std::string& topic, WhenDone don
       if (context.storage.proposals().find_topic(retry) != nullptr) names.push_back(retry);
     }
   }
-  context.storage.proposals().delete_topics(std::move(names), when_applied(std::move(done)));
+  // Tools delete the route next. A registration that still has the topic and arrives after that
+  // would bring the route back for good.
+  context.storage.proposals().delete_topics(
+      std::move(names),
+      when_applied([&context, done = std::move(done)](std::optional<Refusal> refusal) mutable {
+        if (refusal) return done(std::move(refusal));
+        context.registrar->after_registrations(
+            [done = std::move(done)]() mutable { done(std::nullopt); });
+      }));
 }
 
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& context,

@@ -18,6 +18,7 @@ constexpr Logger kLog("registrar");
 constexpr std::chrono::milliseconds kUnregisterTimeout{1000};
 constexpr std::chrono::milliseconds kRetryPeriod{2000};
 constexpr std::chrono::milliseconds kAskTimeout{1000};
+constexpr std::chrono::milliseconds kWaitMax{1000};  // less than any tool waits for the broker
 // The next leader registers as soon as it leads; this is for one that is slow.
 constexpr std::chrono::milliseconds kStepDownDelay{1000};
 // With several NameServers the first of these counts: a wrong name never passes by itself, a server
@@ -214,8 +215,8 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
     namesrv.registered = false;
     namesrv.last_error = error;
     namesrv.refused = reply.has_value();
-    namesrv.in_flight = false;
-    return;
+    namesrv.again = false;
+    return on_landed(address);
   }
   if (!namesrv.registered) kLog.info("registered at {}", address);
   namesrv.registered = true;
@@ -244,6 +245,28 @@ void NamesrvRegistrar::on_landed(const std::string& address) {
   if (found == namesrvs_.end()) return;
   found->second.in_flight = false;
   if (found->second.again && running_) send_registration(address);
+  for (auto it = waiters_.begin(); it != waiters_.end();) {
+    const auto waiter = it++;
+    waiter->addresses.erase(address);
+    if (waiter->addresses.empty()) release(waiter);
+  }
+}
+
+void NamesrvRegistrar::after_registrations(std::move_only_function<void()> done) {
+  std::set<std::string> addresses;
+  for (const auto& [address, namesrv] : namesrvs_) {
+    if (namesrv.in_flight) addresses.insert(address);
+  }
+  if (addresses.empty()) return done();
+  waiters_.push_front({std::move(addresses), std::move(done), nullptr});
+  const auto waiter = waiters_.begin();
+  waiter->timer = context_.loop.after(kWaitMax, [this, waiter] { release(waiter); });
+}
+
+void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
+  auto done = std::move(waiter->done);
+  waiters_.erase(waiter);
+  done();
 }
 
 // Its answer does not matter: who misses it forgets the address after brokerNotActiveTimeout. Only

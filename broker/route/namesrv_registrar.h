@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -41,6 +42,10 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   // namesrvAddr changed: registers at the new ones; those that are left out forget us by
   // themselves.
   void set_addresses(const std::vector<std::string>& addresses);
+
+  // Runs `done` when the registrations that are on their way now have been answered. A NameServer
+  // that is silent delays it by a second.
+  void after_registrations(std::move_only_function<void()> done);
 
   // Asks the NameServers, one after the other, until one has answered. `done` gets the last error
   // if none does.
@@ -73,6 +78,11 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
     std::int64_t broker_id;
     std::string broker_addr;
   };
+  struct Waiter {
+    std::set<std::string> addresses;  // whose answers are missing
+    std::move_only_function<void()> done;
+    std::unique_ptr<runtime::Timer> timer;
+  };
   void on_topics_changed(std::span<const std::string> names) override;
   void on_reload() override;
   void on_turn_end() override;
@@ -90,6 +100,7 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   void on_lost(const std::string& address);
   // The registration, or what followed from it, is over.
   void on_landed(const std::string& address);
+  void release(std::list<Waiter>::iterator waiter);
   // A leader with an address of its own leaves the one behind that it had as a follower.
   void forget_follower(const std::string& address, std::int64_t number);
   protocol::Command farewell(const std::string& broker_addr, std::int64_t broker_id) const;
@@ -105,6 +116,7 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   BrokerContext& context_;
   net::RemotingClient client_;
   std::map<std::string, Namesrv> namesrvs_;
+  std::list<Waiter> waiters_;
   std::set<std::string> changed_;
   bool all_changed_ = false;
   std::optional<std::int64_t> registered_id_;

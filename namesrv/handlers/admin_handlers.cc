@@ -4,6 +4,7 @@
 #include <string>
 
 #include "namesrv/handlers/handlers.h"
+#include "namesrv/long_work.h"
 #include "namesrv/route/route_table.h"
 #include "namesrv/settings/settings.h"
 #include "protocol/name_server_headers.h"
@@ -42,14 +43,22 @@ Command get_all_topics(Services& s, Exchange& /*exchange*/) {
   return list_response(s.routes.all_topics());
 }
 
-Command delete_topic(Services& s, Exchange& /*exchange*/,
-                     const protocol::DeleteRouteHeader& route) {
-  if (route.cluster.empty()) {
-    s.routes.delete_topic(route.topic);
-  } else {
-    s.routes.delete_topic(route.topic, route.cluster);
-  }
-  return response(ResponseCode::kSuccess);
+// It waits for the registrations that came before it, which would bring the route back.
+void delete_topic(Services& s, Exchange& exchange, const protocol::DeleteRouteHeader& route) {
+  constexpr std::size_t kEntryBytes = 512;
+  const bool runs = s.long_work.run(
+      kEntryBytes + route.topic.size() + route.cluster.size(), [] {},
+      [&s, topic = std::string(route.topic), cluster = std::string(route.cluster),
+       late = exchange.late()] {
+        if (cluster.empty()) {
+          s.routes.delete_topic(topic);
+        } else {
+          s.routes.delete_topic(topic, cluster);
+        }
+        late.reply(ResponseCode::kSuccess);
+        return false;
+      });
+  if (!runs) exchange.reply(too_much_work());
 }
 
 Command get_topics_by_cluster(Services& s, Exchange& /*exchange*/,

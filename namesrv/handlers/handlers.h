@@ -37,6 +37,12 @@ std::span<const Row> kv_handlers();      // 100-102, 219
 std::span<const Row> config_handlers();  // 318, 319
 std::span<const Row> admin_handlers();   // tools: lists, permissions, deleting
 
+// The answer if Services::long_work refuses.
+inline protocol::Command too_much_work() {
+  return response(protocol::ResponseCode::kSystemBusy, Cause::kBusy,
+                  "too many registrations are waiting to be read, try again later");
+}
+
 // The addresses that who asks can reach.
 inline RouteView view_of(const Exchange& exchange) {
   return exchange.side_port() ? RouteView::kOuter : RouteView::kInner;

@@ -215,10 +215,7 @@ void on_register_broker(Services& s, Exchange& exchange) {
         late.reply(answer_to(s, *registration));
         return false;
       });
-  if (!runs) {
-    exchange.reply(response(ResponseCode::kSystemBusy, Cause::kBusy,
-                            "too many registrations are waiting to be read, try again later"));
-  }
+  if (!runs) exchange.reply(too_much_work());
 }
 
 // --- 104, 322, 904, 901, 217 ---

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Topics that are deleted and made again have their own messages, and none of those before."""
 import shutil
+import time
 
-from harness.broker import Load, check_acked, read_queue
+from harness.broker import Load, check_acked, create_topic, read_queue
 from harness.group import Group
+from harness.namesrv import NameServer
 from harness.runner import test
+from wire import remoting
 
 
 def send(broker, topic, tag, count, size=300):
@@ -62,3 +65,32 @@ def made_again(context):
     group.converge()
     for member in group.members:
         check_only(member, "Again", acked)
+
+
+@test("topics.a-deleted-route-does-not-come-back")
+def route_stays_deleted(context):
+    """Tools delete a topic at the broker and then its route. Meanwhile other topics are created, so a registration that
+    still has the topic is often on its way."""
+    names = NameServer(context)
+    broker = context.broker(f"namesrvAddr={names.address}")
+    broker.start()
+
+    def await_route(topic):
+        end = time.monotonic() + 30
+        while names.master(topic) is None:
+            assert time.monotonic() < end, f"{topic} has no route"
+
+    deleted = [f"Short{number}" for number in range(100)]
+    with broker.connect() as c, remoting.Connection(names.address, 20) as at_names:
+        for number in range(2000):  # so that a registration takes some time
+            create_topic(c, f"Filler{number}", 1)
+        for topic in deleted:
+            create_topic(c, topic, 1)
+            await_route(topic)
+            create_topic(c, "Beside" + topic, 1)
+            assert c.call(215, {"topic": topic}).code == 0
+            assert at_names.call(216, {"topic": topic}).code == 0
+        create_topic(c, "Last", 1)
+    await_route("Last")
+    back = [topic for topic in deleted if names.master(topic)]
+    assert not back, f"{len(back)} deleted topics have a route, for example {back[0]}"

@@ -183,6 +183,21 @@ TEST_F(Registrar, ADeletedTopicIsNotInTheNextRegistration) {
   EXPECT_TRUE(registered(names, "A", false));
 }
 
+// The tool deletes the route next, and that registration would bring it back.
+TEST_F(Registrar, ADeletionWaitsForARegistrationWithTheTopicButNotForEver) {
+  start();
+  names.on(RequestCode::kRegisterBroker, [](const Command& request) -> std::optional<Command> {
+    if (topics_of(request).contains("T")) return std::nullopt;
+    return success();
+  });
+  rig.create_topic("T");
+  ASSERT_TRUE(registered(names, "T"));
+  const auto asked = std::chrono::steady_clock::now();
+  delete_topic("T");
+  EXPECT_GE(std::chrono::steady_clock::now() - asked, std::chrono::milliseconds(900));
+  EXPECT_TRUE(topics_of(registrations().back()).contains("T")) << "it has not timed out yet";
+}
+
 TEST_F(Registrar, ChangesWaitForTheRegistrationOnItsWay) {
   start();
   std::atomic<bool> silent{true};

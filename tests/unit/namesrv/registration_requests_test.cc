@@ -347,6 +347,17 @@ TEST_F(DispatcherTest, RoutesAreAnsweredWhileARegistrationIsRead) {
   EXPECT_EQ(ask(RequestCode::kGetRouteInfoByTopic, {{"topic", "New"}}).code, 0);
 }
 
+TEST_F(DispatcherTest, ADeletionDoesNotOvertakeARegistration) {
+  register_broker();
+  long_work.held = true;
+  send(protocol::make_register_broker_request(test::header_of({}), test::body_of({}), false)
+           .value());
+  send(request(RequestCode::kDeleteTopicInNamesrv, {{"topic", "T"}}));
+  long_work.finish();
+  for (int answers = 0; answers < 2; ++answers) EXPECT_EQ(connection.take().value().code, 0);
+  EXPECT_EQ(ask(RequestCode::kGetRouteInfoByTopic, {{"topic", "T"}}).code, 17);
+}
+
 TEST_F(DispatcherTest, ARegistrationIsRefusedWhileTooManyWait) {
   long_work.full = true;
   const auto answer = register_broker();
