@@ -101,6 +101,7 @@ struct Shard::Impl {
   void run();
   void stop();
   void drain();
+  void post_turn_end();
   void end_turn();
   // Before the loop runs and after it, whoever has the shard may use it.
   void check_thread() const { assert(t_running_shard == this || !running); }
@@ -149,11 +150,16 @@ void Shard::Impl::drain() {
   batch.clear();
 }
 
+void Shard::Impl::post_turn_end() {
+  if (!std::exchange(turn_end_posted, true)) boost::asio::post(io, [this] { end_turn(); });
+}
+
 void Shard::Impl::end_turn() {
   turn_end_posted = false;
   in_turn_end = true;
-  hooks.run();
+  const bool more = hooks.run();
   in_turn_end = false;
+  if (more) post_turn_end();
 }
 
 void Shard::Impl::stop() {
@@ -250,10 +256,7 @@ std::unique_ptr<Timer> Shard::every(std::chrono::milliseconds period, Task task)
 
 void Shard::schedule(TurnHook& hook) {
   impl_->check_thread();
-  if (!impl_->hooks.add(hook)) return;
-  if (impl_->turn_end_posted || impl_->in_turn_end) return;
-  impl_->turn_end_posted = true;
-  boost::asio::post(impl_->io, [impl = impl_.get()] { impl->end_turn(); });
+  if (impl_->hooks.add(hook) && !impl_->in_turn_end) impl_->post_turn_end();
 }
 
 void Shard::unschedule(TurnHook& hook) {

@@ -13,33 +13,47 @@ namespace gantry::runtime {
 
 class TurnHooks {
  public:
+  // Hooks that keep scheduling each other must not keep sockets and timers waiting for ever.
+  static constexpr int kRunsMax = 256;
+
   // False: it is in already.
   bool add(TurnHook& hook) {
     if (hook.scheduled_) return false;
     hook.scheduled_ = true;
-    lists_[static_cast<std::size_t>(hook.phase_)].entries.push_back(&hook);
+    (runs_ < kRunsMax ? list_of(hook).entries : postponed_).push_back(&hook);
     return true;
   }
 
   void remove(TurnHook& hook) {
     if (!hook.scheduled_) return;
     hook.scheduled_ = false;
-    for (List& list : lists_) {
-      for (TurnHook*& entry : list.entries) {
-        if (entry == &hook) entry = nullptr;
-      }
+    for (TurnHook*& entry : list_of(hook).entries) {
+      if (entry == &hook) entry = nullptr;
     }
+    std::erase(postponed_, &hook);
   }
 
-  // Runs every hook, also those that are added meanwhile.
-  void run() {
+  // Runs every hook, also those that are added meanwhile. True: some were added after kRunsMax
+  // runs, and need another turn.
+  [[nodiscard]] bool run() {
     while (TurnHook* hook = take()) {
       hook->scheduled_ = false;
+      ++runs_;
       hook->on_turn_end();
     }
+    runs_ = 0;
+    if (postponed_.empty()) return false;
+    for (TurnHook* hook : std::exchange(postponed_, {})) list_of(*hook).entries.push_back(hook);
+    return true;
   }
 
  private:
+  struct List {
+    std::vector<TurnHook*> entries;
+    std::size_t next = 0;
+  };
+  List& list_of(const TurnHook& hook) { return lists_[static_cast<std::size_t>(hook.phase_)]; }
+
   // The next hook in order of phase, or null when none is left.
   TurnHook* take() {
     for (List& list : lists_) {
@@ -52,11 +66,9 @@ class TurnHooks {
     return nullptr;
   }
 
-  struct List {
-    std::vector<TurnHook*> entries;
-    std::size_t next = 0;
-  };
   std::array<List, 4> lists_;  // one for each phase
+  std::vector<TurnHook*> postponed_;
+  int runs_ = 0;  // in this turn
 };
 
 }  // namespace gantry::runtime

@@ -122,11 +122,14 @@ std::unique_ptr<runtime::Timer> SimLoop::every(std::chrono::milliseconds period,
 }
 
 void SimLoop::schedule(runtime::TurnHook& hook) {
-  if (!hooks_.add(hook) || turn_end_due_) return;
-  turn_end_due_ = true;
+  if (hooks_.add(hook)) end_turn_soon();
+}
+
+void SimLoop::end_turn_soon() {
+  if (std::exchange(turn_end_due_, true)) return;
   run_at(world_.random(kTurnUs), std::make_shared<Task>([this] {
            turn_end_due_ = false;
-           hooks_.run();
+           if (hooks_.run()) end_turn_soon();
          }));
 }
 

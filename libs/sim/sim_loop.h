@@ -48,6 +48,8 @@ class SimLoop final : public runtime::Loop {
   std::unique_ptr<runtime::TaskRunner> make_worker(const std::string& name) override;
 
  private:
+  void end_turn_soon();
+
   class SimTimer;
   class SimWorker;
   void run_at(std::int64_t delay_us, std::shared_ptr<Task> task);

@@ -87,7 +87,7 @@ void step(FuzzedDataProvider& input, Client& client, StillLoop& loop) {
       return loop.tick();
     default:
       if (auto task = std::exchange(loop.posted, nullptr)) task();
-      return loop.hooks.run();
+      if (loop.hooks.run()) std::abort();  // the server keeps scheduling itself
   }
 }
 

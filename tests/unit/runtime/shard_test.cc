@@ -160,6 +160,23 @@ TEST(Shard, AHookMayScheduleItselfAgain) {
   EXPECT_EQ(runs, 3);
 }
 
+TEST(Shard, AHookThatAlwaysSchedulesItselfStopsNeitherLaterPhasesNorTimers) {
+  Shard shard("t");
+  bool flushed = false;
+  FunctionHook flush(Phase::kNet, [&] { flushed = true; });
+  FunctionHook* self = nullptr;
+  FunctionHook endless(Phase::kAppend, [&] { shard.schedule(*self); });
+  self = &endless;
+  shard.schedule(endless);
+  shard.schedule(flush);
+  const auto timer = shard.after(std::chrono::milliseconds(5), [&] {
+    EXPECT_TRUE(flushed);
+    shard.unschedule(endless);
+    shard.stop();
+  });
+  shard.run();
+}
+
 TEST(Shard, AnUnscheduledHookDoesNotRunAndMayBeDestroyed) {
   Shard shard("t");
   std::string trace;
