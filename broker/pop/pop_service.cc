@@ -84,7 +84,11 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
 }
 
 void PopService::execute(HeldPop pop) {
-  if (!context_.storage.leading()) return answer(pop, ResponseCode::kPollingTimeout);
+  // If the group was deleted while it waited, the next request creates it again or is refused.
+  if (!context_.storage.leading() ||
+      context_.storage.proposals().find_group(pop.request.group) == nullptr) {
+    return answer(pop, ResponseCode::kPollingTimeout);
+  }
   PopBatch batch;
   PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
   if (found.missing) {
@@ -188,7 +192,8 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     keep_taken(batch);
   }
   drop_queues_without_messages(batch);
-  if (batch.messages == 0) return execute(std::move(pop));
+  // In a later turn, and only until its deadline: the next attempt may fail in the same way.
+  if (batch.messages == 0) return hold(std::move(pop), true);
   context_.stats.count_get(pop.request.topic, pop.request.group, batch.messages,
                            batch.records.size(),
                            (context_.clock.steady_us() - pop.arrived_us) / 1000);

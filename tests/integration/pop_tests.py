@@ -153,3 +153,21 @@ def apache_store(context):
         assert set(again) == set(taken) - acknowledged - {"m0"}, again.keys()
     finally:
         apache.kill()
+
+
+@test("pop.a-group-is-deleted-while-its-consumer-waits")
+def group_deleted(context):
+    """What it takes then has no effect. It used to try again for ever, and the broker served nobody."""
+    broker = context.broker()
+    broker.start()
+    broker.create_topic(TOPIC, 1)
+    with broker.connect(10) as c:
+        def wanted(poll_ms):
+            return {"consumerGroup": "G", "topic": TOPIC, "queueId": "-1", "maxMsgNums": "1", "invisibleTime": "60000",
+                    "pollTime": str(poll_ms), "bornTime": str(int(time.time() * 1000)), "initMode": "0"}
+        waiting = c.request(200050, wanted(60000))
+        assert c.call(207, {"groupName": "G"}).code == 0
+        with broker.connect(10) as producer:
+            assert producer.call(310, send_ext(TOPIC, 0), b"one").code == 0
+        assert c.answer_to(waiting).code == 210
+        assert [record["body"] for record in remoting.decode_records(c.call(200050, wanted(5000)).body)] == [b"one"]
