@@ -39,6 +39,7 @@ gantry_library(NAME broker_app
     group/group_peers.cc
     group/leader_gate.cc
     group/maintenance.cc
+    group/member_relay.cc
     group/member_rules.cc
     group/no_leader.cc
     group/passed_on.cc
@@ -118,6 +119,7 @@ gantry_library(NAME broker_app
     remoting/group_handlers.cc
     remoting/lite_handlers.cc
     remoting/lock_handlers.cc
+    remoting/member_handlers.cc
     remoting/offset_handlers.cc
     remoting/pop_handlers.cc
     remoting/pull_handlers.cc

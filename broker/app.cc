@@ -24,6 +24,7 @@
 #include "broker/group/group_peers.h"
 #include "broker/group/leader_gate.h"
 #include "broker/group/maintenance.h"
+#include "broker/group/member_relay.h"
 #include "broker/group/state_comparison.h"
 #include "broker/grpc/port.h"
 #include "broker/http/broker_http.h"
@@ -173,6 +174,7 @@ class Serving final : private storage::RoleObserver {
                    },
                    [this] { context_.pulls->send_away(); }};
   GroupMembers members_{context_, peers_};
+  MemberRelay member_relay_{context_, peers_};
   Maintenance maintenance_{context_, members_};
   FeatureLevel feature_level_{*storage_, peers_};
   StateComparison comparison_{context_};
@@ -193,10 +195,11 @@ class Serving final : private storage::RoleObserver {
   const RequestTable requests_{
       context_,
       request_filters(),
-      {send_requests(), pull_requests(), pop_requests(), lite_requests(), assignment_requests(),
-       transaction_requests(), timer_requests(), client_requests(), lock_requests(),
-       offset_requests(), query_requests(), topic_requests(), group_requests(), consumer_requests(),
-       relayed_requests(), broker_requests(), user_requests(), grpc_requests(), backup_requests()},
+      {send_requests(),       pull_requests(),        pop_requests(),     lite_requests(),
+       assignment_requests(), transaction_requests(), timer_requests(),   client_requests(),
+       lock_requests(),       offset_requests(),      query_requests(),   topic_requests(),
+       group_requests(),      consumer_requests(),    relayed_requests(), broker_requests(),
+       user_requests(),       grpc_requests(),        backup_requests(),  member_requests()},
       &lists_};
 };
 
@@ -263,6 +266,7 @@ void Serving::introduce_parts() {
   context_.access = &access_;
   context_.backups = &backups_;
   context_.gate = &gate_;
+  context_.member_relay = &member_relay_;
   context_.sends = &sends_;
   context_.registrar = &registrar_;
   context_.started_ms = context_.clock.wall_ms();

@@ -32,7 +32,7 @@ struct BrokerSurroundings {
 class BrokerApp {
  public:
   // At a time, at most. Besides, names that are looked up take one each, and see socket_threads().
-  static constexpr int kThreads = 24;
+  static constexpr int kThreads = 25;
   // Everything acknowledged is kept by then, whatever hangs; the next start finds it.
   static constexpr std::chrono::seconds kStopMax{120};
 

@@ -8,30 +8,62 @@
 #include <set>
 
 #include "cli/wait.h"
+#include "client/broker.h"
 #include "http/http_client.h"
 #include "members/set_client.h"
+#include "protocol/member_headers.h"
 
 namespace gantry::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kAskAgain{100};
+constexpr std::chrono::milliseconds kReachedWithin{1000};
 
 }  // namespace
 
 std::expected<BrokerSet, Failure> BrokerSet::find(Context& context, const std::string& name) {
   const auto found = look_up(context, name, 1);
   if (!found) return std::unexpected(found.error());
-  return at(context, found->front());
+  return of(context, found->front().node, found->front().http_address);
+}
+
+// In another network, that address may belong to somebody else. An earlier release passes nothing
+// on, and neither does a broker for an ordinary user.
+BrokerSet BrokerSet::of(Context& context, const BrokerNode& node, std::string http_address) {
+  const auto answer =
+      http::send({.host_port = http_address, .path = "/v1/members", .timeout = kReachedWithin});
+  BrokerSet direct(context, std::move(http_address));
+  if (answer) {
+    const auto set = members::parse_set(answer->body);
+    if (set && set->broker_name == node.name) return direct;
+  }
+  BrokerSet relayed = direct;
+  relayed.relay_ = node.address;
+  return relayed.view_of_one() ? relayed : direct;
+}
+
+Result<http::Response> BrokerSet::send(http::ClientRequest request) const {
+  request.timeout = std::chrono::milliseconds(context_->options.timeout_ms);
+  if (relay_.empty()) return http::send(request);
+  const std::string token = request.method == "GET" ? std::string() : http::shown_token();
+  auto answer = context_->broker(relay_).ask_member(
+      {request.host_port, request.method, request.path, token}, std::move(request.body));
+  if (!answer) return std::unexpected(std::move(answer).error());
+  return http::Response{.status = answer->status, .body = std::move(answer->body)};
 }
 
 std::expected<std::vector<std::string>, Failure> BrokerSet::http_addresses(
     Context& context, const std::string& name) {
-  return look_up(context, name, SIZE_MAX);
+  const auto found = look_up(context, name, SIZE_MAX);
+  if (!found) return std::unexpected(found.error());
+  std::vector<std::string> addresses;
+  for (const Found& member : *found) addresses.push_back(member.http_address);
+  return addresses;
 }
 
-std::expected<std::vector<std::string>, Failure> BrokerSet::look_up(Context& context,
-                                                                    const std::string& name,
-                                                                    std::size_t count) {
+std::expected<std::vector<BrokerSet::Found>, Failure> BrokerSet::look_up(Context& context,
+                                                                         const std::string& name,
+                                                                         std::size_t count) {
   const auto nodes = context.brokers();
   if (!nodes) return std::unexpected(nodes.error());
   std::set<std::string> names;
@@ -41,7 +73,7 @@ std::expected<std::vector<std::string>, Failure> BrokerSet::look_up(Context& con
                      "Name one with --broker NAME.");
   }
   std::optional<Error> last;
-  std::vector<std::string> found;
+  std::vector<Found> found;
   for (const BrokerNode& node : *nodes) {
     if (!name.empty() && node.name != name) continue;
     const auto info = context.broker(node.address).runtime_info();
@@ -55,7 +87,7 @@ std::expected<std::vector<std::string>, Failure> BrokerSet::look_up(Context& con
                   fmt::format("broker {} at {} is not Gantry: it names no HTTP address", node.name,
                               node.address));
     }
-    found.push_back(http->second);
+    found.push_back({node, http->second});
     if (found.size() == count) return found;
   }
   if (!found.empty()) return found;
@@ -68,11 +100,7 @@ std::expected<std::vector<std::string>, Failure> BrokerSet::look_up(Context& con
 
 Result<std::string> BrokerSet::ask_member(const std::string& http_address,
                                           const std::string& path) const {
-  const auto answer =
-      http::send({.method = "GET",
-                  .host_port = http_address,
-                  .path = path,
-                  .timeout = std::chrono::milliseconds(context_->options.timeout_ms)});
+  const auto answer = send({.host_port = http_address, .path = path});
   if (!answer) return std::unexpected(answer.error());
   if (answer->status != 200)
     return make_error(ErrorCode::kUnavailable, members::why_refused(*answer));
@@ -111,11 +139,7 @@ std::expected<std::string, Failure> BrokerSet::ask_while(const std::function<boo
                                                          const std::string& body) const {
   Result<http::Response> answer = make_error(ErrorCode::kUnavailable, "stopped");
   do {
-    answer = http::send({.method = method,
-                         .host_port = http_address_,
-                         .path = path,
-                         .body = body,
-                         .timeout = std::chrono::milliseconds(context_->options.timeout_ms)});
+    answer = send({.method = method, .host_port = http_address_, .path = path, .body = body});
     if (answer && answer->status != 503 && answer->status != 504) break;
   } while (go_on() &&
            sleep_until(context_->env.stop, std::chrono::steady_clock::now() + kAskAgain));

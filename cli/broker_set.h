@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A broker set as its members describe it over HTTP, and requests to it that are repeated while the
-// answer is "in a moment". Main thread.
+// answer is "in a moment". Where their HTTP ports cannot be reached, as from outside of a cluster,
+// a broker passes the requests on. Main thread.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 
 #include "cli/context.h"
 #include "cli/failure.h"
+#include "http/http_client.h"
 #include "members/set_state.h"
 
 namespace gantry::cli {
@@ -22,6 +24,8 @@ class BrokerSet {
   // By a brokerName; empty: the only one there is. Asks the NameServer and a member for its HTTP
   // address.
   static std::expected<BrokerSet, Failure> find(Context& context, const std::string& name);
+  // Through a broker and its HTTP address, whichever of the two can be reached.
+  static BrokerSet of(Context& context, const BrokerNode& node, std::string http_address);
   // Through one member.
   static BrokerSet at(Context& context, std::string http_address) {
     return BrokerSet(context, std::move(http_address));
@@ -48,13 +52,19 @@ class BrokerSet {
  private:
   BrokerSet(Context& context, std::string http_address)
       : context_(&context), http_address_(std::move(http_address)) {}
+  struct Found {
+    BrokerNode node;
+    std::string http_address;
+  };
   // At most `count` of them.
-  static std::expected<std::vector<std::string>, Failure> look_up(Context& context,
-                                                                  const std::string& name,
-                                                                  std::size_t count);
+  static std::expected<std::vector<Found>, Failure> look_up(Context& context,
+                                                            const std::string& name,
+                                                            std::size_t count);
+  Result<http::Response> send(http::ClientRequest request) const;
 
   Context* context_;
   std::string http_address_;
+  std::string relay_;  // the broker that passes requests on; empty: none does
 };
 
 // The member that `text` names: a uuid or its beginning (8 digits or more), a Raft address, or a

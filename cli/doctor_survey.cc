@@ -80,7 +80,7 @@ class Surveyor {
     if (!node.master()) return facts;
     leaders_.push_back(node);
     if (const std::string http(value_of(*info, "gantryHttpAddress")); !http.empty()) {
-      auto set = BrokerSet::at(context_, http).view_of_one();
+      auto set = BrokerSet::of(context_, node, http).view_of_one();
       if (known(set, "broker set " + node.name)) facts.set = *std::move(set);
     }
     return facts;

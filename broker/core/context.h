@@ -29,6 +29,7 @@ class ConfigFile;
 class DelayDelivery;
 class LeaderGate;
 struct Lites;
+class MemberRelay;
 class MessageAppender;
 class MessageReturns;
 class MessageSender;
@@ -75,6 +76,7 @@ struct BrokerContext {
   AccessControl* access = nullptr;
   BackupSource* backups = nullptr;
   LeaderGate* gate = nullptr;
+  MemberRelay* member_relay = nullptr;
   SendHandlers* sends = nullptr;
   grpc::Service* grpc = nullptr;
   NamesrvRegistrar* registrar = nullptr;

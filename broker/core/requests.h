@@ -72,6 +72,7 @@ std::span<const Row> broker_requests();       // 25, 26, 28, 315, 329, 907
 std::span<const Row> user_requests();         // 3001 to 3010
 std::span<const Row> grpc_requests();         // 290001
 std::span<const Row> backup_requests();       // 290003, 290004
+std::span<const Row> member_requests();       // 290005
 
 // For a handler that is a method of a part of the broker.
 template <auto Part, auto Method>

@@ -5,6 +5,7 @@
 
 #include "client/broker_calls.h"
 #include "client/connections.h"
+#include "protocol/member_headers.h"
 
 namespace gantry::client {
 
@@ -73,6 +74,17 @@ Result<std::string> Broker::configuration() {
   auto answer = ask(Command::request(protocol::to_int(RequestCode::kGetBrokerConfig)));
   if (!answer) return std::unexpected(std::move(answer).error());
   return std::string(answer->body);
+}
+
+Result<Broker::HttpAnswer> Broker::ask_member(const protocol::AskMemberHeader& asked,
+                                              std::string body) {
+  Command request = make_request(RequestCode::kAskMember, asked);
+  request.body = std::move(body);
+  auto answer = ask(std::move(request));
+  if (!answer) return std::unexpected(std::move(answer).error());
+  const auto status = int_field(*answer, "status", who_);
+  if (!status) return std::unexpected(status.error());
+  return HttpAnswer{static_cast<int>(*status), std::move(answer->body)};
 }
 
 }  // namespace gantry::client

@@ -26,6 +26,7 @@
 
 namespace gantry::protocol {
 struct AclInfo;
+struct AskMemberHeader;
 struct Command;
 struct ConsumerRunningInfo;
 struct LiteGroupInfo;
@@ -145,6 +146,12 @@ class Broker {
   Result<std::map<std::string, std::string, std::less<>>> runtime_info();
   // Every key with its value, as Java's properties.
   Result<std::string> configuration();
+  // Gantry only: an HTTP request that the broker passes on to a member of its set.
+  struct HttpAnswer {
+    int status = 0;
+    std::string body;
+  };
+  Result<HttpAnswer> ask_member(const protocol::AskMemberHeader& asked, std::string body);
 
  private:
   Result<protocol::Command> ask(protocol::Command request);

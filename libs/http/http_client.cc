@@ -24,13 +24,13 @@ Security& security() {
 }
 
 // We choose the scheme, also after a redirection: no server can talk us out of TLS.
-std::string origin_of(const std::string& host_port) {
-  const bool encrypted = security().trust && !host_port.starts_with("127.0.0.1:");
+std::string origin_of(const std::string& host_port, const ClientSecurity& own) {
+  const bool encrypted = own.trust && !host_port.starts_with("127.0.0.1:");
   return (encrypted ? "https://" : "http://") + host_port;
 }
 
-Result<httplib::Result> perform(const ClientRequest& request, const std::string& origin,
-                                const std::string& target) {
+Result<httplib::Result> perform(const ClientRequest& request, const ClientSecurity& own,
+                                const std::string& origin, const std::string& target) {
   httplib::Client client(origin);
   if (!client.is_valid()) {
     return make_error(ErrorCode::kInvalidArgument, "'" + origin + "' is not an HTTP address");
@@ -38,7 +38,7 @@ Result<httplib::Result> perform(const ClientRequest& request, const std::string&
   if (SSL_CTX* const context = client.ssl_context()) {
     // OpenSSL checks the certificate in the handshake, instead of httplib after it.
     client.enable_server_certificate_verification(false);
-    GANTRY_TRY(tls::require_trust(*context, *security().trust));
+    GANTRY_TRY(tls::require_trust(*context, *own.trust));
   }
   client.set_connection_timeout(request.timeout);
   client.set_read_timeout(request.timeout);
@@ -48,18 +48,18 @@ Result<httplib::Result> perform(const ClientRequest& request, const std::string&
   out.path = target;
   out.body = request.body;
   if (!request.body.empty()) out.set_header("Content-Type", "application/json");
-  if (request.method != "GET" && !security().tokens.empty()) {
-    out.set_header("Authorization", "Bearer " + security().tokens.get().front());
+  if (request.method != "GET" && !own.token.empty()) {
+    out.set_header("Authorization", "Bearer " + own.token);
   }
   return client.send(out);
 }
 
 // "http://host:port/path" to its two parts; anything else is no place to go to.
-bool split_location(const std::string& location, std::string& origin, std::string& target) {
+bool split_location(const std::string& location, std::string& host_port, std::string& target) {
   if (!location.starts_with("http://") && !location.starts_with("https://")) return false;
   const std::size_t host = location.find("//") + 2;
   const std::size_t path = location.find('/', host);
-  origin = origin_of(location.substr(0, path).substr(host));
+  host_port = location.substr(0, path).substr(host);
   target = path == std::string::npos ? "/" : location.substr(path);
   return true;
 }
@@ -67,14 +67,20 @@ bool split_location(const std::string& location, std::string& origin, std::strin
 }  // namespace
 
 void show_token(Tokens tokens) { security().tokens = std::move(tokens); }
+std::string shown_token() {
+  return security().tokens.empty() ? std::string() : security().tokens.get().front();
+}
 void use_tls(tls::Trust trust) { security().trust = std::move(trust); }
 
 // httplib follows a redirection to another host only for GET.
 Result<Response> send(const ClientRequest& request) {
-  std::string origin = origin_of(request.host_port);
+  const ClientSecurity own =
+      request.security.value_or(ClientSecurity{shown_token(), security().trust});
+  std::string host_port = request.host_port;
   std::string target = request.path;
   for (int redirects = 0; redirects <= kRedirectsMax; ++redirects) {
-    const auto answer = perform(request, origin, target);
+    const std::string origin = origin_of(host_port, own);
+    const auto answer = perform(request, own, origin, target);
     if (!answer) return std::unexpected(answer.error());
     if (!*answer) {
       return make_error(answer->error() == httplib::Error::Connection ? ErrorCode::kUnavailable
@@ -87,7 +93,7 @@ Result<Response> send(const ClientRequest& request) {
       return Response{response.status, response.get_header_value("Content-Type"), response.body,
                       location};
     }
-    if (!split_location(location, origin, target)) {
+    if (!split_location(location, host_port, target)) {
       return make_error(ErrorCode::kInvalidArgument, origin + " redirects to '" + location + "'");
     }
   }

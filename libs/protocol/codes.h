@@ -166,6 +166,8 @@ enum class RequestCode : std::int32_t {
   // Gantry's own, for backups.
   kReadLog = 290003,
   kReadState = 290004,
+  // Gantry's own, for tools that do not reach the HTTP ports of members.
+  kAskMember = 290005,
 };
 
 enum class ResponseCode : std::int32_t {
@@ -570,6 +572,8 @@ inline constexpr std::array kRequestCodes = {
     RequestCodeInfo{RequestCode::kReadLog, "GANTRY_READ_LOG", HandlerSide::kBroker,
                     CodePriority::kP2},
     RequestCodeInfo{RequestCode::kReadState, "GANTRY_READ_STATE", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kAskMember, "GANTRY_ASK_MEMBER", HandlerSide::kBroker,
                     CodePriority::kP2},
 };
 

@@ -55,5 +55,6 @@ def tools_outside():
         gantry("topic", "create", "tools", "--queues", "1")
         gantry("produce", "tools", "from-outside")
         for said, wanted in ((mqadmin("clusterList"), outside.node_address()), (mqadmin("topicStatus", "-t", "tools"), "broker-0"),
-                             (mqadmin("printMsg", "-t", "tools"), "from-outside"), (gantry("cluster"), outside.node_address())):
+                             (mqadmin("printMsg", "-t", "tools"), "from-outside"), (gantry("cluster"), outside.node_address()),
+                             (gantry("cluster", "members"), f"{release.SET}-2"), (gantry("cluster", "status"), "follower")):
             expect(wanted in said, f"{wanted} is not in: {said}")

@@ -60,6 +60,9 @@ constexpr auto kFields = std::to_array<Usual>({
     {"User:one", "subject"},
     {"Topic:plain", "resource"},
     {"Custom", "policyType"},
+    {"127.0.0.1:1", "member"},
+    {"GET", "method"},
+    {"/v1/members", "path"},
 });
 
 constexpr std::array kValues = {"-1",

@@ -13,6 +13,7 @@ from harness.java_client import class_path as java_classes
 from harness.namesrv import NameServer
 from harness.network import Network
 from harness.runner import test
+from wire import remoting
 
 TOPIC = "T"
 
@@ -21,7 +22,7 @@ class Outside:
     """A set of three in a network that a client outside has no way into, but for two addresses: one of the leader, one
     of the NameServer's external port."""
 
-    def __init__(self, context):
+    def __init__(self, context, *settings):
         network = Network(context)
         self.inside = network.add_outside()
         external_port = free_port()
@@ -29,15 +30,15 @@ class Outside:
         self.names = Forwarder(context, network.GATE, lambda: f"{network.HOST}:{external_port}")
         self.leader = Forwarder(context, network.GATE, lambda: self.group.leader().address)
         self.group = Group(context, f"namesrvAddr={self.namesrv.address}", f"leaderExternalAddress={self.leader.address}",
-                           network=network)
+                           *settings, network=network)
         self.group.start()
         self.group.leader().create_topic(TOPIC)
         self.group.until("the topic in the routes", lambda: self.namesrv.master(TOPIC))
 
-    def gantry(self, *words, names=None):
+    def gantry(self, *words, names=None, **variables):
         """The command line outside, with the variable that every client knows."""
         return subprocess.run([*self.inside, str(BINARIES / "gantry"), *words], capture_output=True, text=True, timeout=60,
-                              env=os.environ | {"NAMESRV_ADDR": (names or self.names).address})
+                              env=os.environ | {"NAMESRV_ADDR": (names or self.names).address} | variables)
 
 
 def addresses(done):
@@ -60,6 +61,53 @@ def laptop(context):
     assert found.returncode == 0 and found.stdout == "hello", (found.stdout, found.stderr)
     inner = set(outside.namesrv.members(TOPIC).values())
     assert inner == {m.address for m in outside.group.members}, inner
+
+
+@test("external.members-are-managed-from-a-laptop")
+def members_outside(context):
+    token = "a-token-of-enough-characters"
+    (context.work / "token").write_text(token + "\n")
+    outside = Outside(context, f"httpTokenFile={context.work}/token")
+    group = outside.group
+
+    def cluster(*words):
+        done = outside.gantry("cluster", *words, "--json", GANTRY_HTTP_TOKEN=token)
+        assert done.returncode == 0, (words, done.stderr)
+        return json.loads(done.stdout)
+
+    def members():
+        return {member["uuid"] for member in cluster("members")["members"]}
+
+    assert members() == {group.uuid(member) for member in group.members}
+    assert sorted(member["raft"]["role"] for member in cluster("status")["members"]) == ["follower", "follower", "leader"]
+    before = group.uuid(group.leader())
+    refused = outside.gantry("cluster", "transfer")
+    assert refused.returncode != 0 and "token" in refused.stderr, refused.stderr
+    assert cluster("transfer")["leader"] == group.uuid(group.leader()) != before
+    newcomer = group.add_empty()
+    newcomer.start()
+    assert cluster("join", newcomer.raft_address)["role"] == "voter"
+    assert group.uuid(newcomer) in members()
+    cluster("remove", group.uuid(newcomer))
+    assert group.uuid(newcomer) not in members()
+
+
+@test("external.a-broker-passes-on-only-requests-about-its-members")
+def relay_is_narrow(context):
+    broker, other = context.broker(), NameServer(context)
+    broker.start()
+    with broker.connect() as c:
+        own = remoting.lenient_json(c.call(28).body)["table"]["gantryHttpAddress"]
+
+        def ask(method, path, member=own, **more):
+            return c.call(290005, {"member": member, "method": method, "path": path} | more)
+
+        assert ask("GET", "/v1/members").ext["status"] == "200"
+        assert "no connected member" in ask("GET", "/v1/members", member=f"127.0.0.1:{other.http_port}").remark
+        for method, path in (("PUT", "/v1/maintenance"), ("POST", "/v1/raft/recover"), ("DELETE", "/v1/members/../maintenance"),
+                             ("GET", "/v1/members HTTP/1.1\r\n")):
+            assert "only requests" in ask(method, path).remark, path
+        assert "control character" in ask("POST", "/v1/raft/transfer", token="a\r\nb").remark
 
 
 @test("external.java-client-goes-on-with-the-next-leader")

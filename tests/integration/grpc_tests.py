@@ -258,6 +258,7 @@ def rights(context):
         assert call(leader.address, ALICE, 290001, {"method": method, "address": "10.0.0.1:1", "set": "broker-a"}).code == REFUSED
     for code, fields in ((290003, {"position": "0", "bytes": "1"}), (290004, {"end": "-1", "offset": "0"})):  # nor may she make a backup
         assert [call(leader.address, user, code, fields).code for user in (ALICE, ADMIN)] == [REFUSED, 0]
+    assert call(leader.address, ALICE, 290005, {"member": "x", "method": "GET", "path": "/v1/members"}).code == REFUSED
     # A check contains the message. Producers are asked in turn, so she would get every other one.
     with remoting.Connection(leader.address, user=ALICE) as spy:
         assert spy.call(34, {}, json.dumps({"clientID": "spy", "producerDataSet": [{"groupName": "Secret"}]}).encode()).code == 0
