@@ -43,6 +43,7 @@ gantry_library(NAME broker_app
     group/member_rules.cc
     group/no_leader.cc
     group/passed_on.cc
+    group/removed_store.cc
     group/state_comparison.cc
     group/stop_permits.cc
     grpc/ack_handlers.cc

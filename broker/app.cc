@@ -25,6 +25,7 @@
 #include "broker/group/leader_gate.h"
 #include "broker/group/maintenance.h"
 #include "broker/group/member_relay.h"
+#include "broker/group/removed_store.h"
 #include "broker/group/state_comparison.h"
 #include "broker/grpc/port.h"
 #include "broker/http/broker_http.h"
@@ -67,6 +68,7 @@ struct Ground {
   runtime::Shard& shard;
   BrokerHttp& http;
   std::function<void()> on_serving;  // clients are served: as leader, or as one of several
+  std::function<void(std::string path)> on_removed;  // see RemovalWatch
 };
 
 // Everything that needs an open store. It is there completely or not at all: each part is made from
@@ -174,6 +176,7 @@ class Serving final : private storage::RoleObserver {
                    },
                    [this] { context_.pulls->send_away(); }};
   GroupMembers members_{context_, peers_};
+  RemovalWatch removal_{context_, peers_, ground_.on_removed};
   MemberRelay member_relay_{context_, peers_};
   Maintenance maintenance_{context_, members_};
   FeatureLevel feature_level_{*storage_, peers_};
@@ -407,6 +410,7 @@ class BrokerApp::Impl {
   runtime::Shard shard_;
   std::unique_ptr<BrokerHttp> http_;
   std::unique_ptr<Serving> serving_;  // from a start that succeeded until the stop
+  std::string aside_path_;            // where the store goes after the stop; empty: it stays
 };
 
 void BrokerApp::Impl::complete(const std::function<void(std::function<void()> done)>& task) {
@@ -424,10 +428,17 @@ Result<void> BrokerApp::Impl::start() {
   GANTRY_TRY(http_->listen());
   shard_.start();
   const auto is_serving = std::make_shared<std::promise<void>>();
-  const Ground ground{config_, surroundings_, security_, shard_, *http_, [this, is_serving] {
-                        phase_ = BrokerPhase::kRunning;
-                        is_serving->set_value();
-                      }};
+  const auto on_serving = [this, is_serving] {
+    phase_ = BrokerPhase::kRunning;
+    is_serving->set_value();
+  };
+  Ground ground{config_, surroundings_, security_, shard_, *http_, on_serving, {}};
+  if (surroundings_.start_again) {
+    ground.on_removed = [this](std::string path) {
+      aside_path_ = std::move(path);
+      surroundings_.start_again();
+    };
+  }
   Result<void> result;
   complete([&](const std::function<void()>& done) {  // recovery takes its time
     if (auto started = Serving::start(ground)) {
@@ -460,6 +471,9 @@ void BrokerApp::Impl::stop() {
   shard_.join();
   http_.reset();
   kLog.info("broker {} has stopped", config_.broker_name);
+  if (!aside_path_.empty()) {
+    set_store_aside(*surroundings_.files, config_.store_path_root_dir, aside_path_);
+  }
 }
 
 Result<config::Reread> BrokerApp::Impl::reread(config::BrokerConfig read) {

@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,6 +28,9 @@ struct BrokerSurroundings {
   config::Inputs inputs{};
   io::FileSystem* files = &io::posix_file_system();
   Clock* clock = &system_clock();
+  // Asks for this broker to be stopped and for another one to be started. Any thread. Without it,
+  // no store is set aside.
+  std::function<void()> start_again{};
 };
 
 class BrokerApp {

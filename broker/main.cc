@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // gantry-broker: the process around the broker.
 #include <memory>
+#include <utility>
 
 #include "broker/app.h"
 #include "config/broker_config.h"
@@ -14,13 +15,17 @@ int main(int argc, char** argv) {
       "gantry-broker", "Gantry broker: RocketMQ-compatible messages, queues and consumers",
       "broker.conf");
   if (const auto exit_code = server.parse(argc, argv)) return *exit_code;
-  return server.run([&] { return gantry::config::load_broker_config(server.inputs()); },
-                    &BrokerConfig::bind_address,
-                    [&](BrokerConfig config) {
-                      gantry::process::raise_open_files_limit();
-                      return std::make_unique<BrokerApp>(
-                          std::move(config),
-                          gantry::broker::BrokerSurroundings{.inputs = server.inputs()});
-                    },
-                    &BrokerApp::remoting_port);
+  // Only once: a store that cannot be renamed would make it start again and again.
+  std::function<void()> start_again = gantry::process::ask_to_start_again;
+  return server.run(
+      [&] { return gantry::config::load_broker_config(server.inputs()); },
+      &BrokerConfig::bind_address,
+      [&](BrokerConfig config) {
+        gantry::process::raise_open_files_limit();
+        return std::make_unique<BrokerApp>(
+            std::move(config),
+            gantry::broker::BrokerSurroundings{.inputs = server.inputs(),
+                                               .start_again = std::exchange(start_again, nullptr)});
+      },
+      &BrokerApp::remoting_port);
 }

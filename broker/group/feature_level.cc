@@ -14,11 +14,11 @@ constexpr Logger kLog("group");
 FeatureLevel::FeatureLevel(storage::Storage& storage, GroupPeers& peers)
     : storage_(storage), peers_(peers) {
   storage_.add_role_observer(*this);
-  peers_.on_peers_changed([this] { raise_if_possible(); });
+  peers_.watch(this, [this] { raise_if_possible(); });
 }
 
 FeatureLevel::~FeatureLevel() {
-  peers_.on_peers_changed({});
+  peers_.unwatch(this);
   storage_.remove_role_observer(*this);
 }
 

@@ -22,6 +22,7 @@ namespace {
 constexpr Logger kLog("group");
 constexpr std::chrono::seconds kInvitedFor{60};
 constexpr std::chrono::seconds kSecretsPeriod{1};
+constexpr std::int64_t kLearnsOfRemovalUs = 3'000'000;
 
 // Each member dials all others, and one connection serves both directions. So a permissive member
 // need not dial without TLS: a member that has none yet dials it.
@@ -49,7 +50,8 @@ GroupPeers::GroupPeers(runtime::Shard& shard, storage::Storage& storage,
                   // Not from inside the transport's callback.
                   [this](const raft::Membership& newer) {
                     shard_.post(lifetime_.guard([this, newer] { given_up(newer); }));
-                  }},
+                  },
+                  [this] { return storage_.log().end() - storage_.log().begin(); }},
                  frame_options(config, security), clock) {
   storage_.add_role_observer(*this);
   storage_.log().store_clock().judge_by([this] { return median_wall(); });
@@ -244,12 +246,22 @@ void GroupPeers::introduce_peers() {
   storage_.replica().set_introductions(introductions);
 }
 
+void GroupPeers::note_arrivals() {
+  const auto before = std::exchange(arrived_us_, {});
+  for (const peer::Peer& peer : transport_.peers()) {
+    const auto known = before.find(peer.hello.member_uuid);
+    arrived_us_[peer.hello.member_uuid] =
+        known != before.end() ? known->second : clock_.steady_us();
+  }
+}
+
 void GroupPeers::peers_changed() {
+  note_arrivals();
   introduce_peers();
   // Not from inside the transport's callback.
   shard_.post(lifetime_.guard([this] { consider_proofs(); }));
   if (formation_ && !storage_.replica().formed()) formation_->update(transport_);
-  if (changed_) changed_();
+  for (const auto& [watcher, changed] : watchers_) changed();
 }
 
 void GroupPeers::on_group_changed() {
@@ -309,7 +321,22 @@ std::vector<peer::Hello> GroupPeers::strangers() const {
   std::set<raft::MemberId> seen;
   for (peer::Peer& peer : transport_.peers()) {
     if (known_.find(peer.hello.member_uuid) != nullptr) continue;
+    if (config_.set_removed_store_aside && peer.hello.formed) {
+      const auto arrived = arrived_us_.find(peer.hello.member_uuid);
+      if (arrived != arrived_us_.end() && clock_.steady_us() - arrived->second < kLearnsOfRemovalUs)
+        continue;
+    }
     if (seen.insert(peer.hello.member_uuid).second) result.push_back(std::move(peer.hello));
+  }
+  return result;
+}
+
+std::vector<peer::Hello> GroupPeers::trusted_hellos() const {
+  std::vector<peer::Hello> result;
+  for (peer::Peer& peer : transport_.peers()) {
+    if (peer.proven || known_.find(peer.hello.member_uuid) != nullptr) {
+      result.push_back(std::move(peer.hello));
+    }
   }
   return result;
 }

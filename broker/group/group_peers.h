@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -48,10 +49,17 @@ class GroupPeers final : private storage::RoleObserver {
   // How far the clock of a connected member is ahead of this one's, if it was not set since it
   // connected.
   std::int64_t clock_ahead_ms(const raft::MemberId& uuid) const;
-  // Called when a connection came or went.
-  void on_peers_changed(std::function<void()> callback) { changed_ = std::move(callback); }
-  // Connected, but not members.
+  // `changed` is called when a connection came or went, or a hello has changed.
+  void watch(const void* watcher, std::function<void()> changed) {
+    watchers_.emplace_back(watcher, std::move(changed));
+  }
+  void unwatch(const void* watcher) {
+    std::erase_if(watchers_, [&](const auto& entry) { return entry.first == watcher; });
+  }
+  // Connected, but not members. One that may still set its store aside is left out for a moment.
   std::vector<peer::Hello> strangers() const;
+  // Of those that know the secret, or that are members as far as this one knows.
+  std::vector<peer::Hello> trusted_hellos() const;
   // Dials `address` for a minute, so that who serves there can be joined.
   void invite(const std::string& address);
   // Why a dialled address is no peer, as far as known; empty: nothing is known.
@@ -71,6 +79,7 @@ class GroupPeers final : private storage::RoleObserver {
   Result<void> set_address(std::uint16_t port);
   void peers_changed();
   void introduce_peers();
+  void note_arrivals();
   Result<void> load_secrets();
   bool all_voters_proven() const;
   void consider_proofs();
@@ -90,10 +99,11 @@ class GroupPeers final : private storage::RoleObserver {
   std::uint16_t http_port_ = 0;
   bool open_ = false;                                               // listens
   std::map<std::string, std::unique_ptr<runtime::Timer>> invited_;  // addresses, until when
+  std::map<raft::MemberId, std::int64_t> arrived_us_;               // of all who are connected
   std::unique_ptr<peer::Formation> formation_;
   raft::Membership known_;  // what the transport was told
   bool started_ = false;
-  std::function<void()> changed_;
+  std::vector<std::pair<const void*, std::function<void()>>> watchers_;
   Lifetime lifetime_;
 };
 

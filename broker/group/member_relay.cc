@@ -16,8 +16,9 @@ namespace {
 
 constexpr int kUnderWayMax = 8;
 constexpr std::size_t kTextBytesMax = 4096;
-// A stop of the broker waits as long. A change that takes longer is asked for again.
-constexpr std::chrono::milliseconds kTimeout{2000};
+// A member that hangs holds up the requests behind it, and a stop of this broker. A change gets
+// longer than the member takes for it, because a tool would repeat one that has timed out.
+constexpr std::chrono::milliseconds kQuestionTimeout{2000}, kChangeTimeout{12000};
 
 struct Route {
   std::string_view method, begin;
@@ -100,12 +101,13 @@ void MemberRelay::ask(const protocol::AskMemberHeader& asked, std::string_view b
       });
   if (!worker_) worker_ = context_.loop.make_worker("members");
   worker_->post([this, &loop = context_.loop, finish = std::move(finish),
-                 request = http::ClientRequest{.method = std::string(asked.method),
-                                               .host_port = std::string(asked.member),
-                                               .path = std::string(asked.path),
-                                               .body = std::string(body),
-                                               .timeout = kTimeout,
-                                               .security = std::move(security)}]() mutable {
+                 request = http::ClientRequest{
+                     .method = std::string(asked.method),
+                     .host_port = std::string(asked.member),
+                     .path = std::string(asked.path),
+                     .body = std::string(body),
+                     .timeout = asked.method == "GET" ? kQuestionTimeout : kChangeTimeout,
+                     .security = std::move(security)}]() mutable {
     if (is_ending_) return;
     loop.post([answer = http::send(request), finish = std::move(finish)]() mutable {
       finish(std::move(answer));

@@ -90,6 +90,10 @@ void check_names(const BrokerConfig& config, std::vector<std::string>& errors) {
   check("storePathCommitLog", config.store_path_commit_log,
         config.store_path_commit_log.find(',') == std::string::npos,
         "one directory; a CommitLog over several is not supported");
+  check("storePathCommitLog", config.store_path_commit_log,
+        !config.set_removed_store_aside ||
+            config.store_path_commit_log.starts_with(config.store_path_root_dir + '/'),
+        "a directory inside storePathRootDir, because setRemovedStoreAside renames only that one");
   const auto delays = parse_delay_levels(config.message_delay_level);
   if (!delays) {
     check("messageDelayLevel", config.message_delay_level, false, delays.error().message);

@@ -40,7 +40,8 @@ struct BrokerConfig {
   int raft_listen_port = 0;                       // between members of a set; load: listen_port + 1
   std::vector<std::string> raft_initial_members;  // host:port of a new set; empty: a set of one
   std::string raft_secret_file;                   // empty: members prove nothing to each other
-  std::string raft_advertised_address;            // host:port; load: broker_ip1:raft_listen_port
+  bool set_removed_store_aside = false;
+  std::string raft_advertised_address;  // host:port; load: broker_ip1:raft_listen_port
   std::string
       leader_advertised_address;        // host[:port] registered by the leader; empty: own address
   std::string leader_external_address;  // host:port for clients outside; empty: not reachable

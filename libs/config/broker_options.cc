@@ -126,6 +126,12 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                         "the same everywhere; one line of at least 16 characters.",
          .default_note = "none: who reaches the port and knows a member's uuid is taken for it",
          .gantry_only = true}),
+    row<&B::set_removed_store_aside>(
+        {.key = "setRemovedStoreAside",
+         .type = OptionType::kBool,
+         .description = "Whether a broker that starts with the store of a removed member [renames "
+                        "it and begins empty](members.md#removing-a-member).",
+         .gantry_only = true}),
     row<&B::leader_advertised_address>(
         {.key = "leaderAdvertisedAddress",
          .type = OptionType::kString,

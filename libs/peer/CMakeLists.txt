@@ -6,6 +6,6 @@ target_include_directories(gantry_peer_proto SYSTEM PUBLIC "${CMAKE_CURRENT_BINA
 target_link_libraries(gantry_peer_proto PUBLIC protobuf::libprotobuf)
 
 gantry_library(NAME peer
-  SRCS codec.cc formation.cc hello.cc proof.cc tcp_transport.cc
+  SRCS codec.cc formation.cc hello.cc proof.cc removal.cc tcp_transport.cc
   DEPS base log io runtime net raft replog
   LINK gantry_peer_proto OpenSSL::Crypto)

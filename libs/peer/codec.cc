@@ -418,6 +418,7 @@ Result<Decoded> get(const proto::Hello& in) {
   hello.client_address = in.client_address();
   hello.http_address = in.http_address();
   hello.log_end = in.log_end();
+  hello.log_bytes = in.log_bytes();
   hello.clock_ms = in.clock_ms();
   hello.process = in.process();
   hello.file_bytes = in.file_bytes();
@@ -459,6 +460,7 @@ std::string encode(const Hello& hello) {
   out.set_client_address(hello.client_address);
   out.set_http_address(hello.http_address);
   out.set_log_end(hello.log_end);
+  out.set_log_bytes(hello.log_bytes);
   out.set_clock_ms(hello.clock_ms);
   out.set_process(hello.process);
   out.set_snapshot_pieces(hello.snapshot_pieces);

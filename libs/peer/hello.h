@@ -26,6 +26,7 @@ struct Hello {
   std::uint64_t start = 0;      // how often the sender has started
   std::uint64_t process = 0;    // random, another one at every start
   std::int64_t log_end = 0;     // at its start; a member without a group has none when it is empty
+  std::int64_t log_bytes = 0;   // how much of the log it kept when it sent this; 0: not said
   std::int64_t clock_ms = 0;    // the sender's clock when it sent this, Unix milliseconds
   bool snapshot_pieces = true;  // it takes a state snapshot in pieces
   bool formed = false;          // it belongs to a group:

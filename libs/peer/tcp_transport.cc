@@ -173,6 +173,7 @@ void TcpTransport::on_open(net::FrameChannel& channel) {
 std::string TcpTransport::own_hello() const {
   Hello hello = self_;
   hello.clock_ms = clock_.wall_ms();
+  if (callbacks_.log_bytes) hello.log_bytes = callbacks_.log_bytes();
   if (!secrets_.empty()) hello.nonce = make_nonce();
   return encode(hello);
 }

@@ -63,6 +63,7 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
     std::function<void()> peers_changed;
     // `newer` is the membership of a group that has recovered without this member.
     std::function<void(const raft::Membership& newer)> given_up{};
+    std::function<std::int64_t()> log_bytes{};  // for each hello
   };
 
   TcpTransport(runtime::Shard& shard, Callbacks callbacks, net::FrameOptions options = {},

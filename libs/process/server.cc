@@ -78,11 +78,12 @@ void Server::say_ready(const std::string& address, std::uint16_t port) const {
 
 void Server::end_after(std::chrono::seconds time) { ::alarm(static_cast<unsigned>(time.count())); }
 
-bool Server::asked_to_read_again(const sigset_t& signals) {
+Server::Asked Server::next_signal(const sigset_t& signals) {
   const int signal = wait_for_signal(signals);
-  if (signal == SIGHUP) return true;
+  if (signal == SIGHUP) return Asked::kReadAgain;
+  if (signal == SIGRTMIN) return Asked::kStartAgain;
   kLog.info("stopping signal={}", signal);
-  return false;
+  return Asked::kEnd;
 }
 
 }  // namespace gantry::process

@@ -52,17 +52,25 @@ class Server {
     const sigset_t signals = begin(loaded->config.log_level, loaded->config.log_format);
     tell(loaded->warnings);
     const std::string host = loaded->config.*address;
-    auto app = make_app(std::move(loaded->config));
-    if (const auto started = start(*app); !started) {
-      return fail(cause_of_failed_start(started.error()), started.error().message);
+    for (bool is_first = true;; is_first = false) {
+      auto app = make_app(std::move(loaded->config));
+      if (const auto started = start(*app); !started) {
+        return fail(cause_of_failed_start(started.error()), started.error().message);
+      }
+      if (is_first) say_ready(host, std::invoke(port, *app));
+      Asked asked = next_signal(signals);
+      for (; asked == Asked::kReadAgain; asked = next_signal(signals)) read_again(*app, load());
+      stop(*app);
+      if (asked == Asked::kEnd) return 0;
+      end_after(std::chrono::seconds(0));
+      loaded = load();
+      if (!loaded) return fail(Cause::kBadConfiguration, loaded.error().message);
     }
-    say_ready(host, std::invoke(port, *app));
-    while (asked_to_read_again(signals)) read_again(*app, load());
-    stop(*app);
-    return 0;
   }
 
  private:
+  enum class Asked : std::uint8_t { kEnd, kReadAgain, kStartAgain };
+
   template <class App>
   static Result<void> start(App& app) {
     int threads = App::kThreads;
@@ -99,10 +107,9 @@ class Server {
   static void tell(const config::Reread& reread);
   static void tell_not_read(const std::string& why);
   void say_ready(const std::string& address, std::uint16_t port) const;
-  // The process ends by SIGALRM then, whatever its threads do.
+  // The process ends by SIGALRM then, whatever its threads do. 0 takes that back.
   static void end_after(std::chrono::seconds time);
-  // Waits for a signal. False: the process is to end.
-  static bool asked_to_read_again(const sigset_t& signals);
+  static Asked next_signal(const sigset_t& signals);
 
   const std::string name_;
   CLI::App command_line_;

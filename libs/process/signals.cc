@@ -2,6 +2,7 @@
 #include "process/signals.h"
 
 #include <pthread.h>
+#include <unistd.h>
 
 namespace gantry::process {
 
@@ -11,6 +12,7 @@ sigset_t block_signals() {
   sigaddset(&set, SIGTERM);
   sigaddset(&set, SIGINT);
   sigaddset(&set, SIGHUP);
+  sigaddset(&set, SIGRTMIN);
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
   return set;
 }
@@ -20,5 +22,7 @@ int wait_for_signal(const sigset_t& signals) {
   sigwait(&signals, &signal);
   return signal;
 }
+
+void ask_to_start_again() { ::kill(::getpid(), SIGRTMIN); }
 
 }  // namespace gantry::process

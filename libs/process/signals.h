@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Signals that Gantry's processes act on: stop (SIGTERM, SIGINT) and read the configuration again
-// (SIGHUP). One thread takes them with sigwait(); there are no signal handlers.
+// Signals that Gantry's processes act on: stop (SIGTERM, SIGINT), read the configuration again
+// (SIGHUP), and start the server again (SIGRTMIN, from the process itself). One thread takes them
+// with sigwait(); there are no signal handlers.
 #pragma once
 
 #include <csignal>
@@ -11,5 +12,7 @@ namespace gantry::process {
 sigset_t block_signals();
 // Blocks until one of them comes, and says which.
 int wait_for_signal(const sigset_t& signals);
+// Any thread. Server::run() stops its server, and makes and starts another one.
+void ask_to_start_again();
 
 }  // namespace gantry::process

@@ -13,7 +13,8 @@ namespace gantry::runtime {
 
 class TurnHooks {
  public:
-  // Hooks that keep scheduling each other must not keep sockets and timers waiting for ever.
+  // Hooks that keep scheduling each other must not keep sockets and timers waiting for ever. This
+  // is the one exception to what Loop::schedule() promises.
   static constexpr int kRunsMax = 256;
 
   // False: it is in already.

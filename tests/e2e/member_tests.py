@@ -77,6 +77,10 @@ def by_kubectl():
     expect({f"store-{release.SET}-{i}" for i in (3, 4)} <= claims, f"the volumes of the members that left are gone: {claims}")
     with change("three members become five, by kubectl", 5, kubectl_replicas):
         pass
+    for name in release.members():
+        kept = [entry for entry in namespaced("exec", name, "-c", "broker", "--", "ls", "/var/lib/gantry").split() if ".removed-" in entry]
+        expect(len(kept) == (name[-1] in "34"), f"stores that {name} has set aside: {kept}")
+        expect(f"store.removed-{uuid_of(name)}" not in kept, f"{name} is still the member of before")
     missing = f"{release.SET}-1"
     with change("five members become three, one that stays is missing", 3, lambda count: None):
         node = pod(missing)["spec"]["nodeName"]
@@ -239,21 +243,28 @@ def api_server_away():
     """Clients outside go on through the leader Service; what they say does not come through the API server."""
     scene.end()
     with outside.place() as inside:
-        client = load.Client("Java client outside", [*inside, *client_image.java_command()], "away", load.PAUSE_MS, names=outside.name_server())
+        names = outside.name_server()
+        clients = [load.Client("recorder outside", [*inside, *client_image.recorder_here()], "away", str(load.QUEUES), consumes=False,
+                               names=names)]
         try:
-            client.wait_for_more(100)
+            clients[0].wait_for_more(1)
+            clients.append(load.Client("Java client outside", [*inside, *client_image.java_command()], "away", load.PAUSE_MS, names=names))
+            clients[1].wait_for_more(100)
             began = time.monotonic()
             kubectl_replicas(5)
             until("the new pods to be made", lambda: len(release.pods("broker")) == 5)
             with cluster.api_server_away():
                 while time.monotonic() < began + AWAY_SECONDS:
-                    client.wait_for_more(50)
+                    for client in clients:
+                        client.wait_for_more(50)
             release.BROKERS = 5
             until_members_are_pods()
-            say(f"five members {time.monotonic() - began:.0f} s after they were asked for; gaps: {client.gap_text(began)}")
-            load.wait_until_received(load.check("away", [client]), [client])
+            gaps = "; ".join(f"{client.name}: {client.gap_text(began)}" for client in clients)
+            say(f"five members {time.monotonic() - began:.0f} s after they were asked for; gaps: {gaps}")
+            load.wait_until_received(load.check("away", clients), clients)
         finally:
-            client.end()
+            for client in clients:
+                client.end()
             kubectl_replicas(3)
             release.BROKERS = 3
             until_members_are_pods()

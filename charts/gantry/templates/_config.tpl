@@ -46,6 +46,9 @@ with what only an empty store looks at.
 {{- end -}}
 {{- if .root.Values.sidecar.enabled -}}
 {{- $_ := set $own "leaderAdvertisedAddress" (include "gantry.set.leaderAddress" .) -}}
+{{- if not (hasKey .root.Values.broker.config "setRemovedStoreAside") -}}
+{{- $_ := set $own "setRemovedStoreAside" true -}}
+{{- end -}}
 {{- end -}}
 {{- if and .root.Values.external.enabled (not (include "gantry.external.found" .)) -}}
 {{- $_ := set $own "leaderExternalAddress" (include "gantry.external.address" .) -}}

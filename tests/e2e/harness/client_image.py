@@ -28,6 +28,11 @@ def java_command(class_path=None):
             "-cp", class_path or install.java_classes("java5", ["common", "v5"]), "gantry.interop.SteadyClient"]
 
 
+def recorder_here():
+    """The recorder of the image, to be run on this machine."""
+    return ["python3", "-B", str(CONTEXT / "python" / "recorder.py")]
+
+
 def build(tag):
     """Java and Go clients come from where tests/interop has them from; the recorder is ours."""
     classes, jars = install.java_classes("java5", ["common", "v5"]).split(":")

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whether the hellos of others show that a store is that of a removed member. Pure values.
+#pragma once
+
+#include <optional>
+#include <span>
+
+#include "peer/hello.h"
+
+namespace gantry::peer {
+
+// A membership without `own`, if most of its voters say that it is their newest one. The next
+// change would have needed one of them, so `own` has not joined since. The two memberships must
+// have a member in common: a set that has begun again from empty stores removes nobody.
+// `others` come from trusted peers, and were said after the speaker of `own` had started.
+std::optional<raft::Membership> membership_after_removal(const Hello& own,
+                                                         std::span<const Hello> others);
+
+}  // namespace gantry::peer
