@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The official Java client outside of the pod and Service networks, by way of NodePorts."""
+import functools
 import time
 
 from driver import install
@@ -15,6 +16,12 @@ def connects(inside, address):
     host, port = address.rsplit(":", 1)
     dial = f"exec 3<>/dev/tcp/{host}/{port}"
     return run(*inside, "timeout", "5", "bash", "-c", dial, check=False).returncode == 0
+
+
+def mqadmin_at(inside, names, *arguments, vip_channel=False):
+    return run(*inside, "java", "-XX:TieredStopAtLevel=1", "-Duser.home=/tmp", "-Drocketmq.home.dir=.", "-cp", install.jars("java5"),
+               f"-Dcom.rocketmq.sendMessageWithVIPChannel={str(vip_channel).lower()}",
+               "org.apache.rocketmq.tools.command.MQAdminStartup", *arguments, "-n", names)
 
 
 @test("external.java-client-outside-goes-on-when-the-leaders-pod-is-deleted")
@@ -44,10 +51,7 @@ def java_outside():
 def tools_outside():
     with outside.place() as inside:
         names = outside.name_server()
-
-        def mqadmin(*arguments):
-            return run(*inside, "java", "-XX:TieredStopAtLevel=1", "-Duser.home=/tmp", "-Drocketmq.home.dir=.", "-cp", install.jars("java5"),
-                       "org.apache.rocketmq.tools.command.MQAdminStartup", *arguments, "-n", names)
+        mqadmin = functools.partial(mqadmin_at, inside, names)
 
         def gantry(*arguments):
             return run(*inside, "env", f"NAMESRV_ADDR={names}", ROOT / "build/release/bin/gantry", *arguments)

@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Node ports that are given in the values, by a second release."""
+from bad_input_tests import NAMESPACE, RELEASE, installed, refused
+from external_tests import mqadmin_at
+from harness import outside, release
+from harness.load import until
+from harness.shell import kubectl
+from suite import test
+
+# Kubernetes chooses ports from the first 86 of its range only when all others are taken.
+BROKER, NAMES = 30011, 30076
+
+
+@test("bad-input.node-port-that-is-taken")
+def node_port():
+    name, port = next((service["metadata"]["name"], port["nodePort"]) for service in release.get("services")["items"]
+                      for port in service["spec"]["ports"] if "nodePort" in port)
+    refused(f"external.namesrv.nodePort={port}", expected=["for external.namesrv.nodePort", str(port), name])
+
+
+@test("external.the-port-two-below-leads-to-the-broker")
+def vip_channel():
+    """Old clients use it, and so does the dashboard, which is built on the library of mqadmin."""
+    with outside.place() as inside, installed(f"external.nodePorts={{{BROKER}}}", f"external.namesrv.nodePort={NAMES}"):
+        kubectl("--namespace", NAMESPACE, "rollout", "status", f"statefulset/{RELEASE}-gantry-broker-0", "--timeout=3m")
+        node = outside.node_address()
+
+        def status():
+            return mqadmin_at(inside, f"{node}:{NAMES}", "topicStatus", "-t", "TBW102", vip_channel=True)
+        until("an answer by the VIP channel", lambda: "broker-0" in status(), interval=1, detail=status)
