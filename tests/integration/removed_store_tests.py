@@ -38,12 +38,12 @@ def is_set_aside(context, knows_it):
     with open(log_file, "rb") as file:
         begin = file.read(100_000)
     former.start()
+    group.until("its second start", lambda: "is serving" in former.log_text().partition("is set aside")[2])
     candidate = group.until("a candidate", lambda: group.ask_leader("GET", "/v1/members")[1]["candidates"])[0]
     assert candidate["uuid"] != uuid and not candidate["formed"], candidate
     assert [path.name for path in aside(former)] == [f"{former.store.name}.removed-{uuid}"]
     with open(aside(former)[0] / "commitlog" / log_file.name, "rb") as file:
         assert file.read(len(begin)) == begin
-    group.until("its HTTP port", lambda: "is serving" in former.log_text().partition("is set aside")[2])
     group.join(former)
     group.converge()
     check_acked(former, "T", acked)
