@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "protocol/lite.h"
 #include "protocol/properties.h"
 
 namespace gantry::broker {
@@ -11,7 +12,10 @@ std::string_view lite_of(const BrokerContext& context, std::string_view topic,
                          std::string_view properties) {
   const auto* const config = context.storage.proposals().find_topic(topic);
   if (config == nullptr || !config->has_lites()) return {};
-  return protocol::find_property(properties, protocol::property::kLiteTopic).value_or("");
+  // Nobody has checked the name if the topic got lite topics while the message waited.
+  const std::string_view lite =
+      protocol::find_property(properties, protocol::property::kLiteTopic).value_or("");
+  return protocol::is_valid_lite_name(lite) ? lite : std::string_view();
 }
 
 LitePlaces::LitePlaces(BrokerContext& context) : context_(context) {

@@ -24,6 +24,10 @@ OutgoingMessage written_again(const protocol::RecordView& record) {
   return message;
 }
 
+bool properties_fit(std::string_view properties) {
+  return properties.size() + protocol::kCrcPropertyBytes <= protocol::kPropertiesBytesMax;
+}
+
 Refusal put_failure(const Error& error) {
   using protocol::ResponseCode;
   switch (error.code) {
@@ -64,9 +68,11 @@ Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
   protocol::append_property(lite_properties_, protocol::property::kLiteQueue, queue);
   protocol::append_property(lite_properties_, protocol::property::kLiteOffset,
                             std::to_string(place.offset.v));
+  const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
+  // The topic got lite topics meanwhile. A refusal would hold up all messages that wait behind it.
+  if (has_waited && !properties_fit(lite_properties_)) return append(message);
   message.properties = lite_properties_;
-  if (std::holds_alternative<std::monostate>(message.step) &&
-      place.previous != state::LiteMessage::kNoPrevious) {
+  if (!has_waited && place.previous != state::LiteMessage::kNoPrevious) {
     message.step = storage::LiteLink{place.previous};
   }
   auto appended = append(message);
@@ -89,7 +95,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
   fields.body = message.body;
   fields.properties = message.properties;
   fields.store_host = context_.store_host;
-  if (message.properties.size() + protocol::kCrcPropertyBytes > protocol::kPropertiesBytesMax) {
+  if (!properties_fit(message.properties)) {
     ++context_.stats.put_failed;
     return make_error(ErrorCode::kInvalidArgument, "properties are longer than 32767 bytes");
   }

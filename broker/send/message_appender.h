@@ -37,6 +37,8 @@ struct OutgoingMessage {
 // step. The views are the record's, which must not be in the log.
 OutgoingMessage written_again(const protocol::RecordView& record);
 
+bool properties_fit(std::string_view properties);  // into a record
+
 struct Appended {
   LogPosition position;
   LogPosition end;

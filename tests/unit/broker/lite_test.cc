@@ -157,6 +157,27 @@ TEST_F(LiteTest, DelayedMessagesAndTransactionsReachTheirLiteTopic) {
   EXPECT_THAT(popped(), ElementsAre("late", "3"));
 }
 
+// Nothing was checked of such a message when it came.
+TEST_F(LiteTest, ATopicThatGetsLiteTopicsWhileMessagesWaitHoldsUpNoOthers) {
+  rig_.config.mapped_file_size_commit_log = 1 << 20;
+  rig_.start();
+  rig_.create_topic("P", 2);
+  rig_.create_topic("Other");
+  const std::string delay =
+      "DELAY\x01"
+      "5\x02";
+  send(std::string(17'000, 'n'), "its name is too long", delay);
+  send(std::string(64, 'n'), "it has no room",
+       delay + "long\x01" + std::string(32'520, 'x') + "\x02");
+  rig_.send("Other", "behind", delay);
+  ASSERT_EQ(rig_.call(RequestCode::kDeleteTopicInBroker, {{"topic", "P"}}).code, 0);
+  rig_.stop();
+  start();
+  rig_.clock.move(61s);
+  rig_.restart();  // or it would sleep for the real minute
+  EXPECT_TRUE(rig_.eventually([&] { return !BrokerRig::bodies(rig_.pull("Other")).empty(); }));
+}
+
 TEST_F(LiteTest, AnExclusiveSubscriptionGoesToWhoeverCameLast) {
   start(R"(,"+lite.sub.model":"Exclusive")");
   EXPECT_EQ(say(LiteAction::kAdd, {"a"}, "c1"), 0);
