@@ -38,25 +38,27 @@ struct Asked {
 Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "there is no new message"}; }
 
 // Counts the messages that are taken out of an answer. If all are, the call looks for others, but
-// only after these are finished: the same attempt would get them again. If finishing one fails, it
-// comes here again later.
+// only after these are finished: the same attempt would get them again. If finishing one fails, so
+// does the call, and the client pauses before its next one.
 class LeftOut {
  public:
   WhenDone add() {
     ++state_->open;
-    return [state = state_](const auto&) {
-      if (--state->open == 0 && state->then) state->then();
+    return [state = state_](std::optional<Refusal> refusal) {
+      if (refusal) state->refusal = std::move(refusal);
+      if (--state->open == 0 && state->then) state->then(state->refusal);
     };
   }
-  void when_finished(std::function<void()> then) {
-    if (state_->open == 0) return then();
+  void when_finished(WhenDone then) {
+    if (state_->open == 0) return then(state_->refusal);
     state_->then = std::move(then);
   }
 
  private:
   struct State {
     int open = 0;
-    std::function<void()> then;
+    std::optional<Refusal> refusal;
+    WhenDone then;
   };
   std::shared_ptr<State> state_ = std::make_shared<State>();
 };
@@ -125,7 +127,10 @@ void answer(Service& service, const CallPtr& call, Asked asked, const PopAnswer&
   LeftOut left_out;
   if (append_messages(service.context, asked, *popped.batch, frames, left_out) == 0) {
     return left_out.when_finished(
-        service.guard([&service, call] { service.relay.again(call, nothing_there()); }));
+        service.guard([&service, call](const std::optional<Refusal>& refusal) {
+          if (refusal && service.context.storage.accepting()) return service.fail(call, *refusal);
+          service.relay.again(call, nothing_there());
+        }));
   }
   set(*response.mutable_delivered(), service.context.clock.wall_ms());
   append_frame(frames, response);

@@ -55,7 +55,7 @@ void PopLeftovers::visit_old(LogPosition limit, std::int64_t span, Visit&& visit
       const auto entry = queue->at(offset);
       if (!entry || entry->blank()) continue;
       if (!far_behind && entry->position >= limit) return;
-      go_on = visit(Leftover{of, {offset, lease.popped_ms}, entry->position});
+      go_on = visit(Leftover{of, offset, entry->position});
     }
   };
   context_.storage.state().pops().tree().for_each(
@@ -108,7 +108,8 @@ void PopLeftovers::move(std::vector<Leftover> left, std::move_only_function<void
   GivenBack message{.group = one.of.group,
                     .position = one.position,
                     .delay_level = kFirstLevel,
-                    .max_reconsume_times = std::numeric_limits<std::int32_t>::max()};
+                    .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
+                    .must_move = true};
   const std::string_view topic = popped_topic(one.of.topic, one.of.group);
   if (!reads_retry_topic(context_, one.of.group) && !protocol::is_retry_topic(topic)) {
     message.popped_topic = topic;
@@ -125,14 +126,25 @@ void PopLeftovers::move(std::vector<Leftover> left, std::move_only_function<void
       }));
 }
 
+const state::PopLease* PopLeftovers::lease_of(const Leftover& leftover) const {
+  const auto& [group, topic, queue_id] = leftover.of;
+  const auto* const window = context_.storage.state().pops().find(group, topic, queue_id);
+  return window == nullptr ? nullptr : window->find(leftover.offset);
+}
+
+// Whoever has it by now. If it is taken yet again meanwhile, it stays until the next round: trying
+// at once could write copies of it for ever.
 void PopLeftovers::finish(const Leftover& moved, std::vector<Leftover> left,
                           std::move_only_function<void(bool)> done) {
-  context_.pops->finish({{moved.of, {moved.delivery}}},
-                        lifetime_.guard([this, left = std::move(left), done = std::move(done)](
-                                            const std::optional<Refusal>& refusal) mutable {
-                          if (refusal) return done(false);
-                          move(std::move(left), std::move(done));
-                        }));
+  const state::PopLease* const lease = lease_of(moved);
+  if (lease == nullptr) return move(std::move(left), std::move(done));
+  context_.pops->finish(
+      {{moved.of, {{moved.offset, lease->popped_ms}}}},
+      lifetime_.guard([this, moved, left = std::move(left),
+                       done = std::move(done)](const std::optional<Refusal>& refusal) mutable {
+        if (refusal || lease_of(moved) != nullptr) return done(false);
+        move(std::move(left), std::move(done));
+      }));
 }
 
 }  // namespace gantry::broker

@@ -33,7 +33,7 @@ class PopLeftovers final : public LogUser {
  private:
   struct Leftover {
     state::QueueKey of;
-    state::PopFinish::Delivery delivery;
+    QueueOffset offset;
     LogPosition position;
   };
   // Those that lie before `limit` in the log, and those that are more than `span` messages behind
@@ -43,6 +43,7 @@ class PopLeftovers final : public LogUser {
   std::vector<Leftover> some_old(LogPosition limit, std::int64_t span) const;
   // `done`: whether all of them were moved.
   void move(std::vector<Leftover> left, std::move_only_function<void(bool)> done);
+  const state::PopLease* lease_of(const Leftover& leftover) const;  // null: it is finished
   void finish(const Leftover& moved, std::vector<Leftover> left,
               std::move_only_function<void(bool)> done);
   void move_far_behind();

@@ -24,6 +24,7 @@ constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 // A client that has given up must not get messages: nobody else would, for a while.
 constexpr std::int64_t kLookOnMs = 1000;
+constexpr std::int64_t kFetchOnMs = 10'000;  // as long as clients wait beyond their poll time
 
 // The rules for who may read what, and the filter, are those of pulls.
 PullRequest as_pull(const PopRequest& request, std::string_view expression_type,
@@ -93,9 +94,12 @@ void PopService::execute(HeldPop pop) {
   PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
   if (found.missing) {
     if (!may_stall(pop)) return;
-    return context_.storage.log().fetch(
-        found.missing->position, found.missing->size,
-        lifetime_.guard([this, pop = std::move(pop)]() mutable { execute(std::move(pop)); }));
+    if (pop.request.only_asks) return fetch(std::move(pop), *found.missing);
+    // Or the next look would begin at the same place, which may have left the memory by then.
+    return note_progress(std::move(found.gone), std::move(batch),
+                         [this, pop = std::move(pop), missing = *found.missing]() mutable {
+                           fetch(std::move(pop), missing);
+                         });
   }
   if (pop.request.only_asks) {
     // It would never get further than this: only those that take messages do.
@@ -109,26 +113,47 @@ void PopService::execute(HeldPop pop) {
       !context_.buffers->make_room(batch.records.size())) {
     return hold(std::move(pop), true);
   }
-  std::vector<state::PopStep> steps = std::move(found.gone);
-  for (const PoppedQueue& queue : batch.queues) {
-    queues_.on_its_way(queue.of, queue.take);
-    steps.push_back({queue.of, queue.take});
-  }
   if (batch.messages > 0) {
+    std::vector<state::PopStep> steps = begin_takes(std::move(found.gone), batch);
     return log_.add(std::move(steps),
                     lifetime_.guard([this, pop = std::move(pop), batch = std::move(batch)](
                                         const Result<void>& applied) mutable {
                       hand_out(std::move(pop), std::move(batch), applied);
                     }));
   }
-  // How far the filter has left everything out.
-  if (!steps.empty()) {
-    log_.add(
-        std::move(steps),
-        lifetime_.guard([this, batch = std::move(batch)](const Result<void>&) { land(batch); }));
-  }
+  note_progress(std::move(found.gone), std::move(batch), [] {});
   if (found.no_room) return answer(pop, ResponseCode::kSystemError, found.no_room->message);
   hold(std::move(pop), found.more);
+}
+
+std::vector<state::PopStep> PopService::begin_takes(std::vector<state::PopStep> steps,
+                                                    const PopBatch& batch) {
+  for (const PoppedQueue& queue : batch.queues) {
+    queues_.on_its_way(queue.of, queue.take);
+    steps.push_back({queue.of, queue.take});
+  }
+  return steps;
+}
+
+// How far the filter has left everything out.
+void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
+                               std::move_only_function<void()> done) {
+  std::vector<state::PopStep> steps = begin_takes(std::move(gone), batch);
+  if (steps.empty()) return done();
+  log_.add(std::move(steps), lifetime_.guard([this, batch = std::move(batch),
+                                              done = std::move(done)](const Result<void>&) mutable {
+    land(batch);
+    done();
+  }));
+}
+
+void PopService::fetch(HeldPop pop, const PullResult::Missing& missing) {
+  if (context_.clock.steady_us() / 1000 > pop.deadline_ms + kFetchOnMs) {
+    return answer(pop, ResponseCode::kPollingTimeout);
+  }
+  context_.storage.log().fetch(
+      missing.position, missing.size,
+      lifetime_.guard([this, pop = std::move(pop)]() mutable { execute(std::move(pop)); }));
 }
 
 void PopService::hold(HeldPop pop, bool more) {

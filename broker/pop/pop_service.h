@@ -76,6 +76,11 @@ class PopService final : private storage::CommitObserver {
 
  private:
   void execute(HeldPop pop);
+  // Adds a step for each queue of the batch.
+  std::vector<state::PopStep> begin_takes(std::vector<state::PopStep> steps, const PopBatch& batch);
+  void note_progress(std::vector<state::PopStep> gone, PopBatch batch,
+                     std::move_only_function<void()> done);
+  void fetch(HeldPop pop, const PullResult::Missing& missing);
   void hold(HeldPop pop, bool more);
   void hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied);
   void land(const PopBatch& batch);

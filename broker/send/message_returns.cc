@@ -20,6 +20,14 @@ namespace property = protocol::property;
 using protocol::ResponseCode;
 constexpr std::int32_t kFirstRetryLevel = 3;
 
+protocol::Properties without_places(protocol::Properties properties) {
+  properties.erase(property::kRealTopic);
+  properties.erase(property::kRealQueueId);
+  properties.erase(property::kLiteQueue);
+  properties.erase(property::kLiteOffset);
+  return properties;
+}
+
 // What it was when it came, and where it came from first.
 protocol::Properties properties_of(const protocol::RecordView& record) {
   const protocol::RecordFields original = protocol::fields_of(record);
@@ -30,11 +38,7 @@ protocol::Properties properties_of(const protocol::RecordView& record) {
                    protocol::message_id(record.store_host, record.position));
   }
   properties.set(property::kWait, "false");
-  properties.erase(property::kRealTopic);
-  properties.erase(property::kRealQueueId);
-  properties.erase(property::kLiteQueue);
-  properties.erase(property::kLiteOffset);
-  return properties;
+  return without_places(std::move(properties));
 }
 
 }  // namespace
@@ -114,6 +118,10 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
     target = {topic, 0};
     properties.erase(property::kDelay);
     text = properties.text();
+    if (!properties_fit(text)) {  // then it does not say where it came from
+      text = without_places(protocol::Properties::parse(protocol::fields_of(record).properties))
+                 .text();
+    }
   } else {
     const std::int32_t level = context_.storage.delay_levels().clamp(
         message.delay_level == 0 ? kFirstRetryLevel + record.reconsume_times : message.delay_level);
@@ -122,6 +130,10 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
     properties.set(property::kDelay, std::to_string(level));
     text = properties.text();
     delay(context_.storage, level, target, text);
+    if (message.must_move && !properties_fit(text)) {
+      return store({.group = message.group, .position = message.position, .delay_level = -1}, rules,
+                   record, std::move(done));
+    }
   }
   OutgoingMessage again = written_again(record);
   again.topic = target.topic;

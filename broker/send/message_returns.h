@@ -26,6 +26,8 @@ struct GivenBack {
   // it again.
   std::string popped_topic{};
   TopicCheck check{};
+  // It becomes a dead letter if its properties have no room for those of a retry.
+  bool must_move = false;
 };
 
 class MessageReturns {

@@ -259,6 +259,22 @@ TEST_F(PopTest, BeforeALogFileGoesItsMessagesMoveToTheRetryTopic) {
   EXPECT_THAT(found, ElementsAre("kept"));
 }
 
+TEST_F(PopTest, NoLengthOfPropertiesKeepsALogFile) {
+  rig_.config.mapped_file_size_commit_log = 128 << 10;
+  start();
+  rig_.send("T", "long", "long\x01" + std::string(32'600, 'x') + "\x02");
+  EXPECT_THAT(popped(), ElementsAre("long"));
+  for (LogPosition at; at.v < 3 * (128 << 10);)
+    at = rig_.send("T", std::string(4000, 'x')).position;
+  rig_.clock.move(100h);
+  EXPECT_EQ(rig_.call(RequestCode::kDeleteExpiredCommitLog).code, 0);
+  ASSERT_TRUE(rig_.eventually([&] {
+    const auto answer = rig_.call(RequestCode::kGetMinOffset, {{"topic", "T"}, {"queueId", "0"}});
+    return answer.find("offset") != "0";
+  }));
+  EXPECT_THAT(BrokerRig::bodies(rig_.pull("%DLQ%G")), ElementsAre("long"));
+}
+
 TEST_F(PopTest, APeekPassesAQueueWhoseMessagesAreDeleted) {
   rig_.start();
   rig_.create_topic("T", 2);
