@@ -16,7 +16,8 @@ class Forwarder:
         self.address = f"{host}:{self.port}"
         self.listener = socket.create_server((host, self.port))
         context.processes.append(self)
-        threading.Thread(target=self._accept, daemon=True).start()
+        self.acceptor = threading.Thread(target=self._accept, daemon=True)
+        self.acceptor.start()
 
     def _accept(self):
         with contextlib.suppress(OSError):  # closed: the end of the test
@@ -45,4 +46,8 @@ class Forwarder:
                 end.shutdown(socket.SHUT_RDWR)
 
     def kill(self):
+        """The thread ends first. Left in accept(), it could get the connections of the next socket with that descriptor."""
+        with contextlib.suppress(OSError):
+            self.listener.shutdown(socket.SHUT_RDWR)
+        self.acceptor.join()
         self.listener.close()
