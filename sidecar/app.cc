@@ -223,9 +223,8 @@ void SidecarApp::Impl::stop() {
   stopping_ = true;
   events_->request_stop();
   const milliseconds timeout(config_.stop_timeout_ms);
-  const std::int64_t looks = labels_->status().looks;
-  labels_->look_now();
-  const auto looked = [looks](const LabelStatus& s) { return s.looks > looks || s.lost; };
+  const std::int64_t asked = labels_->look_now();
+  const auto looked = [asked](const LabelStatus& s) { return s.last_look >= asked || s.lost; };
   labels_->wait_until(looked, std::min(timeout, kLastChangeMax));
   const auto pod_stays = [](const LabelStatus& s) { return s.lost || s.deleting == false; };
   const LabelStatus now = labels_->status();

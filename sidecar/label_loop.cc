@@ -83,10 +83,11 @@ void LabelLoop::want(std::optional<bool> leads, std::int64_t term) {
   wake();
 }
 
-void LabelLoop::look_now() {
+std::int64_t LabelLoop::look_now() {
   const std::lock_guard lock(mutex_);
   look_ = true;
   wake();
+  return ++looks_asked_;
 }
 
 // Under the mutex. A step under way ends its pauses: it is about something older.
@@ -120,6 +121,7 @@ void LabelLoop::take_step(Lock& lock) {
   const std::int64_t term = status_.term;
   const std::int64_t now = system_clock().steady_us();
   const bool look = std::exchange(look_, false) || now >= look_at_us_;
+  const std::int64_t asked = looks_asked_;
   const std::stop_token stop = newer_.get_token();
   lock.unlock();
 
@@ -135,7 +137,7 @@ void LabelLoop::take_step(Lock& lock) {
   lock.lock();
   // What was asked for in vain is still asked for.
   if (look && !looked && step.result == StepResult::kFailed) look_ = true;
-  if (looked) ++status_.looks;
+  if (looked) status_.last_look = asked;
   status_.in_step =
       step.result == StepResult::kInStep && status_.leads == leads && status_.term == term;
   status_.lost = step.result == StepResult::kLost;

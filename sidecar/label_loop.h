@@ -34,7 +34,7 @@ struct LabelStatus {
   std::optional<bool> deleting{};  // the pod is being deleted
   std::string uid{};
   std::string obstacle{"not looked at the pod yet"};
-  std::int64_t looks = 0;  // at the real pod, without a failure
+  std::int64_t last_look = 0;  // see look_now()
 };
 
 class LabelLoop {
@@ -51,7 +51,9 @@ class LabelLoop {
 
   // Any thread.
   void want(std::optional<bool> leads, std::int64_t term);
-  void look_now();
+  // Returns what `last_look` will reach when the real pod has been seen. A look that is under way
+  // does not count, because it may show the pod as it was before.
+  std::int64_t look_now();
   LabelStatus status() const;
   // False: the status was not like that within `timeout`.
   bool wait_until(const std::function<bool(const LabelStatus&)>& condition,
@@ -84,6 +86,7 @@ class LabelLoop {
   std::condition_variable changed_;
   LabelStatus status_;      // guarded by mutex_, as are the others
   std::stop_source newer_;  // stops a step that works on what is not wanted any more
+  std::int64_t looks_asked_ = 0;
   bool woken_ = false, look_ = false, stopping_ = false;
   std::thread thread_;
 };
