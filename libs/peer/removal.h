@@ -11,7 +11,9 @@ namespace gantry::peer {
 
 // A membership without `own`, if most of its voters say that it is their newest one. The next
 // change would have needed one of them, so `own` has not joined since. The two memberships must
-// have a member in common: a set that has begun again from empty stores removes nobody.
+// have a member in common, or most of the earlier voters must have been replaced at their
+// addresses: a set that has begun again from empty stores must not push aside one that could still
+// elect a leader.
 // `others` come from trusted peers, and were said after the speaker of `own` had started.
 std::optional<raft::Membership> membership_after_removal(const Hello& own,
                                                          std::span<const Hello> others);

@@ -27,6 +27,10 @@ def one_removed(context, *settings, knows_it):
     return group, former, uuid, load.acked
 
 
+def candidates(group):
+    return group.ask_leader("GET", "/v1/members")[1]["candidates"]
+
+
 def aside(former):
     return sorted(former.store.parent.glob(former.store.name + ".removed-*"))
 
@@ -39,7 +43,7 @@ def is_set_aside(context, knows_it):
         begin = file.read(100_000)
     former.start()
     group.until("its second start", lambda: "is serving" in former.log_text().partition("is set aside")[2])
-    candidate = group.until("a candidate", lambda: group.ask_leader("GET", "/v1/members")[1]["candidates"])[0]
+    candidate = group.until("a candidate", lambda: candidates(group))[0]
     assert candidate["uuid"] != uuid and not candidate["formed"], candidate
     assert [path.name for path in aside(former)] == [f"{former.store.name}.removed-{uuid}"]
     with open(aside(former)[0] / "commitlog" / log_file.name, "rb") as file:
@@ -70,7 +74,7 @@ def cannot_be_renamed(context):
     (former.store.parent / f"{former.store.name}.removed-{uuid}" / "in-the-way").mkdir(parents=True)
     former.start()
     group.until("its second start", lambda: "is serving" in former.log_text().partition("can only join as it is")[2])
-    assert group.until("a candidate", lambda: group.ask_leader("GET", "/v1/members")[1]["candidates"])[0]["uuid"] == uuid
+    assert group.until("a candidate", lambda: candidates(group))[0]["uuid"] == uuid
     group.join(former)
     group.converge()
     check_acked(former, "T", acked)
@@ -84,7 +88,7 @@ def no_room(context):
         former.store = shutil.copytree(former.store, disk.path / "store")
         (disk.path / "ballast").write_bytes(bytes(max(0, (36 << 20) - shutil.disk_usage(disk.path).used)))
         former.start()
-        assert group.until("a candidate", lambda: group.ask_leader("GET", "/v1/members")[1]["candidates"])[0]["uuid"] == uuid
+        assert group.until("a candidate", lambda: candidates(group))[0]["uuid"] == uuid
         assert "diskMaxUsedSpaceRatio" in former.log_text() and not aside(former)
         group.join(former)
         group.converge()
@@ -101,3 +105,25 @@ def no_way_back(context):
     former.start()
     group.until("the reason", lambda: "raftInitialMembers names no member" in former.log_text())
     assert group.uuid(former) == uuid and not aside(former)
+
+
+@test("members.the-store-of-a-removed-member-after-all-other-disks-were-lost")
+def all_others_replaced(context):
+    (context.work / "secret").write_text("a-secret-of-enough-characters\n")
+    group, former, uuid, acked = one_removed(context, f"raftSecretFile={context.work}/secret", knows_it=False)
+    group.add_empty().start()
+    group.join(group.members[-1])
+    for member in [member for member in group.members[:3] if member is not former]:
+        lost = group.uuid(member)
+        member.kill()
+        shutil.rmtree(member.store)
+        member.start()
+        assert group.ask_leader("PUT", "/v1/members", {"uuid": group.until("its uuid", lambda: candidates(group))[0]["uuid"]})[0] == 200
+        group.remove(lost)
+        group.join(member)
+    former.start()
+    group.until("its second start", lambda: "is serving" in former.log_text().partition("is set aside")[2])
+    assert [path.name for path in aside(former)] == [f"{former.store.name}.removed-{uuid}"]
+    group.join(former)
+    group.converge()
+    check_acked(former, "T", acked)

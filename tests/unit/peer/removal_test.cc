@@ -17,7 +17,7 @@ Hello hello(char speaker, std::string_view members) {
   said.formed = !members.empty();
   for (const char name : members) {
     said.membership.put({.id = std::string(1, static_cast<char>(std::tolower(name))),
-                         .address = "somewhere:1",
+                         .address = "pod-" + std::to_string(said.membership.members.size()) + ":1",
                          .number = said.membership.free_number(),
                          .voter = std::islower(name) != 0});
   }
@@ -45,6 +45,10 @@ TEST(Removal, AMinorityMayBeBehind) {
 
 TEST(Removal, ALearnerThatHasNotReachedItsOwnEntryStays) {
   EXPECT_FALSE(removed(hello('d', "abc"), {hello('a', "abcD"), hello('b', "abcD")}));
+}
+
+TEST(Removal, AllThatItKnewMayHaveBeenReplaced) {
+  EXPECT_TRUE(removed(hello('e', "abcde"), {hello('x', "xyz"), hello('y', "xyz")}));
 }
 
 TEST(Removal, AnotherSetRemovesNobody) {
