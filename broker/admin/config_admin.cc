@@ -123,7 +123,7 @@ void update_config(BrokerContext& context, std::vector<config::Entry> entries, W
   if (!outcome) return done(std::unexpected(std::move(outcome).error()));
   if (outcome->accepted.empty()) return done(remark_of(*outcome, {}));
   context.config_file.store(
-      std::move(outcome->accepted),
+      std::move(outcome->accepted), config::ports_of(context.config),
       [&context, entries = std::move(entries), done = std::move(done)](
           const Result<void>& stored) mutable { done(finish_update(context, entries, stored)); });
 }

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/admin/config_file.h"
 
+#include <fcntl.h>
 #include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include <cerrno>
 #include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "config/changes.h"
+#include "net/free_port.h"
 
 namespace gantry::broker {
 namespace {
@@ -20,21 +26,38 @@ std::string without_links(const std::string& path) {
   return failed ? path : real.string();
 }
 
-// The file may hold passwords. Its replacement gets its permissions while it is still empty.
-Result<void> prepare_replacement(io::FileSystem& files, const std::string& path) {
+// The file may hold passwords, so its replacement never has wider permissions. One that was left
+// behind may be open in another process.
+Result<void> prepare_replacement(const std::string& path) {
   const std::string temporary = path + std::string(io::kTemporarySuffix);
-  GANTRY_TRY(files.open(temporary, io::OpenMode::kCreate));
-  std::error_code failed;
-  const auto wanted = std::filesystem::status(path, failed).permissions();
-  if (!failed) {
-    std::filesystem::permissions(temporary, wanted | std::filesystem::perms::owner_write, failed);
+  ::unlink(temporary.c_str());
+  const int file = ::open(temporary.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, S_IWUSR);
+  struct stat old{};
+  const bool is_ready = file >= 0 && ::stat(path.c_str(), &old) == 0 &&
+                        ::fchmod(file, (old.st_mode & ACCESSPERMS) | S_IWUSR) == 0;
+  const std::error_code error(errno, std::generic_category());
+  if (file >= 0) ::close(file);
+  if (is_ready) return {};
+  return make_error(ErrorCode::kIo, fmt::format("{}: {}", temporary, error.message()));
+}
+
+Result<void> check_next_start(const config::Inputs& inputs, const std::string& before,
+                              const std::string& after,
+                              const std::vector<config::NamedPort>& held) {
+  auto ports = config::check_broker_file(inputs, after);
+  if (!ports) return make_error(ErrorCode::kInvalidArgument, ports.error().message);
+  if (const auto earlier = config::check_broker_file(inputs, before)) {
+    ports = config::added_ports(*earlier, *std::move(ports));
   }
-  if (!failed) return {};
-  return make_error(ErrorCode::kIo, fmt::format("{}: {}", temporary, failed.message()));
+  for (const auto& [key, address, port] : config::added_ports(held, *std::move(ports))) {
+    GANTRY_TRY(net::check_port_is_free(key, address, port));
+  }
+  return {};
 }
 
 Result<void> edit(io::FileSystem& files, const config::Inputs& inputs,
-                  const std::vector<config::Entry>& entries) {
+                  const std::vector<config::Entry>& entries,
+                  const std::vector<config::NamedPort>& held) {
   const std::string& path = inputs.file;
   const std::string target = without_links(path);
   auto text = io::read_file(files, target, kFileBytesMax);
@@ -48,10 +71,8 @@ Result<void> edit(io::FileSystem& files, const config::Inputs& inputs,
     text = std::move(edited);
   }
   if (*text == before) return {};
-  if (const auto starts = config::check_broker_file(inputs, *text); !starts) {
-    return make_error(ErrorCode::kInvalidArgument, starts.error().message);
-  }
-  GANTRY_TRY(prepare_replacement(files, target));
+  GANTRY_TRY(check_next_start(inputs, before, *text, held));
+  GANTRY_TRY(prepare_replacement(target));
   return io::write_file_atomically(files, target, *text);
 }
 
@@ -62,18 +83,19 @@ ConfigFile::ConfigFile(io::FileSystem& files, runtime::Loop& loop, config::Input
 
 ConfigFile::~ConfigFile() { lifetime_.end(); }
 
-void ConfigFile::store(std::vector<config::Entry> entries, Done done) {
+void ConfigFile::store(std::vector<config::Entry> entries, std::vector<config::NamedPort> held,
+                       Done done) {
   if (inputs_.file.empty()) {
     return done(make_error(ErrorCode::kUnavailable, "the broker was started without --config"));
   }
   if (!worker_) worker_ = loop_.make_worker("config-file");
-  worker_->post(
-      [this, entries = std::move(entries), done = lifetime_.guard(std::move(done))]() mutable {
-        auto result = edit(files_, inputs_, entries);
-        loop_.post([done = std::move(done), result = std::move(result)]() mutable {
-          done(std::move(result));
-        });
-      });
+  worker_->post([this, entries = std::move(entries), held = std::move(held),
+                 done = lifetime_.guard(std::move(done))]() mutable {
+    auto result = edit(files_, inputs_, entries, held);
+    loop_.post([done = std::move(done), result = std::move(result)]() mutable {
+      done(std::move(result));
+    });
+  });
 }
 
 }  // namespace gantry::broker

@@ -12,6 +12,7 @@
 #include "base/lifetime.h"
 #include "base/result.h"
 #include "config/load.h"
+#include "config/ports.h"
 #include "config/source.h"
 #include "io/file_system.h"
 #include "runtime/loop.h"
@@ -32,7 +33,8 @@ class ConfigFile {
   // All of them or none, in the order of the calls; the old or the new file, never a mixture.
   // Errors: kInvalidArgument when the broker would not start with the file that comes of it,
   // kUnavailable without a file, kUnsupported (the file's layout), those of the disk.
-  void store(std::vector<config::Entry> entries, Done done);
+  // `held`: the ports of the running broker. Any other port that the change brings must be free.
+  void store(std::vector<config::Entry> entries, std::vector<config::NamedPort> held, Done done);
 
  private:
   io::FileSystem& files_;

@@ -100,22 +100,14 @@ void check_names(const BrokerConfig& config, std::vector<std::string>& errors) {
   }
 }
 
+constexpr int kFastPortBelow = 2;
+
 void check_ports(const BrokerConfig& config, std::vector<std::string>& errors) {
-  constexpr int kFastPortBelow = 2;
-  const int fast_port = config.listen_port == 0 ? 0 : config.listen_port - kFastPortBelow;
-  if (fast_port < 0 || (config.listen_port != 0 && fast_port == 0)) {
+  if (config.listen_port != 0 && config.listen_port <= kFastPortBelow) {
     errors.push_back("listenPort must be 0 or at least 3: the fast port is two below it");
     return;
   }
-  check_ports_differ(std::to_array<NamedPort>(
-                         {{"listenPort", config.listen_port},
-                          {"the fast port (listenPort - 2)", fast_port},
-                          {"raftListenPort", config.raft_listen_port},
-                          {"grpcServerPort", std::max(config.grpc_server_port, 0)},
-                          {"grpcAdminServerPort",
-                           config.grpc_admin_server_enable ? config.grpc_admin_server_port : 0},
-                          {"httpPort", config.http_port}}),
-                     errors);
+  check_ports_differ(ports_of(config), errors);
 }
 
 // brokerRole means nothing where members elect their leader; what its owner expects is said.
@@ -224,10 +216,22 @@ Result<Loaded<BrokerConfig>> load_broker_config(const Inputs& inputs, const Host
   return load(inputs, entries_of(inputs), host);
 }
 
-Result<void> check_broker_file(const Inputs& inputs, std::string_view text) {
+Result<std::vector<NamedPort>> check_broker_file(const Inputs& inputs, std::string_view text) {
   const auto loaded = load(inputs, parse_entries(inputs.file, text), detect_host());
   if (!loaded) return std::unexpected(loaded.error());
-  return {};
+  return ports_of(loaded->config);
+}
+
+std::vector<NamedPort> ports_of(const BrokerConfig& config) {
+  const std::string& address = config.bind_address;
+  return {
+      {"listenPort", address, config.listen_port},
+      {"the fast port (listenPort - 2)", address, std::max(config.listen_port - kFastPortBelow, 0)},
+      {"raftListenPort", address, config.raft_listen_port},
+      {"grpcServerPort", address, std::max(config.grpc_server_port, 0)},
+      {"grpcAdminServerPort", address,
+       config.grpc_admin_server_enable ? config.grpc_admin_server_port : 0},
+      {"httpPort", config.http_address, config.http_port}};
 }
 
 std::string to_properties_text(const BrokerConfig& config) {

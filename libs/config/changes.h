@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "config/load.h"
+#include "config/ports.h"
 #include "config/source.h"
 
 namespace gantry::config {
@@ -33,8 +34,11 @@ struct Reread {
 Reread take_over(BrokerConfig& running, const BrokerConfig& read);
 Reread take_over(NamesrvConfig& running, const NamesrvConfig& read);
 
-// What a start would say if the file of `inputs` held `text`.
-Result<void> check_broker_file(const Inputs& inputs, std::string_view text);
+// With the values that wait for the next start.
+NamesrvConfig at_next_start(const NamesrvConfig& config);
+
+// The ports that a start would open if the file of `inputs` held `text`, or why it would fail.
+Result<std::vector<NamedPort>> check_broker_file(const Inputs& inputs, std::string_view text);
 
 // Whether somebody has chosen a value for `key`, in the file or on the command line.
 bool is_given(const Inputs& inputs, std::string_view key);

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "config/ports.h"
+
 namespace gantry::config {
 
 // "host:port", "1.2.3.4:9876" or "[::1]:9876" with a port from 1 to 65535.
@@ -20,11 +22,6 @@ bool is_plain_name(std::string_view text);
 
 // Replaces `${user.home}` at the beginning of `path`; an empty path becomes `otherwise` first.
 void fill_path(std::string& path, std::string_view otherwise, std::string_view home);
-
-struct NamedPort {
-  std::string_view key;
-  int port;  // 0: not in use or chosen by the system
-};
 
 // One error for each pair of ports that are equal.
 void check_ports_differ(std::span<const NamedPort> ports, std::vector<std::string>& errors);

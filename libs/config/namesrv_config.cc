@@ -35,10 +35,7 @@ void check_namesrv(NamesrvConfig& config, std::vector<std::string>& errors,
         "authenticationEnabled=true needs innerClientAuthenticationCredentials: no broker could "
         "register");
   }
-  check_ports_differ(std::to_array<NamedPort>({{"listenPort", config.listen_port},
-                                               {"externalListenPort", config.external_listen_port},
-                                               {"httpPort", config.http_port}}),
-                     errors);
+  check_ports_differ(ports_of(config), errors);
 }
 
 }  // namespace
@@ -67,6 +64,16 @@ Result<Updated> update(NamesrvConfig& config, std::string_view key, std::string_
   const auto updated = update(config, std::span(&entry, 1));
   if (!updated) return std::unexpected(updated.error());
   return updated->front();
+}
+
+std::vector<NamedPort> ports_of(const NamesrvConfig& config) {
+  return {{"listenPort", config.bind_address, config.listen_port},
+          {"externalListenPort", config.bind_address, config.external_listen_port},
+          {"httpPort", config.http_address, config.http_port}};
+}
+
+NamesrvConfig at_next_start(const NamesrvConfig& config) {
+  return next_start_of(namesrv_program(), config);
 }
 
 Reread take_over(NamesrvConfig& running, const NamesrvConfig& read) {

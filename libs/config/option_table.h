@@ -259,19 +259,25 @@ std::string properties_text_of(const Program<Config>& program, const Config& con
   return out;
 }
 
+// With the values that wait for the next start.
+template <class Config>
+Config next_start_of(const Program<Config>& program, const Config& config) {
+  Config next = config;
+  for (const auto& [key, value] : config.kept) {
+    const auto* option = program.find(key);
+    if (option == nullptr) continue;
+    auto waiting = parse_option(option->spec, value);
+    if (waiting) option->set(next, option->spec, std::move(*waiting));
+  }
+  return next;
+}
+
 // Changes several keys of a running program.
 template <class Config>
 class Updater {
  public:
   Updater(const Program<Config>& program, const Config& config)
-      : program_(program), now_(config), next_start_(config) {
-    for (const auto& [key, value] : config.kept) {
-      const auto* option = program_.find(key);
-      if (option == nullptr) continue;
-      auto waiting = parse_option(option->spec, value);
-      if (waiting) option->set(next_start_, option->spec, std::move(*waiting));
-    }
-  }
+      : program_(program), now_(config), next_start_(next_start_of(program, config)) {}
 
   Result<Updated> change(const Entry& entry) {
     if (std::ranges::find(now_.config_black_list, entry.key) != now_.config_black_list.end()) {

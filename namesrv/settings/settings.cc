@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "config/source.h"
+#include "net/free_port.h"
 
 namespace gantry::namesrv {
 namespace {
@@ -35,7 +36,17 @@ Error unknown_key(const std::string& key) {
   return Error{ErrorCode::kInvalidArgument, std::move(text)};
 }
 
+Result<void> check_new_ports(const config::NamesrvConfig& config,
+                             const std::vector<config::NamedPort>& earlier) {
+  const auto next = config::added_ports(earlier, config::ports_of(config::at_next_start(config)));
+  for (const auto& [key, address, port] : config::added_ports(config::ports_of(config), next)) {
+    GANTRY_TRY(net::check_port_is_free(key, address, port));
+  }
+  return {};
+}
+
 Result<void> apply(config::NamesrvConfig& config, const std::vector<SettingChange>& changes) {
+  const auto earlier = config::ports_of(config::at_next_start(config));
   const auto updated = config::update(config, changes);
   if (!updated) return std::unexpected(updated.error());
   for (std::size_t i = 0; i < changes.size(); ++i) {
@@ -50,7 +61,7 @@ Result<void> apply(config::NamesrvConfig& config, const std::vector<SettingChang
         return make_error(ErrorCode::kConflict, "Can not update config in black list.");
     }
   }
-  return {};
+  return check_new_ports(config, earlier);
 }
 
 }  // namespace

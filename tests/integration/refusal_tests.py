@@ -93,6 +93,21 @@ def namesrv_changes(context):
             assert answer.code == 1 and bad.split("=")[0] in answer.remark, (bad, answer)
 
 
+@test("refuse.a-port-that-is-taken")
+def taken_port(context):
+    broker, path = context.broker_with_file("")
+    broker.start()
+    with broker.connect() as c, contextlib.closing(remoting.Connection(NameServer(context).address, 20)) as names:
+        for server, code, key in ((c, 25, "grpcAdminServerEnable=true\ngrpcAdminServerPort"), (names, 318, "externalListenPort")):
+            with socket.create_server(("0.0.0.0", 0)) as other:
+                port = other.getsockname()[1]
+                change = f"{key}={port}\n".encode()
+                answer = server.call(code, body=change)
+                assert answer.code == 1 and f"{key.split()[-1]}: cannot listen on" in answer.remark, answer
+            assert str(port) not in path.read_text()
+            assert server.call(code, body=change).code == 0, "now it is free"
+
+
 @test("refuse.to-rewrite-a-file-with-the-passwords-of-a-nameserver")
 def passwords_stay(context):
     path = context.work / "namesrv.conf"

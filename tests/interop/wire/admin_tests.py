@@ -280,6 +280,32 @@ def group_config(context):
         check(group not in table, "gone")
 
 
+@test("config.pages-of-groups-have-their-own-read-bans", alone=True)
+def read_bans_in_pages(context):
+    group, topic = context.group(), context.topic()
+    with context.to_broker() as broker:
+        equal(broker.call(353, {"group": group, "topic": topic, "readable": "false"}).code, 0, "ban")
+        whole = remoting.lenient_json(broker.call(201, {}).body)
+        names = []
+        for first in range(0, len(whole["subscriptionGroupTable"]), 5):
+            asked = {"groupSeq": str(first), "maxGroupNum": "5", "dataVersion": json.dumps(whole["dataVersion"])}
+            page = remoting.lenient_json(broker.call(201, asked).body)
+            equal(group in page["forbiddenTable"], group in page["subscriptionGroupTable"], "the ban is on the page")
+            names += page["subscriptionGroupTable"]
+        check(group in names, "the group is listed")
+
+
+@test("config.an-address-that-the-machine-lacks", alone=True)
+def foreign_address(context):
+    """Differs on purpose (ADR 0033): RocketMQ stores it, and then does not start again."""
+    for connect, change, show in ((context.to_broker, 25, 26), (context.to_namesrv, 318, 319)):
+        with connect() as server:
+            before = next(line for line in server.call(show, {}).body.splitlines() if line.startswith(b"bindAddress="))
+            code = server.call(change, {}, b"bindAddress=192.0.2.1").code
+            equal(server.call(change, {}, before).code, 0, "the value that it had")
+            equal(code, 0 if context.target == "apache" else 1, f"the answer to code {change}")
+
+
 @test("config.broker")
 def broker_config(context):
     with context.to_broker() as broker:
