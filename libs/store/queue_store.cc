@@ -302,7 +302,10 @@ Result<void> QueueStore::remove_topic(std::string_view topic) {
   if (it == topics_.end()) return {};
   const std::string directory = directory_ + "/" + std::string(topic);
   if (it->second.by_id.size() > kRemovedAtOnceMax) {
-    ignore_result(move_to_trash(directory), "what is still there is deleted below");
+    if (const auto moved = move_to_trash(directory); !moved) {
+      kLog.warn("the queues of {} are deleted at once, and clients wait meanwhile: {}", topic,
+                moved.error().message);
+    }
   }
   Result<void> first_error;
   bool empty = true;
