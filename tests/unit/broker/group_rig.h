@@ -62,7 +62,8 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
     std::filesystem::remove_all(directory_);
   }
 
-  config::BrokerConfig config;  // before start_…()
+  config::BrokerConfig config;                                         // before start_…()
+  std::chrono::milliseconds election_timeout = std::chrono::hours(1);  // likewise
   SteppedClock clock;
   runtime::Shard shard;
 
@@ -94,6 +95,21 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
       ASSERT_TRUE(formed) << formed.error().message;
     });
   }
+  // After start_alone(): 'b' becomes a voter that confirms every append, and never takes over.
+  void add_obliging_voter() {
+    run([this] { confirms_appends_ = true; });
+    for (const bool votes : {false, true}) {
+      std::promise<Result<void>> changed;
+      run([&] {
+        raft::Membership next = storage_->replica().core().membership();
+        next.put({member('b'), "b.test:1", 2, votes});
+        storage_->replica().change_membership(
+            next, [&](Result<void> done) { changed.set_value(std::move(done)); });
+      });
+      const auto done = changed.get_future().get();
+      ASSERT_TRUE(done) << done.error().message;
+    }
+  }
   static raft::MemberId member(char digit) { return raft::MemberId(32, digit); }
 
   // `leader` leads `term` / nobody leads it yet, as another member knows.
@@ -109,11 +125,9 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
  private:
   void start() {
     run([this] {
-      storage_ = std::make_unique<storage::Storage>(shard, io::posix_file_system(), config, clock,
-                                                    nullptr, [](replog::ReplicaOptions& options) {
-                                                      options.election_timeout =
-                                                          std::chrono::hours(1);
-                                                    });
+      storage_ = std::make_unique<storage::Storage>(
+          shard, io::posix_file_system(), config, clock, nullptr,
+          [this](replog::ReplicaOptions& options) { options.election_timeout = election_timeout; });
       const auto opened = storage_->open();
       ASSERT_TRUE(opened) << opened.error().message;
       storage_->add_role_observer(*this);
@@ -142,7 +156,16 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
   void on_group_changed() override {
     if (group_changed) group_changed();
   }
-  void send(const raft::Member&, const raft::Message&, std::span<const io::Slice>) override {}
+  void send(const raft::Member&, const raft::Message& sent, std::span<const io::Slice>) override {
+    const auto* const append = std::get_if<raft::Append>(&sent.body);
+    if (!confirms_appends_ || append == nullptr) return;
+    raft::Message answer{sent.to,   sent.from,
+                         sent.term, 1,
+                         0,         raft::AppendAnswer{append->to, append->to, append->to}};
+    shard.post([this, answer = std::move(answer)]() mutable {
+      if (storage_) storage_->replica().receive(std::move(answer), {});
+    });
+  }
   std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
 
   std::filesystem::path directory_;
@@ -152,6 +175,7 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
   std::unique_ptr<storage::Storage> storage_;
   std::unique_ptr<BrokerContext> context_;
   std::promise<void> leads_;
+  bool confirms_appends_ = false;
 };
 
 }  // namespace gantry::broker::test

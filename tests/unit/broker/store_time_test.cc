@@ -178,6 +178,31 @@ TEST_F(StoreTimeTest, AClockThatWasYearsAheadIsNotAwaited) {
 }
 
 // Members of earlier releases go by their wall clocks.
+// A leader that hands over writes nothing, not even a step of the clock.
+TEST(StoreTimeInAHandOver, AStepComesBeforeTheMessagesThatFollowItsFailure) {
+  std::promise<std::int64_t> behind_ms;
+  bool has_failed = false;
+  GroupRig rig;
+  rig.election_timeout = 500ms;
+  rig.start_alone();
+  rig.run([&] { rig.storage().proposals().set_feature_level(state::kClockStepsLevel, {}); });
+  ASSERT_NO_FATAL_FAILURE(rig.add_obliging_voter());
+  const auto behind = [&rig] { return rig.clock.wall_ms() - rig.storage().log().store_time_ms(); };
+  rig.run([&] {
+    EXPECT_TRUE(rig.storage().replica().transfer(GroupRig::member('b')));
+    rig.clock.set(hours(1));
+    rig.storage().store_time().follow_wall_clock();
+    EXPECT_GE(behind(), 59 * kMinute) << "the step is refused";
+    rig.group_changed = [&, behind] {
+      if (rig.storage().accepting() && !std::exchange(has_failed, true))
+        behind_ms.set_value(behind());
+    };
+  });
+  auto after = behind_ms.get_future();
+  ASSERT_EQ(after.wait_for(minutes(1)), std::future_status::ready);
+  EXPECT_LE(after.get(), kSlackMs);
+}
+
 TEST(StoreTimeWithoutSteps, ATermBeginsWithTheMembersClocks) {
   GroupRig rig;
   rig.start_alone();
