@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The official Python client as an agent: see ../../agent.py."""
 
+import asyncio
 import os
 import sys
 import threading
@@ -8,6 +9,7 @@ import time
 
 import rocketmq
 from rocketmq.grpc_protocol import FilterType
+from rocketmq.v5.client.connection import RpcClient
 
 producers, printing = {}, threading.Lock()
 
@@ -21,6 +23,14 @@ def configuration(job):
     return rocketmq.ClientConfiguration(sys.argv[1], rocketmq.Credentials(job.get("user", ""), job.get("password", "")), request_timeout=10)
 
 
+def start(client):
+    """If the route arrives before this thread waits for it, the client opens its Telemetry stream here instead of on its
+    own thread. Without an event loop that fails, and a push consumer never gets its settings."""
+    asyncio.set_event_loop(RpcClient.get_channel_io_loop())
+    client.startup()
+    return client
+
+
 class Commits(rocketmq.TransactionChecker):
     def check(self, message):
         return rocketmq.TransactionResolution.COMMIT
@@ -29,9 +39,7 @@ class Commits(rocketmq.TransactionChecker):
 def send(job):
     topic = job["topic"]
     if topic not in producers:
-        made = rocketmq.Producer(configuration(job), (topic,), Commits())
-        made.startup()
-        producers[topic] = made
+        producers[topic] = start(rocketmq.Producer(configuration(job), (topic,), Commits()))
     producer, message = producers[topic], rocketmq.Message()
     message.topic, message.body = topic, job["body"].ljust(int(job.get("size", 0)), ".").encode()
     for field, name, kind in (("tag", "tag", str), ("key", "keys", str), ("group", "message_group", str), ("lite", "lite_topic", str),
@@ -61,8 +69,7 @@ def subscription(job):
 
 
 def simple(job):
-    consumer = rocketmq.SimpleConsumer(configuration(job), job["group"], subscription(job), 5)
-    consumer.startup()
+    consumer = start(rocketmq.SimpleConsumer(configuration(job), job["group"], subscription(job), 5))
     while True:
         try:
             for message in consumer.receive(16, 30) or ():
@@ -78,18 +85,16 @@ def push(job):
             return rocketmq.ConsumeResult.SUCCESS if succeeds(job, message) else rocketmq.ConsumeResult.FAILURE
 
     if "lite" in job:
-        consumer = rocketmq.LitePushConsumer(configuration(job), job["group"], job["topic"], Listener())
-        consumer.startup()
-        consumer.subscribe_lite(job["lite"])
+        start(rocketmq.LitePushConsumer(configuration(job), job["group"], job["topic"], Listener())).subscribe_lite(job["lite"])
     else:
-        rocketmq.PushConsumer(configuration(job), job["group"], Listener(), subscription(job)).startup()
+        start(rocketmq.PushConsumer(configuration(job), job["group"], Listener(), subscription(job)))
 
 
 def run(job):
     try:
         {"send": send, "simple": simple, "push": push}[job["do"]](job)
     except Exception as error:  # the test judges it
-        say(job, error=f"{error!r} {error}")
+        say(job, error=f"{error!r} {error}" + (f", after {error.__context__}" if error.__context__ else ""))
 
 
 for line in sys.stdin:

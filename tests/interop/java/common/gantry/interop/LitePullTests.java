@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
+import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
 
 /** The lite pull consumer. */
 final class LitePullTests {
@@ -49,6 +51,25 @@ final class LitePullTests {
         });
     }
 
+    private interface Seek {
+        void run() throws MQClientException;
+    }
+
+    /**
+     * A seek interrupts the thread that pulls. If that thread is just about to send, the client
+     * closes its own connection, and the next seek can fail on it. This happens with any broker.
+     */
+    private static void despiteClosedConnection(Seek seek) throws MQClientException {
+        try {
+            seek.run();
+        } catch (MQClientException e) {
+            if (!(e.getCause() instanceof RemotingSendRequestException)) {
+                throw e;
+            }
+            seek.run();
+        }
+    }
+
     private static Set<String> bodies(List<MessageExt> messages) {
         Set<String> bodies = new TreeSet<>();
         messages.forEach(m -> bodies.add(Inbox.text(m)));
@@ -80,9 +101,9 @@ final class LitePullTests {
         MessageQueue queue = Case.queue(topic, 1);
         consumer.assign(List.of(queue));
         seekAndPoll(consumer, queue, 7, new TreeSet<>(Set.of("a7", "a8", "a9")));
-        consumer.seekToBegin(queue);
+        despiteClosedConnection(() -> consumer.seekToBegin(queue));
         Check.equal(poll(consumer, 10).size(), 10, "after seek to the begin");
-        consumer.seekToEnd(queue);
+        despiteClosedConnection(() -> consumer.seekToEnd(queue));
         c.send(topic, 1, "T", "new");
         Check.equal(bodies(poll(consumer, 1)), Set.of("new"), "after seek to the end");
     }
