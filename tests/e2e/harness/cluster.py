@@ -13,7 +13,7 @@ from harness import client_image
 from harness.shell import CACHE, ROOT, CommandFailed, environment, run, say, show
 from suite import Skip
 
-TOOLS = Path(os.environ.get("GANTRY_CLUSTER_TOOLS", ROOT.parent / "shared" / "cluster"))
+TOOLS = Path(subprocess.check_output([ROOT / "tools" / "cluster" / "folder"], text=True).strip())
 LOCAL_CONFIG = Path(os.environ.get("KUBE_RUN", "/var/run/kube-local")) / "kubeconfig"
 IMAGES = ("broker", "namesrv", "sidecar", "operator", "cli")
 
