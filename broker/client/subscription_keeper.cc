@@ -32,9 +32,22 @@ bool stays(const protocol::SubscriptionData& known, const protocol::Subscription
   return heard == Heard::kPart || same_but_for_version(known, online);
 }
 
+// A start that is known stays, because this member may have heard of the group later.
+void put_starts(GroupSubscriptions& out, const GroupSubscriptions* known,
+                const ConsumerGroup& online) {
+  for (const auto& [topic, data] : out.topics) {
+    auto start = known == nullptr ? std::nullopt : known->start_of(topic);
+    const auto heard = online.subscriptions.find(topic);
+    if (heard != online.subscriptions.end() && !(start && heard->second.begins_at)) {
+      start = heard->second.begins_at;
+    }
+    if (start) out.starts.emplace(topic, *start);
+  }
+}
+
 // What is to be known of a group of which `known` is (or nothing).
-GroupSubscriptions wanted(const GroupSubscriptions* known, const ConsumerGroup& online,
-                          Heard heard) {
+GroupSubscriptions wanted(const GroupSubscriptions* known, const ConsumerGroup& online, Heard heard,
+                          std::int32_t feature_level) {
   GroupSubscriptions out{online.consume_type, online.message_model, {}};
   if (known != nullptr && heard == Heard::kPart) out.topics = known->topics;
   for (const auto& [topic, subscription] : online.subscriptions) {
@@ -42,6 +55,7 @@ GroupSubscriptions wanted(const GroupSubscriptions* known, const ConsumerGroup& 
     const bool keep = old != nullptr && stays(*old, subscription.data, heard);
     out.topics.insert_or_assign(topic, keep ? *old : subscription.data);
   }
+  if (feature_level >= state::kGroupStartsLevel) put_starts(out, known, online);
   return out;
 }
 
@@ -72,7 +86,7 @@ bool SubscriptionKeeper::is_due(const Pace& pace) const {
 void SubscriptionKeeper::note(const std::string& name, const ConsumerGroup& online, Heard heard) {
   if (!proposals_.leading() || proposals_.find_group(name) == nullptr) return;
   const GroupSubscriptions* known = proposals_.find_subscriptions(name);
-  if (!differs(known, wanted(known, online, heard))) return;
+  if (!differs(known, wanted(known, online, heard, machine_.feature_level()))) return;
   Pace& pace = groups_[name];
   pace.waits = true;
   if (heard == Heard::kAll) pace.heard = heard;
@@ -85,7 +99,7 @@ void SubscriptionKeeper::write(const std::string& name, const ConsumerGroup& onl
   // Without the group, what is known of it is about to go.
   if (proposals_.find_group(name) == nullptr) return;
   const GroupSubscriptions* known = proposals_.find_subscriptions(name);
-  GroupSubscriptions entry = wanted(known, online, heard);
+  GroupSubscriptions entry = wanted(known, online, heard, machine_.feature_level());
   if (!differs(known, entry)) return;
   pace.written_ms = clock_.wall_ms();
   proposals_.put_subscriptions(

@@ -24,16 +24,25 @@ bool queue_exists(BrokerContext& context, const protocol::TopicConfig& topic,
          context.storage.queues().find(topic.topic_name, queue_id) != nullptr;
 }
 
+// What is replicated may be from before a restart or from another leader, and a consumer can be
+// back before its next heartbeat.
+std::optional<LogPosition> start_of(BrokerContext& context, std::string_view group,
+                                    std::string_view topic) {
+  const auto* const known = context.storage.proposals().find_subscriptions(group);
+  const auto replicated = known == nullptr ? std::nullopt : known->start_of(topic);
+  const ConsumerGroup* const online = context.clients->consumers(group);
+  if (online == nullptr) return replicated;
+  const auto heard = online->subscriptions.find(topic);
+  if (heard == online->subscriptions.end()) return replicated;
+  return replicated && heard->second.begins_at ? replicated : heard->second.begins_at;
+}
+
 }  // namespace
 
 std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
                                               std::string_view topic, std::int32_t queue_id) {
-  const ConsumerGroup* online = context.clients->consumers(group);
-  if (online == nullptr) return std::nullopt;
-  const auto subscription = online->subscriptions.find(topic);
-  if (subscription == online->subscriptions.end() || !subscription->second.begins_at) {
-    return std::nullopt;
-  }
+  const auto start = start_of(context, group, topic);
+  if (!start) return std::nullopt;
   store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr) return QueueOffset(0);
   QueueOffset low = queue->min();
@@ -41,8 +50,7 @@ std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::strin
   while (low < high) {
     const QueueOffset middle = low + (high - low) / 2;
     const auto entry = queue->at(middle);
-    const bool before =
-        entry && (entry->blank() || entry->position < *subscription->second.begins_at);
+    const bool before = entry && (entry->blank() || entry->position < *start);
     if (before) {
       low = middle + 1;
     } else {

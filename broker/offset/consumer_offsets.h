@@ -25,7 +25,7 @@ std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const Gr
 
 // The first message that was stored after the group's first heartbeat for the topic. A group
 // without an offset begins there, so it misses nothing while its consumers start. Nothing: the
-// group is not online, or does not begin with the latest messages.
+// group was never heard of, or does not begin with the latest messages.
 std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
                                               std::string_view topic, std::int32_t queue_id);
 

@@ -247,7 +247,8 @@ EncodedCommand put_subscriptions_command(const CommandStamp& stamp, std::string_
                                          const GroupSubscriptions& subscriptions) {
   proto::Command command;
   to_proto(group, subscriptions, *command.mutable_put_subscriptions()->mutable_subscriptions());
-  return seal(command, stamp, kSubscriptionsLevel);
+  return seal(command, stamp,
+              subscriptions.starts.empty() ? kSubscriptionsLevel : kGroupStartsLevel);
 }
 
 EncodedCommand count_checks_command(const CommandStamp& stamp,

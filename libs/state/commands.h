@@ -32,7 +32,7 @@ namespace gantry::state {
 // The replicated feature level every group starts with.
 inline constexpr std::int32_t kBaseFeatureLevel = 1;
 // The highest feature level whose commands this build understands.
-inline constexpr std::int32_t kSupportedFeatureLevel = 10;
+inline constexpr std::int32_t kSupportedFeatureLevel = 11;
 // From here on members compare their state (compare_state_command).
 inline constexpr std::int32_t kCompareStateLevel = 2;
 // From here on the subscriptions of consumer groups are replicated (put_subscriptions_command).
@@ -57,6 +57,8 @@ inline constexpr std::int32_t kQueueEndsLevel = 9;
 inline constexpr std::int32_t kReplacedTimersLevel = 9;
 // From here on a timer is postponed if the wall clock has not reached its time of day.
 inline constexpr std::int32_t kPostponedTimersLevel = 10;
+// From here on it is replicated where new consumer groups start (GroupSubscriptions::starts).
+inline constexpr std::int32_t kGroupStartsLevel = 11;
 
 // What the leader's clock and term were when it decided: they become the data version's.
 struct CommandStamp {

@@ -62,6 +62,7 @@ std::size_t footprint(const protocol::SubscriptionData& subscription) {
 std::size_t footprint(const GroupSubscriptions& subscriptions) {
   std::size_t bytes = kGroupKeyBytes + sizeof(subscriptions);
   for (const auto& [topic, subscription] : subscriptions.topics) bytes += footprint(subscription);
+  for (const auto& [topic, start] : subscriptions.starts) bytes += key_bytes(topic) + sizeof(start);
   return bytes;
 }
 

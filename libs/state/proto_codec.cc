@@ -218,7 +218,11 @@ void to_proto(std::string_view group, const GroupSubscriptions& in,
   out.set_group(std::string(group));
   out.set_consume_type(static_cast<std::uint32_t>(in.consume_type));
   out.set_message_model(static_cast<std::uint32_t>(in.message_model));
-  for (const auto& [topic, data] : in.topics) subscription_to_proto(data, *out.add_topics());
+  for (const auto& [topic, data] : in.topics) {
+    proto::TopicSubscription& entry = *out.add_topics();
+    subscription_to_proto(data, entry);
+    if (const auto start = in.start_of(topic)) entry.set_start(start->v);
+  }
 }
 
 Result<GroupSubscriptions> from_proto(const proto::GroupSubscriptions& in) {
@@ -235,6 +239,7 @@ Result<GroupSubscriptions> from_proto(const proto::GroupSubscriptions& in) {
   for (const proto::TopicSubscription& topic : in.topics()) {
     protocol::SubscriptionData data = subscription_from_proto(topic);
     out.topics.insert_or_assign(topic.topic(), std::move(data));
+    if (topic.has_start()) out.starts.insert_or_assign(topic.topic(), LogPosition(topic.start()));
   }
   return out;
 }

@@ -173,6 +173,7 @@ void StateMachine::apply_delete_topics(const proto::Command& command) {
     }
     request_modes_.modes.erase(name);
   }
+  subscriptions_.forget_starts(named);
   if (forget_progress(named)) bump(offsets_.mutable_version(), command);
   if (!deleted.empty()) bump(topics_.mutable_version(), command);
   if (!deleted.empty()) {

@@ -6,9 +6,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
+#include "base/types.h"
 #include "protocol/consumer_enums.h"
 #include "protocol/subscription_data.h"
 
@@ -20,7 +23,14 @@ struct GroupSubscriptions {
   protocol::ConsumeType consume_type = protocol::ConsumeType::kPassively;
   protocol::MessageModel message_model = protocol::MessageModel::kClustering;
   Topics topics;
+  // For those of `topics` that the group consumes from the latest message on: the end of the log
+  // at its first heartbeat.
+  std::map<std::string, LogPosition, std::less<>> starts{};
 
+  std::optional<LogPosition> start_of(std::string_view topic) const {
+    const auto it = starts.find(topic);
+    return it == starts.end() ? std::nullopt : std::optional(it->second);
+  }
   const protocol::SubscriptionData* find(std::string_view topic) const {
     const auto it = topics.find(topic);
     return it == topics.end() ? nullptr : &it->second;
@@ -42,6 +52,7 @@ class SubscriptionTable {
   // Replaces all that is known of the group; without topics, forgets it.
   void put(std::string_view group, GroupSubscriptions subscriptions);
   void remove(std::string_view group);
+  void forget_starts(std::span<const std::string> topics);
   void clear() { *this = SubscriptionTable(); }
 
   Groups groups_;

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "state/delay_table.h"
@@ -234,6 +235,17 @@ void SubscriptionTable::put(std::string_view group, GroupSubscriptions subscript
   if (const auto* before = find(group)) bytes_ -= footprint(*before);
   bytes_ += footprint(subscriptions);
   groups_.insert_or_assign(std::string(group), std::move(subscriptions));
+}
+
+void SubscriptionTable::forget_starts(std::span<const std::string> topics) {
+  const std::set<std::string_view> gone(topics.begin(), topics.end());
+  const auto is_gone = [&gone](const auto& start) { return gone.contains(start.first); };
+  for (auto& [group, subscriptions] : groups_) {
+    if (std::ranges::none_of(subscriptions.starts, is_gone)) continue;
+    bytes_ -= footprint(subscriptions);
+    std::erase_if(subscriptions.starts, is_gone);
+    bytes_ += footprint(subscriptions);
+  }
 }
 
 void SubscriptionTable::remove(std::string_view group) {

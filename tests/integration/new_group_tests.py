@@ -39,6 +39,41 @@ def first_heartbeat(context):
         assert begin(client, "offline", 0).code == NOT_FOUND
 
 
+@test("new-group.misses-nothing-if-the-broker-restarts")
+def restart(context):
+    broker = context.broker("accessMessageInMemoryMaxRatio=0")
+    broker.start()
+    broker.create_topic("Begin", 1)
+
+    def heartbeat(client):
+        assert client.call(34, body=heartbeat_body("it@1", "latest", ["Begin"], where="CONSUME_FROM_LAST_OFFSET")).code == 0
+
+    def begin(is_back=True):
+        with broker.connect() as client:
+            if is_back:
+                heartbeat(client)
+            return client.call(QUERY_CONSUMER_OFFSET, {"consumerGroup": "latest", "topic": "Begin", "queueId": "0"}).ext.get("offset")
+
+    with broker.connect() as client:
+        assert client.call(310, send_ext("Begin", 0), b"before").code == 0
+        heartbeat(client)
+        assert client.call(310, send_ext("Begin", 0), b"after").code == 0
+    for stop, source in ((broker.kill, "the log"), (broker.stop, "the snapshot")):
+        stop()
+        broker.start()
+        assert (begin(is_back=False), begin()) == ("1", "1"), f"the start position in {source}"
+    with broker.connect() as client:
+        assert client.call(207, {"groupName": "latest", "cleanOffset": "true"}).code == 0
+    assert begin() == "2", "a group that was deleted is new again"
+    broker.stop()
+    broker.start()
+    with broker.connect() as client:
+        assert client.call(215, {"topic": "Begin"}).code == 0
+        broker.create_topic("Begin", 1)
+        assert client.call(310, send_ext("Begin", 0), b"while it is away").code == 0
+    assert begin() == "1", "so is a group that was away while its topic was deleted"
+
+
 @test("new-group.misses-nothing-since-its-grpc-client-came")
 def first_settings(context):
     broker = one_broker(context, "accessMessageInMemoryMaxRatio=0")

@@ -66,6 +66,23 @@ TEST_F(SubscriptionKeeperTest, TheFirstHeartbeatIsWrittenAtOnceAndItsRepetitionN
   EXPECT_EQ(log_.pending(), 0U);
 }
 
+TEST_F(SubscriptionKeeperTest, TheFirstStartOfAGroupStays) {
+  const auto start_after_hearing = [this](std::optional<LogPosition> start) {
+    clock_.advance_ms(SubscriptionKeeper::kIntervalMs);
+    online_ = online({subscription("t", "*", 1)});
+    online_.subscriptions.at("t").begins_at = start;
+    keeper_.note("g", online_, Heard::kAll);
+    log_.commit_all();
+    return known()->start_of("t");
+  };
+  EXPECT_EQ(start_after_hearing(LogPosition(0)), std::nullopt) << "older members would drop it";
+  proposals_.set_feature_level(state::kGroupStartsLevel, {});
+  log_.commit_all();
+  EXPECT_EQ(start_after_hearing(LogPosition(0)), LogPosition(0));
+  EXPECT_EQ(start_after_hearing(LogPosition(500)), LogPosition(0)) << "as after a restart";
+  EXPECT_EQ(start_after_hearing(std::nullopt), std::nullopt) << "it now wants another beginning";
+}
+
 TEST_F(SubscriptionKeeperTest, ModelAndTypeCountAsWell) {
   ConsumerGroup group = online({subscription("t", "*", 1)});
   group.message_model = protocol::MessageModel::kBroadcasting;
