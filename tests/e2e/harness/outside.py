@@ -8,7 +8,8 @@ from harness import release
 from harness.shell import kubectl, kubectl_json, run
 from suite import Skip
 
-GATE, PLACE = "198.51.100.1", "198.51.100.2"
+NETWORK = "198.51.100"
+GATE, PLACE = f"{NETWORK}.1", f"{NETWORK}.2"
 LINK = "gantry-outside"
 
 
@@ -53,13 +54,22 @@ def place():
         holder.wait()
 
 
+def further_addresses(inside, count):
+    """Addresses of the node that only this place reaches. They go with it."""
+    addresses = [f"{NETWORK}.{10 + n}" for n in range(count)]
+    for address in addresses:
+        run("ip", "address", "add", f"{address}/32", "dev", LINK)
+        run(*inside, "ip", "route", "add", address, "via", GATE)
+    return addresses
+
+
 def name_server():
     return from_notes("NAMESRV_ADDR")
 
 
-def from_notes(variable):
+def from_notes(variable, name=release.NAME, namespace=release.NAMESPACE):
     """What the notes of the release tell clients outside to use."""
-    notes = release.helm("get", "notes", release.NAME)
+    notes = run("helm", "--namespace", namespace, "get", "notes", name)
     line = next(line.strip() for line in notes.splitlines() if f"export {variable}=" in line)
     return run("bash", "-c", f"{line}; echo ${variable}").strip()
 
