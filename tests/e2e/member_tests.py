@@ -5,7 +5,7 @@ import datetime
 import json
 import time
 
-from fault_tests import follower, leader, namespaced, pod, present, received, scene
+from fault_tests import follower, leader, namespaced, pod, present, received, scene, wait_until_well
 from harness import client_image, cluster, load, outside, release
 from harness.load import delete_pods, until
 from harness.shell import ROOT, kubectl, run, say
@@ -191,6 +191,7 @@ def pause():
         kubectl_replicas(0)
         until("all pods to end", lambda: not release.pods("broker"), detail=lambda: release.pods("broker"))
         kubectl_replicas(3)
+        wait_until_well()  # two members are a majority before the third one has an address
         until_members_are_pods()
         after = [release.node(member)["memberUuid"] for member in release.members()]
         expect(before == after, f"members before {before}, after {after}")
