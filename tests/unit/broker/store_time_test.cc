@@ -177,7 +177,6 @@ TEST_F(StoreTimeTest, AClockThatWasYearsAheadIsNotAwaited) {
   EXPECT_LE(std::abs(behind_ms()), 10);
 }
 
-// Members of earlier releases go by their wall clocks.
 // A leader that hands over writes nothing, not even a step of the clock.
 TEST(StoreTimeInAHandOver, AStepComesBeforeTheMessagesThatFollowItsFailure) {
   std::promise<std::int64_t> behind_ms;
@@ -203,6 +202,7 @@ TEST(StoreTimeInAHandOver, AStepComesBeforeTheMessagesThatFollowItsFailure) {
   EXPECT_LE(after.get(), kSlackMs);
 }
 
+// Members of earlier releases go by their wall clocks.
 TEST(StoreTimeWithoutSteps, ATermBeginsWithTheMembersClocks) {
   GroupRig rig;
   rig.start_alone();
