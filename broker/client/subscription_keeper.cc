@@ -32,16 +32,10 @@ bool stays(const protocol::SubscriptionData& known, const protocol::Subscription
   return heard == Heard::kPart || same_but_for_version(known, online);
 }
 
-// A start that is known stays, because this member may have heard of the group later.
 void put_starts(GroupSubscriptions& out, const GroupSubscriptions* known,
                 const ConsumerGroup& online) {
   for (const auto& [topic, data] : out.topics) {
-    auto start = known == nullptr ? std::nullopt : known->start_of(topic);
-    const auto heard = online.subscriptions.find(topic);
-    if (heard != online.subscriptions.end() && !(start && heard->second.begins_at)) {
-      start = heard->second.begins_at;
-    }
-    if (start) out.starts.emplace(topic, *start);
+    if (const auto start = start_of(topic, known, &online)) out.starts.emplace(topic, *start);
   }
 }
 
@@ -67,6 +61,15 @@ bool differs(const GroupSubscriptions* known, const GroupSubscriptions& wanted) 
 
 bool at_least_as_new(std::int64_t known, std::int64_t asked) {
   return known >= asked && (asked <= 0 || known / asked < kOneUnit);
+}
+
+std::optional<LogPosition> start_of(std::string_view topic, const GroupSubscriptions* known,
+                                    const ConsumerGroup* online) {
+  const auto replicated = known == nullptr ? std::nullopt : known->start_of(topic);
+  if (online == nullptr) return replicated;
+  const auto heard = online->subscriptions.find(topic);
+  if (heard == online->subscriptions.end()) return replicated;
+  return replicated && heard->second.begins_at ? replicated : heard->second.begins_at;
 }
 
 SubscriptionKeeper::SubscriptionKeeper(const state::StateMachine& machine,

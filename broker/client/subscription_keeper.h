@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,13 @@ enum class Heard : std::uint8_t {
 // Whether a subscription of version `known` is at least as new as one of version `asked`. A version
 // is a client's clock, in ms or ns by its language; those of different units never compare.
 bool at_least_as_new(std::int64_t known, std::int64_t asked);
+
+// Where a group without offsets starts in a topic, according to what is replicated (`known`) and to
+// the heartbeats at this member (`online`). Either may be null. Heartbeats decide whether there is
+// such a position. The replicated one is preferred, because it may be from before a restart or from
+// another leader.
+std::optional<LogPosition> start_of(std::string_view topic, const state::GroupSubscriptions* known,
+                                    const ConsumerGroup* online);
 
 class SubscriptionKeeper {
  public:

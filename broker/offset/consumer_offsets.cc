@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "broker/client/client_manager.h"
+#include "broker/client/subscription_keeper.h"
 #include "broker/core/groups.h"
 #include "broker/core/memory_shares.h"
 #include "runtime/process_limits.h"
@@ -24,24 +25,12 @@ bool queue_exists(BrokerContext& context, const protocol::TopicConfig& topic,
          context.storage.queues().find(topic.topic_name, queue_id) != nullptr;
 }
 
-// What is replicated may be from before a restart or from another leader, and a consumer can be
-// back before its next heartbeat.
-std::optional<LogPosition> start_of(BrokerContext& context, std::string_view group,
-                                    std::string_view topic) {
-  const auto* const known = context.storage.proposals().find_subscriptions(group);
-  const auto replicated = known == nullptr ? std::nullopt : known->start_of(topic);
-  const ConsumerGroup* const online = context.clients->consumers(group);
-  if (online == nullptr) return replicated;
-  const auto heard = online->subscriptions.find(topic);
-  if (heard == online->subscriptions.end()) return replicated;
-  return replicated && heard->second.begins_at ? replicated : heard->second.begins_at;
-}
-
 }  // namespace
 
 std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
                                               std::string_view topic, std::int32_t queue_id) {
-  const auto start = start_of(context, group, topic);
+  const auto start = start_of(topic, context.storage.proposals().find_subscriptions(group),
+                              context.clients->consumers(group));
   if (!start) return std::nullopt;
   store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr) return QueueOffset(0);

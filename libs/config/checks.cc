@@ -53,13 +53,6 @@ void check_ports_differ(std::span<const NamedPort> ports, std::vector<std::strin
   }
 }
 
-std::vector<NamedPort> added_ports(const std::vector<NamedPort>& now, std::vector<NamedPort> next) {
-  std::erase_if(next, [&now](const NamedPort& one) {
-    return one.port == 0 || std::ranges::find(now, one.port, &NamedPort::port) != now.end();
-  });
-  return next;
-}
-
 void check_tls(TlsServerMode mode, const std::string& certificate, const std::string& key,
                std::vector<std::string>& errors) {
   if (certificate.empty() != key.empty()) {
