@@ -32,6 +32,7 @@ gantry_fuzzer(NAME remoting_body_fuzz SRCS remoting_body_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME peer_codec_fuzz SRCS peer_codec_fuzz.cc DEPS peer raft)
 gantry_fuzzer(NAME properties_fuzz SRCS properties_fuzz.cc DEPS config)
 gantry_fuzzer(NAME batch_fuzz SRCS batch_fuzz.cc DEPS protocol)
+gantry_fuzzer(NAME compression_fuzz SRCS compression_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME record_fuzz SRCS record_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME recovery_fuzz SRCS recovery_fuzz.cc DEPS replog protocol io)
 gantry_fuzzer(NAME pop_fuzz SRCS pop_fuzz.cc DEPS protocol)
@@ -43,10 +44,11 @@ gantry_fuzzer(NAME tls_fuzz SRCS tls_fuzz.cc DEPS tls)
 gantry_fuzzer(NAME http_request_fuzz SRCS http_request_fuzz.cc DEPS http)
 gantry_fuzzer(NAME http2_fuzz SRCS http2_fuzz.cc DEPS http2)
 # These need whole servers with sanitizers, so only `./dev test full` builds them.
-foreach(name grpc_admin_fuzz grpc_request_fuzz request_fuzz)
+foreach(name grpc_admin_fuzz grpc_port_fuzz grpc_request_fuzz request_fuzz)
   gantry_fuzzer(NAME ${name} SRCS ${name}.cc DEPS broker_app namesrv_app)
 endforeach()
 
 # What the fuzz suite builds.
-add_custom_target(fuzzers DEPENDS access_fuzz batch_fuzz http2_fuzz http_request_fuzz pop_fuzz sql_fuzz peer_codec_fuzz properties_fuzz record_fuzz
-                  recovery_fuzz remoting_binary_fuzz remoting_body_fuzz remoting_json_fuzz state_fuzz tls_fuzz)
+add_custom_target(fuzzers DEPENDS access_fuzz batch_fuzz compression_fuzz http2_fuzz http_request_fuzz pop_fuzz sql_fuzz
+                  peer_codec_fuzz properties_fuzz record_fuzz recovery_fuzz remoting_binary_fuzz
+                  remoting_body_fuzz remoting_json_fuzz state_fuzz tls_fuzz)

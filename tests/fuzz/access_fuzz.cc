@@ -66,6 +66,13 @@ void check_signature(std::string_view frame) {
   expect(!access::is_signed_with(request, "a password"), "a signature is guessed");
 }
 
+// The headers x-mq-date-time and authorization of a gRPC call, one per line.
+void check_call_signature(std::string_view headers) {
+  const std::string_view date = headers.substr(0, headers.find('\n'));
+  const auto signature = access::CallSignature::parse(headers.substr(date.size()));
+  expect(!signature.is_made_with("a password", date), "the signature of a call is guessed");
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -80,6 +87,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       break;
     case 'y':
       check_old_acl(rest);
+      break;
+    case 'g':
+      check_call_signature(rest);
       break;
     default:
       check_signature(rest);

@@ -91,6 +91,7 @@ class Servers {
                         "httpAddress=127.0.0.1",
                         "httpPort=0",
                         "namesrvAddr=" + local(name_server->remoting_port()),
+                        "grpcServerPort=0",
                         "grpcAdminServerEnable=true",
                         "grpcAdminServerPort=" + std::to_string(admin_port.number()),
                         "enablePropertyFilter=true",
