@@ -16,8 +16,12 @@ namespace gantry::sidecar {
 
 class Departure {
  public:
-  Departure(WantedSet& wanted, SetClient broker, WaitingReport& report)
-      : wanted_(wanted), broker_(std::move(broker)), report_(report) {}
+  Departure(WantedSet& wanted, SetClient broker, WaitingReport& report,
+            const Clock& clock = system_clock())
+      : wanted_(wanted),
+        broker_(std::move(broker)),
+        report_(report),
+        rules_(wanted.pod(), broker_, clock) {}
 
   // `left`: until the pod is ended whatever anybody says.
   DepartureAnswer ask(Leaving leaving, std::chrono::seconds left);
@@ -27,7 +31,7 @@ class Departure {
   BrokerOverHttp broker_;
   std::mutex mutex_;
   WaitingReport& report_;  // guarded by mutex_, as are the rules
-  DepartureRules rules_{wanted_.pod(), broker_, system_clock()};
+  DepartureRules rules_;
 };
 
 }  // namespace gantry::sidecar

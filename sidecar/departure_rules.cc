@@ -16,6 +16,8 @@ constexpr std::chrono::seconds kHurry{90};
 // Longer than any election, and than DNS names the address that a leader had before it was
 // restarted. Without a leader nobody is served, and a restart may help.
 constexpr std::int64_t kNoLeaderMaxUs = 45'000'000;
+// Enough for another member to restart and to catch up.
+constexpr std::int64_t kInDoubtMaxUs = 300'000'000;
 
 }  // namespace
 
@@ -26,7 +28,7 @@ DepartureAnswer DepartureRules::judge(const WantedSet::Look& look, Leaving leavi
     case WantedSet::Known::kEnds:
       return {.drain = false, .why = "its StatefulSet or namespace is being deleted"};
     case WantedSet::Known::kUnknown:
-      return {.why = "its StatefulSet is not known: " + look.obstacle};
+      return judge_in_doubt(leaving, left);
     case WantedSet::Known::kThere:
       if (replicas == 0) return {.drain = false, .why = "its StatefulSet is paused"};
       break;
@@ -43,6 +45,14 @@ DepartureAnswer DepartureRules::judge_restart(Leaving leaving, std::chrono::seco
   // Whoever was told so counts as away already and is not asked twice.
   if (leaving == Leaving::kStops && spared_) return {.why = "it has handed over"};
   return judge_stop(*own, left < kHurry);
+}
+
+DepartureAnswer DepartureRules::judge_in_doubt(Leaving leaving, std::chrono::seconds left) {
+  const std::int64_t now_us = clock_.steady_us();
+  if (in_doubt_us_ == 0) in_doubt_us_ = now_us;
+  DepartureAnswer answer = judge_restart(leaving, left);
+  if (answer.go || now_us - in_doubt_us_ < kInDoubtMaxUs) return answer;
+  return {.why = "the whole set may be ending, so it waits no longer, although " + answer.why};
 }
 
 DepartureAnswer DepartureRules::judge_stop(const SetState& own, bool hurry) {

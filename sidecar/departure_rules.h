@@ -4,8 +4,9 @@
 //   the pod comes back      it hands over and stops when the others can do without it for a while
 //   there are to be fewer   it leaves the membership first, when all who stay are well
 //   the whole set ends      it stops at once: it is being deleted, or paused with no replicas
+//   nobody knows which      as if it came back, but it waits for a few minutes at most
 //
-// What cannot be known holds nobody up. One thread at a time.
+// A broker that does not answer holds nobody up. One thread at a time.
 #pragma once
 
 #include <chrono>
@@ -52,8 +53,11 @@ class DepartureRules {
 
   // `left`: until the pod is ended whatever anybody says.
   DepartureAnswer judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
-  // For a pod that comes back, and whenever the StatefulSet cannot be asked whether it does.
+  // For a pod that comes back.
   DepartureAnswer judge_restart(Leaving leaving, std::chrono::seconds left);
+  // For a pod whose StatefulSet cannot be asked. If the whole set ends, the others will never be
+  // able to spare this member, so the wait is limited.
+  DepartureAnswer judge_in_doubt(Leaving leaving, std::chrono::seconds left);
 
  private:
   Result<SetState> leaders_state(const SetState& own, int replicas);
@@ -64,6 +68,7 @@ class DepartureRules {
   OwnBroker& broker_;
   const Clock& clock_;
   std::int64_t no_leader_us_ = 0;  // since when there has been none; steady, 0: there was one
+  std::int64_t in_doubt_us_ = 0;   // since when; steady, 0: never
   bool spared_ = false;            // the others have said that they can do without this one
 };
 

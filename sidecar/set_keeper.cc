@@ -68,10 +68,11 @@ void SetKeeper::stop() {
 
 void SetKeeper::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "set-keeper");
-  // A first look, so that a refusal at the end of the pod means that the right was taken away.
-  wanted_.look();
-  for (;;) {
+  for (bool has_seen_it = false;;) {
     pulse_.beat();
+    // Only after a first look does a refusal at the end of the pod mean that the right was taken
+    // away.
+    has_seen_it = has_seen_it || wanted_.look().known != WantedSet::Known::kUnknown;
     std::string waiting;
     const auto set = broker_.own_state();
     if (set && leads(*set)) {

@@ -39,10 +39,11 @@ std::optional<DepartureAnswer> parse(const Result<http::Response>& answer) {
 Turn::Turn(std::string host_port, SetClient broker, std::chrono::seconds wait, const Clock& clock)
     : host_port_(std::move(host_port)),
       broker_(std::move(broker)),
+      rules_({}, broker_, clock),
       clock_(clock),
       until_us_(clock.steady_us() + std::chrono::microseconds(wait).count()) {}
 
-DepartureAnswer Turn::wait_for(Leaving leaving) const {
+DepartureAnswer Turn::wait_for(Leaving leaving) {
   if (host_port_.empty()) return {.why = "nobody is to be asked"};
   DepartureAnswer last{.why = "the sidecar does not answer"};
   for (int failures = 0; failures < kFailuresMax;) {
@@ -51,21 +52,24 @@ DepartureAnswer Turn::wait_for(Leaving leaving) const {
                     .path = "/v1/departure?broker=" + std::string(to_string(leaving)) +
                             "&leftSeconds=" + std::to_string(left().count()),
                     .timeout = kAnswerMax});
+    if (sent && sent->status == 404) return {.why = "the sidecar does not manage the members"};
     const auto answer = parse(sent);
     const bool gone = !sent && sent.error().code == ErrorCode::kUnavailable;
     failures = answer ? 0 : failures + (gone ? kGoneCosts : kSilenceCosts);
-    if (answer) last = *answer;
+    if (answer) {
+      last = *answer;
+      set_goes_on_ = answer->drain;
+    }
     if ((answer && answer->go) || left().count() <= 0) return last;
     pause(kAskAgain);
   }
-  return last.go ? last : wait_without_sidecar(leaving);
+  return wait_without_sidecar(leaving);
 }
 
-DepartureAnswer Turn::wait_without_sidecar(Leaving leaving) const {
-  BrokerOverHttp broker(broker_);
-  DepartureRules rules({}, broker, clock_);
+DepartureAnswer Turn::wait_without_sidecar(Leaving leaving) {
   for (;;) {
-    DepartureAnswer answer = rules.judge_restart(leaving, left());
+    DepartureAnswer answer = set_goes_on_ ? rules_.judge_restart(leaving, left())
+                                          : rules_.judge_in_doubt(leaving, left());
     if (answer.go || left().count() <= 0) return answer;
     pause(kAskAgain);
   }

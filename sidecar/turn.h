@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/clock.h"
+#include "sidecar/broker_over_http.h"
 #include "sidecar/departure.h"
 
 namespace gantry::sidecar {
@@ -17,18 +18,20 @@ class Turn {
   Turn(std::string host_port, SetClient broker, std::chrono::seconds wait,
        const Clock& clock = system_clock());
 
-  // The last answer. Without one, after some questions, the broker goes. If the sidecar stays away
-  // after it has said to wait, the hook asks the broker set itself.
-  DepartureAnswer wait_for(Leaving leaving) const;
+  // The last answer. If the sidecar gives none after some questions, the hook asks the broker set
+  // itself.
+  DepartureAnswer wait_for(Leaving leaving);
 
  private:
-  DepartureAnswer wait_without_sidecar(Leaving leaving) const;
+  DepartureAnswer wait_without_sidecar(Leaving leaving);
   std::chrono::seconds left() const;
 
   const std::string host_port_;
-  const SetClient broker_;
+  BrokerOverHttp broker_;
+  DepartureRules rules_;
   const Clock& clock_;
   const std::int64_t until_us_;
+  bool set_goes_on_ = false;  // the sidecar has said so: the whole set is not ending
 };
 
 // Of the answer's body, and back.

@@ -43,7 +43,10 @@ WantedSet::Look WantedSet::look() {
   const kube::ApiError& error = set.error();
   metrics_.failed(error.failure);
   Look look{.obstacle = error.describe(), .refused = error.is_status(403)};
-  if (!last_) return look;
+  if (!last_) {
+    if (error.is_status(404)) look.known = Known::kEnds;
+    return look;
+  }
   look.set = *last_;
   // Whoever deletes a release or a namespace takes the StatefulSet away, or for good the right to
   // see it. An API server that has just started refuses for a moment as well.

@@ -67,7 +67,8 @@ void run(FuzzedDataProvider input) {
               R"({"clientID":"client","consumerDataSet":[{"groupName":"plain",)"
               R"("subscriptionDataSet":[{"topic":"plain","subString":"*"}]}]})");
   const std::string method = input.PickValueInArray(kMethods);
-  call_grpc(servers.admin_port.number(), {{":path", "/apache.rocketmq.v2.Admin/" + method}}, {request_of(input)});
+  call_grpc(servers.admin_port.number(), {{":path", "/apache.rocketmq.v2.Admin/" + method}},
+            {request_of(input)});
 }
 
 }  // namespace

@@ -40,7 +40,8 @@ inline std::string request(const Headers& headers, const std::vector<std::string
   using namespace std::string_literals;
   std::string block = "\x83\x86\1\1h";  // POST, http, the authority "h"
   for (const auto& [name, value] : headers) {
-    block += "\0"s + static_cast<char>(name.size()) + name + static_cast<char>(value.size()) + value;
+    block +=
+        "\0"s + static_cast<char>(name.size()) + name + static_cast<char>(value.size()) + value;
   }
   const std::string wide = big_endian(1U << 30);
   std::string bytes = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(kSettings, 0, 0, "\0\4"s + wide) +

@@ -12,6 +12,7 @@
 #include "sidecar/turn.h"
 #include "stepped_clock.h"
 #include "tests/support/fake_kube_api.h"
+#include "tests/support/free_port.h"
 
 namespace gantry::sidecar {
 namespace {
@@ -49,7 +50,7 @@ class DepartureTest : public ::testing::Test {
                        [] { return std::string(); },
                        {},
                        registry};
-  Departure departure{wanted, SetClient(broker.host_port()), report};
+  Departure departure{wanted, SetClient(broker.host_port()), report, clock};
 };
 
 TEST_F(DepartureTest, APodThatComesBackGoesWhenTheOthersCanDoWithoutIt) {
@@ -112,9 +113,19 @@ TEST_F(DepartureTest, NobodyWaitsWhenAllEnd) {
   EXPECT_FALSE(ask().drain);
 }
 
-TEST_F(DepartureTest, WhatIsNotKnownHoldsNobodyUp) {
+TEST_F(DepartureTest, NobodyWaitsIfTheFirstLookFindsNoStatefulSet) {
+  broker.refuse_stop(409, "the others would have no majority");
+  set.status = 404;
+  EXPECT_TRUE(ask().go);
+}
+
+TEST_F(DepartureTest, APodWhoseStatefulSetIsNotKnownWaitsForFiveMinutes) {
   broker.refuse_stop(409, "the others would have no majority");
   set.status = 403;  // it was never allowed to look
+  expect_wait(ask(), "no majority");
+  clock.advance(seconds(200));
+  expect_wait(ask(), "no majority");
+  clock.advance(seconds(100));
   const DepartureAnswer answer = ask();
   EXPECT_TRUE(answer.go);
   EXPECT_TRUE(answer.drain);
@@ -135,14 +146,30 @@ TEST_F(DepartureTest, TheHookWaitsUntilItIsTold) {
   });
   const auto port = sidecar.listen("127.0.0.1", 0);
   ASSERT_TRUE(port);
-  const Turn turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()), seconds(60));
+  Turn turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()), seconds(60));
   const DepartureAnswer answer = turn.wait_for(Leaving::kDrains);
   EXPECT_TRUE(answer.go);
   EXPECT_FALSE(answer.drain);
   EXPECT_EQ(answer.why, "because");
   EXPECT_EQ(asked, 2);
-  sidecar.stop();
-  EXPECT_TRUE(turn.wait_for(Leaving::kDrains).go) << "there is no sidecar";
+}
+
+TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarNeverAnswers) {
+  broker.refuse_stop(409, "the others would have no majority");
+  broker.allow_stop_after(2);
+  const testing::FreePort nobody;
+  Turn turn("127.0.0.1:" + std::to_string(nobody.number()), SetClient(broker.host_port()),
+            seconds(1000));
+  EXPECT_EQ(turn.wait_for(Leaving::kDrains).why, "the others can do without it");
+}
+
+TEST_F(DepartureTest, TheHookDoesNotWaitIfItsSidecarManagesNoMembers) {
+  broker.refuse_stop(409, "the others would have no majority");
+  http::HttpServer sidecar;
+  const auto port = sidecar.listen("127.0.0.1", 0);
+  ASSERT_TRUE(port);
+  Turn turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()), seconds(1000));
+  EXPECT_EQ(turn.wait_for(Leaving::kDrains).why, "the sidecar does not manage the members");
 }
 
 TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarEndsWhileItWaits) {
@@ -155,8 +182,7 @@ TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarEndsWhileItWaits) {
   });
   const auto port = sidecar.listen("127.0.0.1", 0);
   ASSERT_TRUE(port);
-  const Turn turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()),
-                  seconds(1000));
+  Turn turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()), seconds(1000));
   broker.allow_stop_after(2);
   const DepartureAnswer answer = turn.wait_for(Leaving::kDrains);
   EXPECT_TRUE(answer.go);
