@@ -28,6 +28,8 @@ class Plan {
  private:
   using Members = std::vector<const SetMember*>;
 
+  // Further pods never join: they could not label themselves if they led.
+  int managed_pods() const { return std::min(view_.wanted.replicas, kPodsMax); }
   std::string pod_name(int ordinal) const {
     return view_.wanted.name + "-" + std::to_string(ordinal);
   }
@@ -54,7 +56,7 @@ class Plan {
 
   SetStep coming() const {
     std::string waiting;
-    for (int ordinal = 0; ordinal < view_.wanted.replicas; ++ordinal) {
+    for (int ordinal = 0; ordinal < managed_pods(); ++ordinal) {
       const Members members = members_at(ordinal);
       if (auto step = coming_at(ordinal, members, waiting)) return *std::move(step);
     }
@@ -80,7 +82,7 @@ class Plan {
     if (ordinal < wanted_voters(view_.wanted.replicas)) {
       return SetStep{.act = Act::kPromote, .uuid = member.uuid, .ordinal = ordinal};
     }
-    waiting = pod_name(ordinal) + " stays a learner: " + why_not_even();
+    waiting = pod_name(ordinal) + " stays a learner: " + why_not_a_voter();
     return std::nullopt;
   }
 
@@ -90,10 +92,14 @@ class Plan {
     if (ordinal == view_.wanted.replicas ||
         std::ranges::none_of(members_at(ordinal), &SetMember::voter))
       return {};
-    return {.waiting = pod_name(ordinal) + " is one voter too many: " + why_not_even()};
+    return {.waiting = pod_name(ordinal) + " is one voter too many: " + why_not_a_voter()};
   }
 
-  std::string why_not_even() const {
+  std::string why_not_a_voter() const {
+    if (view_.wanted.replicas > kPodsMax) {
+      return "a broker set has at most " + std::to_string(wanted_voters(kPodsMax)) +
+             " voters, and further pods do not join. Ask for fewer replicas";
+    }
     return std::to_string(view_.wanted.replicas) + " voters bear no more failures than " +
            std::to_string(wanted_voters(view_.wanted.replicas)) +
            ". Ask for an odd number of replicas";
@@ -179,7 +185,7 @@ class Plan {
       const auto ordinal = place_of(member);
       if (ordinal && *ordinal >= view_.wanted.replicas) busy = pod_name(*ordinal);
     }
-    for (int ordinal = 0; ordinal < view_.wanted.replicas; ++ordinal) {
+    for (int ordinal = 0; ordinal < managed_pods(); ++ordinal) {
       const PodView* pod = pod_at(ordinal);
       if (pod != nullptr && pod->exists() && pod->outdated && !pod->deleting) {
         outdated.push_back(pod);
@@ -208,7 +214,7 @@ class Plan {
   SetStep volumes() const {
     if (!view_.wanted.frees_lost_volumes) return {};
     std::vector<int> unwell;
-    for (int ordinal = 0; ordinal < view_.wanted.replicas; ++ordinal) {
+    for (int ordinal = 0; ordinal < managed_pods(); ++ordinal) {
       if (!well(pod_at(ordinal), ordinal)) unwell.push_back(ordinal);
     }
     const PodView* pod = unwell.size() == 1 ? pod_at(unwell.front()) : nullptr;
@@ -243,7 +249,10 @@ std::optional<int> ordinal_at(const std::string& address, const std::string& sta
   return pod->ordinal;
 }
 
-int wanted_voters(int replicas) { return replicas % 2 == 0 ? replicas - 1 : replicas; }
+int wanted_voters(int replicas) {
+  const int pods = std::min(replicas, kPodsMax);
+  return pods % 2 == 0 ? pods - 1 : pods;
+}
 
 std::string staying_obstacle(const SetState& set, const std::string& stateful_set, int replicas) {
   for (const SetMember& member : set.members) {

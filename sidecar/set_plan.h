@@ -71,7 +71,7 @@ inline std::string claim_of(const std::string& pod) { return "store-" + pod; }
 // The pod of the StatefulSet that a Raft address leads to, by its name; nothing: another machine.
 std::optional<int> ordinal_at(const std::string& address, const std::string& stateful_set);
 
-// An even number of voters bears no more failures than one less.
+// Fewer than kPodsMax, and odd: an even number of voters bears no more failures than one less.
 int wanted_voters(int replicas);
 
 // Of the members that stay when there are only `replicas`: why the others cannot leave yet; empty:

@@ -156,6 +156,17 @@ TEST_F(SetPlanTest, KeepsTheSurplusOfAnEvenNumberALearner) {
   expect_waiting("b-3 stays a learner: 4 voters bear no more failures than 3");
 }
 
+TEST_F(SetPlanTest, PodsThatTheRoleDoesNotNameNeverJoinAndHoldUpNoRestart) {
+  have(7);
+  view.wanted.replicas = 9;
+  add_pod(7);
+  add_member(7, "m7", false);
+  add_candidate(8, "m8");
+  expect_waiting("b-7 stays a learner: a broker set has at most 7 voters");
+  view.pods.at(1).outdated = true;
+  expect(Act::kRestartPod, "", 1);
+}
+
 TEST_F(SetPlanTest, RemovesWhoHasEndedWithoutAWordWhenTheOthersAreWell) {
   have(5);
   view.wanted.replicas = 3;
