@@ -105,6 +105,17 @@ def leader_forced():
         delete_pods(leader(), options=["--grace-period=0", "--force"])
 
 
+@test("faults.two-pods-deleted-one-after-the-other")
+def two_deleted():
+    """The leader must not hand over to the member that is about to stop."""
+    with scene.fault("a follower is deleted, and the leader a moment later"):
+        names = [follower(), leader()]
+        before = {name: pod(name)["metadata"]["uid"] for name in names}
+        for name in names:
+            namespaced("delete", "pod", name, "--wait=false")
+        until("both pods to be replaced", lambda: not set(before.values()) & {p["metadata"]["uid"] for p in release.pods("broker")})
+
+
 @test("faults.follower-deleted")
 def follower_deleted():
     with scene.fault("follower deleted"):

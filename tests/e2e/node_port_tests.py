@@ -5,10 +5,22 @@ from external_tests import mqadmin_at
 from harness import outside, release
 from harness.load import until
 from harness.shell import kubectl
-from suite import test
+from suite import expect, test
 
 # Kubernetes chooses ports from the first 86 of its range only when all others are taken.
 BROKER, NAMES = 30011, 30076
+DASHBOARD_CALLS = (
+    ("brokerStatus -c DefaultCluster", "putTps"),
+    ("getBrokerConfig -c DefaultCluster", "brokerName"),
+    ("updateTopic -c DefaultCluster -t shown -r 1 -w 1", "success"),
+    ("updateSubGroup -c DefaultCluster -g readers", "success"),
+    ("sendMessage -t shown -k the-key -p the-body", "SEND_OK"),
+    ("queryMsgByKey -t shown -k the-key", "#QID"),
+    ("printMsg -t shown", "the-body"),
+    ("resetOffsetByTime -g readers -t shown -s 0", "broker-0"),
+    ("consumerProgress -g readers -t shown", "Diff Total: 1"),
+    ("deleteTopic -c DefaultCluster -t shown", "success"),
+)
 
 
 @test("bad-input.node-port-that-is-taken")
@@ -20,11 +32,17 @@ def node_port():
 
 @test("external.the-port-two-below-leads-to-the-broker")
 def vip_channel():
-    """Old clients use it, and so does the dashboard, which is built on the library of mqadmin."""
+    """Old clients use it, and so does the dashboard. These commands make the same calls of the admin library as its pages."""
     with outside.place() as inside, installed(f"external.nodePorts={{{BROKER}}}", f"external.namesrv.nodePort={NAMES}"):
         kubectl("--namespace", NAMESPACE, "rollout", "status", f"statefulset/{RELEASE}-gantry-broker-0", "--timeout=3m")
         node = outside.node_address()
 
+        def mqadmin(command):
+            return mqadmin_at(inside, f"{node}:{NAMES}", *command.split(), vip_channel=True)
+
         def status():
-            return mqadmin_at(inside, f"{node}:{NAMES}", "topicStatus", "-t", "TBW102", vip_channel=True)
+            return mqadmin("topicStatus -t TBW102")
         until("an answer by the VIP channel", lambda: "broker-0" in status(), interval=1, detail=status)
+        for command, wanted in DASHBOARD_CALLS:
+            said = mqadmin(command)
+            expect(wanted in said, f"mqadmin {command}: {wanted} is not in: {said}")

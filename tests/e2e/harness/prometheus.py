@@ -13,33 +13,47 @@ INTERVAL_SECONDS = 5
 
 
 def service_monitor():
-    """(labels that a Service must have, names of the ports) of the ServiceMonitor that the chart renders."""
+    """(labels that a Service must have, text of each endpoint) of the ServiceMonitor that the chart renders."""
     version = json.loads(kubectl("version", "-o", "json"))["serverVersion"]["gitVersion"]
     text = run("helm", "template", "--kube-version", version, release.NAME, release.CHART, "--namespace", release.NAMESPACE,
                "--api-versions", "monitoring.coreos.com/v1/ServiceMonitor", "--set", "monitoring.serviceMonitor.enabled=true",
-               "--show-only", "templates/monitoring/servicemonitor.yaml")
+               "--set", "monitoring.serviceMonitor.exporter.enabled=true", "--show-only", "templates/monitoring/servicemonitor.yaml")
     block = re.search(r"matchLabels:\n((?: +\S+: \S+\n)+)", text).group(1)
     labels = dict(re.findall(r"(\S+): \"?([^\"\n]+)", block))
-    return labels, re.findall(r"- port: (\S+)", text)
+    return labels, text.split("- port: ")[1:]
 
 
-def targets():
+def relabelings(endpoint):
+    for line in re.findall(r"- \{(.*)\}", endpoint):
+        rule = {re.sub("Label", "_label", key): value.strip('"') for key, value in (pair.split(": ") for pair in line.split(", "))}
+        if "source_labels" in rule:
+            rule["source_labels"] = [rule["source_labels"].strip("[]")]
+        yield rule
+
+
+def targets(labels, port_name):
     """Debian's Prometheus is built without Kubernetes: it is given the endpoints that there are now. Slices have the
     labels of their Service."""
-    labels, ports = service_monitor()
     selector = ",".join(f"{name}={value}" for name, value in labels.items())
     for piece in release.get("endpointslices", "-l", selector)["items"]:
-        service = piece["metadata"]["labels"]["kubernetes.io/service-name"]
+        of_service = piece["metadata"]["labels"]
+        found = {"__meta_kubernetes_service_label_" + re.sub(r"\W", "_", name): value for name, value in of_service.items()}
         for port in piece["ports"]:
-            for endpoint in (piece.get("endpoints") or ()) if port["name"] in ports else ():
+            for endpoint in (piece.get("endpoints") or ()) if port["name"] == port_name else ():
                 yield {"targets": [f"{endpoint['addresses'][0]}:{port['port']}"],
-                       "labels": {"namespace": release.NAMESPACE, "service": service, "endpoint": port["name"],
-                                  "pod": endpoint["targetRef"]["name"]}}
+                       "labels": {**found, "namespace": release.NAMESPACE, "service": of_service["kubernetes.io/service-name"],
+                                  "endpoint": port_name, "pod": endpoint["targetRef"]["name"]}}
+
+
+def jobs():
+    labels, endpoints = service_monitor()
+    for number, endpoint in enumerate(endpoints):
+        yield {"job_name": f"gantry-{number}", "metrics_path": re.search(r"path: (\S+)", endpoint).group(1),
+               "static_configs": list(targets(labels, endpoint.split()[0])), "relabel_configs": list(relabelings(endpoint))}
 
 
 def start(image):
-    configuration = json.dumps({"global": {"scrape_interval": f"{INTERVAL_SECONDS}s"},
-                                "scrape_configs": [{"job_name": "gantry", "static_configs": list(targets())}]})
+    configuration = json.dumps({"global": {"scrape_interval": f"{INTERVAL_SECONDS}s"}, "scrape_configs": list(jobs())})
     config_map = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": NAME}, "data": {"prometheus.yml": configuration}}
     command = ["prometheus", "--config.file=/etc/gantry-e2e/prometheus.yml", "--storage.tsdb.path=/tmp/prometheus",
                f"--web.listen-address=:{PORT}"]

@@ -109,8 +109,10 @@ def delete_namespace(name):
 
 def remove():
     began = time.monotonic()
-    if helm("uninstall", NAME, "--wait", "--timeout", "5m", check=False).returncode == 0:
-        kubectl("--namespace", NAMESPACE, "wait", "--for=delete", "pods", "-l", selector("broker"), "--timeout=5m", check=False)
+    if helm("status", NAME, check=False).returncode == 0:
+        helm("uninstall", NAME, "--wait", "--timeout", "5m")
+        # Shorter than a pod waits that cannot tell whether its set is ending.
+        kubectl("--namespace", NAMESPACE, "wait", "--for=delete", "pods", "-l", selector("broker"), "--timeout=4m")
         say(f"helm uninstall: the brokers are gone after {time.monotonic() - began:.0f} s")
     delete_namespace(NAMESPACE)
 
