@@ -33,6 +33,8 @@ void Core::set_introductions(const std::vector<Introduction>& introductions) {
     for (const Introduction& one : introductions) {
       if (one.group.find(options_.self) == nullptr) continue;
       if (!one.trusted && !knows(one.from)) continue;
+      // Its group does not name it while its own removal is not committed.
+      introduced_.insert(one.from);
       for (const Member& member : one.group.members) introduced_.insert(member.id);
     }
   }

@@ -155,6 +155,16 @@ TEST_F(SpeakersTest, WhoIsTrustedStandsForAMember) {
   EXPECT_FALSE(core.check({"5", "1", Term(3), 1, 0, StaleTerm{}})) << "of another group";
 }
 
+// It may have the longest log, so that nobody else can be elected.
+TEST_F(SpeakersTest, AMemberWhoseRemovalIsNotCommittedIsHeardByOneThatNeverKnewIt) {
+  const Message request{"4", "1", Term(3), 1, 0, VoteRequest{}};
+  Core core = core_of(members_named({"1", "2", "3"}));
+  core.set_introductions({{"4", members_named({"1", "2", "3"}), false}});
+  EXPECT_FALSE(core.check(request)) << "anybody can say so";
+  core.set_introductions({{"4", members_named({"1", "2", "3"}), true}});
+  EXPECT_TRUE(core.check(request));
+}
+
 TEST_F(SpeakersTest, AStoreWithoutAGroupIsInvitedByItsUuid) {
   Core core = core_of({});
   core.set_introductions({{"4", members_named({"4", "5"}), true}});
