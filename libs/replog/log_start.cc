@@ -65,7 +65,8 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   result.memberships.reset(std::move(membership));
   bool alone = only_voter(result.memberships.current(), member_uuid());
   const bool always_alone = alone;
-  bool stopped = false;
+  bool stopped = false, behind_hole = false;
+  std::optional<std::int64_t> kept_ms;  // the store time of the last record that stays
   ScanOptions options;
   // The files may end before that: a snapshot was being installed in their place.
   options.from = std::min(std::max(from, files_->begin()), files_->end());
@@ -73,13 +74,15 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   if (last_checkpoint()) options.durable = last_checkpoint()->durable;
   options.on_damage = [&](const DamagedRange& d) {
     kLog.warn("the log is damaged from={} to={} reason={}", d.from.v, d.to.v, d.reason);
-    if (!always_alone) stopped = true;  // others can be asked: nothing behind a hole counts
+    // Others can be asked: nothing behind a hole counts.
+    if (!always_alone) stopped = behind_hole = true;
   };
   options.writes_lost = !same_boot_;
   LogPosition applied = options.from;
   auto scan =
       scan_log(*files_, options, epochs_, [&](const protocol::RecordView& record) -> Result<void> {
         const LogPosition end = record.position + record.total_size;
+        if (!behind_hole) kept_ms = record.store_timestamp_ms;
         if (internal_kind(record) == InternalRecord::kMembership) {
           auto body = raft::Membership::decode(record.body);
           if (!body) return std::unexpected(body.error());
@@ -123,7 +126,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   }
   const std::int64_t known_ms = last_checkpoint() ? last_checkpoint()->last_store_time_ms : 0;
   if (last_store_time_ms_ == 0) last_store_time_ms_ = known_ms;
-  store_clock_.recovered(scan->records > 0 ? scan->last_store_timestamp_ms : known_ms);
+  store_clock_.recovered(kept_ms.value_or(known_ms));
   reader_ = std::make_unique<LogReader>(loop_, *files_, options_.block_cache_bytes);
   result.committed = applied_;
   result.memberships.commit(applied_);

@@ -68,6 +68,31 @@ TEST(Recovery, ADamagedRecordIsNamedAndTheRestIsKept) {
   EXPECT_EQ(rig.scan.end, w.end);
 }
 
+// The record that told of the step is cut off too, so the hour would count as time that has passed.
+TEST(Recovery, RecordsThatAreCutOffBehindAHoleDoNotSetTheStoreTime) {
+  constexpr std::int64_t kHourMs = 3'600'000;
+  testing::MemoryFileSystem fs;
+  LogPosition hole;
+  std::int64_t kept_ms = 0;
+  {
+    LogRig rig(fs);
+    ASSERT_TRUE(rig.start());
+    rig.on_shard([&] {
+      kept_ms = rig.log->store_time_ms();
+      ASSERT_TRUE(rig.append("kept"));
+      hole = *rig.append("damaged");
+      rig.log->store_clock().step(kHourMs);
+      ASSERT_TRUE(rig.append("cut off"));
+    });
+  }
+  (*fs.get(kFirst))[static_cast<std::size_t>(hole.v) + 90] ^= 1;
+  LogRig rig(fs);
+  rig.others.put({std::string(32, 'b'), "other:10912", 2, true});
+  ASSERT_TRUE(rig.start());
+  ASSERT_EQ(rig.scan.end, hole);
+  rig.on_shard([&] { EXPECT_EQ(rig.log->store_time_ms(), kept_ms); });
+}
+
 TEST(Recovery, ADestroyedHeaderIsSteppedOver) {
   testing::MemoryFileSystem fs;
   const Written w = write(fs, 30);
