@@ -46,8 +46,8 @@ class Clients {
   }
   // Everything is consumed. Throws Violation.
   void check_done() {
-    consumers_.check_done();
     ledger_.check_all_consumed();
+    consumers_.check_done();
     if (options_.pops) takers_.check_done();
     if (options_.lites) lites_.check_done();
   }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "log/log.h"
 #include "tests/sim/expected_queues.h"
 
 namespace gantry::simtest {
@@ -26,11 +27,17 @@ protocol::TopicConfig topic_config(std::string name, int queues) {
 
 Cluster::Cluster(std::uint64_t seed_value, ClusterOptions cluster_options)
     : world(seed_value), network(world), options(cluster_options), seed(seed_value) {
+  // Log lines show the simulated time in place of the real one.
+  log::init_logging({.level = log::level(), .sink = [this](std::string_view line) {
+                       fmt::print("{:>6} ms{}\n", world.now_us() / 1000,
+                                  line.substr(line.find(' ')));
+                     }});
   for (int i = 0; i < options.nodes; ++i) add_node();
 }
 
 Cluster::~Cluster() {
   for (auto& node : nodes_) node->kill();
+  log::init_logging({.level = log::level()});
 }
 
 Node& Cluster::add_node() {

@@ -80,13 +80,16 @@ class Consumers::Session final : public broker::ClientSession {
 };
 
 void Consumers::begin(std::int64_t steady_from_us) {
+  steady_from_us_ = steady_from_us;
   clients_.resize(kClients);
   for (int client = 0; client < kClients; ++client) tick(client);
-  come_and_go(steady_from_us);
+  come_and_go();
 }
 
-void Consumers::come_and_go(std::int64_t steady_from_us) {
-  if (cluster_.world.now_us() >= steady_from_us) {
+bool Consumers::steady() const { return cluster_.world.now_us() >= steady_from_us_; }
+
+void Consumers::come_and_go() {
+  if (steady()) {
     for (Client& client : clients_) client.online = true;
     return;
   }
@@ -94,8 +97,7 @@ void Consumers::come_and_go(std::int64_t steady_from_us) {
   Client& state = clients_[static_cast<std::size_t>(client)];
   if (state.online) go(client);
   state.online = !state.online;
-  cluster_.world.at(cluster_.world.random(kStayUs),
-                    [this, steady_from_us] { come_and_go(steady_from_us); });
+  cluster_.world.at(cluster_.world.random(kStayUs), [this] { come_and_go(); });
 }
 
 // Brokers see its connections end. What it had processed since its last commit comes again.
@@ -234,7 +236,8 @@ void Consumers::pull(int client, const Queue& queue) {
   };
   Node& any = cluster_.node(
       static_cast<int>(cluster_.world.random(static_cast<std::int64_t>(cluster_.nodes().size()))));
-  if (cluster_.world.one_in(5)) {
+  // In the end no route names a machine that was taken away.
+  if (cluster_.world.one_in(5) && (any.up() || !steady())) {
     ask(cluster_, any, request);
   } else {
     ask_leader(cluster_, request);

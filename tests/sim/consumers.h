@@ -56,7 +56,8 @@ class Consumers {
   // For the next request about that queue; after a while without an answer, `again` asks anew.
   Ticket ticket(int client, const Queue& queue, void (Consumers::*again)(int, const Queue&));
 
-  void come_and_go(std::int64_t steady_from_us);
+  bool steady() const;
+  void come_and_go();
   void go(int client);
   void heartbeat(int client, SimulatedBroker& broker);
   void tick(int client);
@@ -74,6 +75,7 @@ class Consumers {
   Ledger& ledger_;
   Producers& producers_;
   std::vector<Client> clients_;
+  std::int64_t steady_from_us_ = 0;
   std::uint64_t requests_ = 0;
   broker::SessionId sessions_ = 0;
 };

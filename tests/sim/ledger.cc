@@ -36,6 +36,11 @@ void Ledger::stored(std::size_t number, LogPosition position) {
   messages_[number].position = position;
 }
 
+bool Ledger::promises_something() const {
+  return std::ranges::any_of(
+      messages_, [](const Message& message) { return message.acknowledged && message.to_commit; });
+}
+
 void Ledger::seen(const Queue& queue, const protocol::RecordView& record, QueueOffset min,
                   const Empty& empty) {
   QueueOffset& next = next_[queue];

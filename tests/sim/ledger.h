@@ -38,6 +38,8 @@ class Ledger {
   // The broker has taken it; it is lost if that member fails before the others have it.
   void stored(std::size_t number, LogPosition position);
   void acknowledged(std::size_t number) { messages_[number].acknowledged = true; }
+  // Whether consumers have to get any message at all.
+  bool promises_something() const;
 
   // A consumer got the record from a queue that begins at `min`. An offset is `empty` if its record
   // took a step that another one had taken already: it brings no message.

@@ -29,7 +29,8 @@ Kind kind_of(std::int64_t dice, bool timers) {
 }  // namespace
 
 void Producers::send_until(std::int64_t until_us) {
-  if (cluster_.world.now_us() >= until_us) return;
+  // They go on if nobody has led in all that time.
+  if (cluster_.world.now_us() >= until_us && ledger_.promises_something()) return;
   send();
   cluster_.world.at(cluster_.world.random(kPauseUs), [this, until_us] { send_until(until_us); });
 }
