@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -53,11 +54,33 @@ inline std::string request(const Headers& headers, const std::vector<std::string
   return bytes;
 }
 
+// The timer of libFuzzer can interrupt every call that waits, so the next three functions try
+// again.
+inline int connect(std::uint16_t port) {
+  const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
+  const linger at_once{1, 0};  // or the machine would run out of ports
+  ::setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+  const sockaddr_in address = testing::loopback(port);
+  while (::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+    if (errno != EINTR) std::abort();
+  }
+  return fd;
+}
+
+inline void write(int fd, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t sent = ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (sent < 0 && errno == EINTR) continue;
+    if (sent <= 0) std::abort();
+    bytes.remove_prefix(static_cast<std::size_t>(sent));
+  }
+}
+
 inline std::string read(int fd, std::size_t size) {
   std::string bytes(size, 0);
   for (std::size_t got = 0; got < size;) {
     const ssize_t more = ::recv(fd, bytes.data() + got, size - got, 0);
-    if (more < 0 && errno == EINTR) continue;  // by libFuzzer's timer
+    if (more < 0 && errno == EINTR) continue;
     if (more <= 0) std::abort();
     got += static_cast<std::size_t>(more);
   }
@@ -69,15 +92,8 @@ inline std::string read(int fd, std::size_t size) {
 // Sends at least one message. Aborts unless the server ends the call with trailers.
 inline void call_grpc(std::uint16_t port, const Headers& headers,
                       const std::vector<std::string>& messages) {
-  const std::string sent = h2::request(headers, messages);
-  const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
-  const linger at_once{1, 0};  // or the machine would run out of ports
-  ::setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
-  const sockaddr_in address = testing::loopback(port);
-  if (::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
-      ::send(fd, sent.data(), sent.size(), MSG_NOSIGNAL) != std::ssize(sent)) {
-    std::abort();
-  }
+  const int fd = h2::connect(port);
+  h2::write(fd, h2::request(headers, messages));
   for (bool ended = false; !ended;) {
     const std::string head = h2::read(fd, 9);
     h2::read(fd, load_be<std::uint32_t>(head.data()) >> 8);
