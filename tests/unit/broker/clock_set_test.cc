@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "protocol/lock_batch.h"
 #include "state/commands.h"
 #include "tests/support/free_port.h"
 #include "tests/unit/broker/broker_rig.h"
@@ -73,6 +74,23 @@ TEST_F(ClockSetTest, ADelayThatHasPassedIsOver) {
   rig_.clock.move(hours(2));
   rig_.restart();
   EXPECT_TRUE(rig_.eventually([&] { return arrived().size() == 1; }));
+}
+
+// A restart begins a new term, so the broker knows of the lock only what the log says.
+TEST_F(ClockSetTest, ANewLeaderThatIsAheadDoesNotGiveAQueueToASecondConsumer) {
+  const auto lock = [&](const std::string& client) {
+    const protocol::LockBatchRequest request{"G", client, false, {{"T", "b", 0}}};
+    const protocol::Command answer =
+        rig_.call(protocol::RequestCode::kLockBatchMq, {}, request.to_json());
+    EXPECT_EQ(answer.code, 0) << answer.remark.value_or("");
+    return answer.body.contains("\"queueId\"");
+  };
+  ASSERT_TRUE(lock("first"));
+  rig_.clock.set(seconds(90));
+  rig_.restart();
+  EXPECT_FALSE(lock("second"));
+  rig_.clock.move(seconds(61));
+  EXPECT_TRUE(lock("second")) << "the lock has run its full time";
 }
 
 TEST(ClockOfALeader, DoesNotMakeATimeOfDayComeEarlyIfTheOthersDisagree) {
