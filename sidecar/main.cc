@@ -20,6 +20,7 @@
 #include "sidecar/grow_volumes.h"
 #include "sidecar/make_certificates.h"
 #include "sidecar/make_secret.h"
+#include "sidecar/pair_node_ports.h"
 #include "sidecar/turn.h"
 
 namespace {
@@ -189,6 +190,10 @@ int main(int argc, char** argv) {
                                            "Let the volumes of StatefulSets grow, and delete these "
                                            "without their pods, to be made again");
   grow->add_option("stateful-sets", growing, "NAME=SIZE, e.g. mq-broker-0=40Gi")->required();
+  std::vector<std::string> services;
+  CLI::App* pair = server.command_line().add_subcommand(
+      "pair-node-ports", "Move the node port `fast` of Services to two below `remoting`");
+  pair->add_option("services", services, "Names of the Services")->required();
   if (const auto exit_code = server.parse(argc, argv)) return *exit_code;
   if (const auto secured = secure_requests_to_brokers(); !secured) {
     return server.fail(Cause::kBadConfiguration, secured.error().message);
@@ -206,6 +211,11 @@ int main(int argc, char** argv) {
   if (grow->parsed()) {
     return run_hook(server, [&](const auto& account) {
       return gantry::sidecar::grow_volumes(account, growing);
+    });
+  }
+  if (pair->parsed()) {
+    return run_hook(server, [&](const auto& account) {
+      return gantry::sidecar::pair_node_ports(account, services);
     });
   }
   if (drain->parsed()) return run_drain(server, arguments);

@@ -153,6 +153,26 @@ def larger():
     expect(not hook_that_grows(), "volumes are to grow that have their size")
 
 
+@test("installed.node-ports-are-paired-once")
+def node_ports():
+    name = f"{SET}-external"
+
+    def hooks(*ports, settings=()):
+        service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
+                   "spec": {"ports": [{"name": port, "nodePort": number} for port, number in zip(("remoting", "fast"), ports)]}}
+        there = [(f"/api/v1/namespaces/{helm.NAMESPACE}/services/{name}", service)] if ports else []
+        with fake_api.serving(CLASSES, *there) as (options, _):
+            release = helm.template(*options, "--set", ",".join(["external.enabled=true", "external.checkNodePorts=false", *settings]))
+        return [o["spec"]["template"]["spec"]["containers"][0]["command"][1:] for o in release
+                if (o["kind"], o["metadata"]["name"]) == ("Job", "mq-gantry-ports-hook")]
+
+    for ports in ((), (31000,), (31000, 32000)):
+        expect(hooks(*ports) == [["pair-node-ports", name]], f"with the node ports {ports}: {hooks(*ports)}")
+    expect(not hooks(31000, 30998), "ports that are in their places are moved")
+    for setting in ("external.nodePorts={31000}", "external.type=LoadBalancer", "external.enabled=false"):
+        expect(not hooks(settings=[setting]), f"there is a hook with {setting}")
+
+
 @test("installed.larger-volume-that-cannot-be")
 def cannot_grow():
     expect_all(said(THREE, CLASSES, settings=["broker.persistence.size=40Gi"]), "broker.persistence.size: 40Gi",

@@ -12,6 +12,10 @@ from suite import expect, test
 TOPIC = "outside"
 
 
+def make_topic(names, topic):
+    client_image.execute("python3", "-c", "import sys; from recorder import make_topic; make_topic(*sys.argv[1:3], 4)", names, topic)
+
+
 def connects(inside, address):
     host, port = address.rsplit(":", 1)
     dial = f"exec 3<>/dev/tcp/{host}/{port}"
@@ -26,8 +30,7 @@ def mqadmin_at(inside, names, *arguments, vip_channel=False):
 
 @test("external.java-client-outside-goes-on-when-the-leaders-pod-is-deleted")
 def java_outside():
-    client_image.execute("python3", "-c", "import sys; from recorder import make_topic; make_topic(*sys.argv[1:3], 4)",
-                         release.name_server(), TOPIC)
+    make_topic(release.name_server(), TOPIC)
     with outside.place() as inside:
         names = outside.name_server()
         expect(connects(inside, names), f"the NameServers are not reached at {names}")
@@ -49,9 +52,10 @@ def java_outside():
 
 @test("external.tools-work-outside")
 def tools_outside():
+    """mqadmin uses the VIP channel here, at a node port that the hook has moved."""
     with outside.place() as inside:
         names = outside.name_server()
-        mqadmin = functools.partial(mqadmin_at, inside, names)
+        mqadmin = functools.partial(mqadmin_at, inside, names, vip_channel=True)
 
         def gantry(*arguments):
             return run(*inside, "env", f"NAMESRV_ADDR={names}", ROOT / "build/release/bin/gantry", *arguments)

@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Node ports that are given in the values, by a second release."""
+"""Node ports that are taken, and those that are given in the values of a second release."""
+import json
+
 from bad_input_tests import NAMESPACE, RELEASE, installed, refused
 from external_tests import mqadmin_at
+from fault_tests import namespaced
 from harness import outside, release
 from harness.load import until
 from harness.shell import kubectl
+from member_tests import event_of
 from suite import expect, test
 
 # Kubernetes chooses ports from the first 86 of its range only when all others are taken.
@@ -28,6 +32,32 @@ def node_port():
     name, port = next((service["metadata"]["name"], port["nodePort"]) for service in release.get("services")["items"]
                       for port in service["spec"]["ports"] if "nodePort" in port)
     refused(f"external.namesrv.nodePort={port}", expected=["for external.namesrv.nodePort", str(port), name])
+
+
+@test("bad-input.node-port-two-below-that-is-taken")
+def fast_port():
+    """The upgrade succeeds, and an Event names the remedy. The next upgrade takes the port, which is free by then."""
+    name = f"{release.SET}-external"
+
+    def ports():
+        return [port["nodePort"] for port in release.get("service", name)["spec"]["ports"]]
+
+    def upgrade():
+        release.helm("upgrade", release.NAME, release.CHART, *release.settings)
+
+    remoting, fast, _ = ports()
+    expect(fast == remoting - 2, f"the node ports are {ports()}")
+    namespaced("patch", "service", name, "--type=json", "--patch",
+               json.dumps([{"op": "replace", "path": "/spec/ports/1/nodePort", "value": BROKER - 4}]))
+    namespaced("create", "service", "nodeport", "in-the-way", "--tcp=1", f"--node-port={fast}")
+    try:
+        upgrade()
+        said = event_of(name, "FastPortUnavailable")
+        expect(said and "already allocated" in said and "external.nodePorts" in said, f"the Event says: {said}")
+    finally:
+        namespaced("delete", "service", "in-the-way")
+        upgrade()
+    expect(ports()[:2] == [remoting, fast], f"the node ports are {ports()}")
 
 
 @test("external.the-port-two-below-leads-to-the-broker")

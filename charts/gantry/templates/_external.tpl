@@ -39,6 +39,23 @@ stays when another member leads. Of a set: (dict "root" $ "set" N).
 {{- toJson $names -}}
 {{- end -}}
 
+{{/* JSON list: names of the Services whose node ports Kubernetes chooses, unless the fast one is known to be in its place. */}}
+{{- define "gantry.external.unpaired" -}}
+{{- $names := list -}}
+{{- range $set := include "gantry.sets" . | fromJsonArray -}}
+{{- $ctx := dict "root" $ "set" (int $set) -}}
+{{- if and $.Values.external.enabled (not (include "gantry.external.port" $ctx)) -}}
+{{- $name := include "gantry.external.service" $ctx -}}
+{{- $ports := dict -}}
+{{- range dig "spec" "ports" list (lookup "v1" "Service" $.Release.Namespace $name) -}}
+{{- $_ := set $ports .name .nodePort -}}
+{{- end -}}
+{{- if ne (sub (int $ports.remoting) (int $ports.fast)) 2 -}}{{- $names = append $names $name -}}{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $names -}}
+{{- end -}}
+
 {{/* What both kinds of Services have in common: (dict "root" $). */}}
 {{- define "gantry.external.spec" -}}
 {{- $external := .root.Values.external -}}

@@ -1,5 +1,5 @@
 {{/*
-A Job that runs before helm changes anything, with rights of its own that go with it:
+A Job that runs before or after helm changes the release, with rights of its own that go with it:
 (dict "root" $ "name" NAME "when" "pre-upgrade" "rules" LIST "command" LIST).
 */}}
 {{- define "gantry.hook" -}}

@@ -20,7 +20,7 @@ tests:
         documentIndex: 1
       - equal: {path: 'spec.selector["gantry.dev/broker-set"]', value: broker-1}
         documentIndex: 1
-      - lengthEqual: {path: spec.ports, count: 2}
+      - lengthEqual: {path: spec.ports, count: 3}
         documentIndex: 1
       - equal: {path: metadata.name, value: mq-gantry-namesrv-external}
         documentIndex: 2

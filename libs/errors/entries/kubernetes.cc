@@ -44,9 +44,10 @@ constexpr auto kRows = std::to_array<Entry>({
      "Bring back the members that the message names. Do not delete the pod by force.",
      "operations/kubernetes.md#restarts"},
     {Cause::kNoExternalAddress, "The broker has no address for clients outside",
-     "Its Service has no load balancer yet, or its node lacks the chosen type of address.",
-     "Look at the Service with kubectl describe, and check the chart's values external.type and "
-     "external.nodeAddress.",
+     "Its Service has no load balancer yet, its node lacks the chosen type of address, or the node "
+     "port for the VIP channel is taken.",
+     "Look at the Service with kubectl describe, and check the chart's values external.type, "
+     "external.nodeAddress and external.nodePorts.",
      "operations/kubernetes.md#from-outside-of-the-cluster"},
 });
 

@@ -33,8 +33,9 @@ spec:
     - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting, nodePort: {{ $port }}}
     - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast, nodePort: {{ sub $port 2 }}}
     {{- else }}
-    # Nobody would find a fast port that is not two below.
+    # Kubernetes chooses the node ports. A hook then moves the fast one to two below the other.
     - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting}
+    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast}
     {{- end }}
     - {name: grpc, port: {{ include "gantry.port.grpc" $ }}, targetPort: grpc, appProtocol: tcp}
 {{- end }}
