@@ -31,6 +31,7 @@ class BrokerOverHttp final : public OwnBroker {
   }
   Result<void> remove(const std::string& uuid) override { return broker_.remove(uuid); }
   Result<void> may_stop(const std::string& uuid) override { return broker_.may_stop(uuid); }
+  Result<void> waits(const std::string& uuid) override { return broker_.waits(uuid); }
 
  private:
   const SetClient broker_;

@@ -108,6 +108,8 @@ DepartureAnswer DepartureRules::judge_leaving(const SetState& own, int replicas,
   }
   const std::string obstacle = staying_obstacle(*set, pod_.stateful_set, replicas);
   if (!obstacle.empty() && !hurry) {
+    // The leader may need its vote to replace a member that has lost its disk.
+    if (leaving == Leaving::kStops) ignore_result(broker_.waits(own.self), "it is said again");
     return {.go = false,
             .why = "it leaves the broker set when everybody who stays is well: " + obstacle};
   }

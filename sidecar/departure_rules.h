@@ -44,6 +44,7 @@ class OwnBroker {
   virtual Result<SetState> state_at(const SetMember& member) = 0;
   virtual Result<void> remove(const std::string& uuid) = 0;
   virtual Result<void> may_stop(const std::string& uuid) = 0;
+  virtual Result<void> waits(const std::string& uuid) = 0;
 };
 
 class DepartureRules {

@@ -171,6 +171,8 @@ std::string SetKeeper::carry_out(const SetStep& step, const SetView& view,
         return {"join", pod + " is joining", broker_.join(step.uuid, step.address)};
       case Act::kPromote:
         return {"promote", pod + " becomes a voter", broker_.promote(step.uuid)};
+      case Act::kDemote:
+        return {"demote", pod + " becomes a learner", broker_.demote(step.uuid)};
       case Act::kRemove:
         return {"remove", "what is left of " + pod + " is removed", broker_.remove(step.uuid)};
       case Act::kReplacePod:

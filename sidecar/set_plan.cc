@@ -16,7 +16,7 @@ class Plan {
     if (view_.wanted.deleting || view_.wanted.replicas == 0) return {};
     SetStep result;
     for (const auto part :
-         {&Plan::coming, &Plan::going, &Plan::restarts, &Plan::volumes, &Plan::surplus_voter}) {
+         {&Plan::coming, &Plan::going, &Plan::surplus, &Plan::restarts, &Plan::volumes}) {
       SetStep step = (this->*part)();
       if (!result.waiting.empty()) step.waiting = result.waiting;
       result = std::move(step);
@@ -84,15 +84,6 @@ class Plan {
     }
     waiting = pod_name(ordinal) + " stays a learner: " + why_not_a_voter();
     return std::nullopt;
-  }
-
-  // A scale-in can leave one. Nothing turns a voter into a learner.
-  SetStep surplus_voter() const {
-    const int ordinal = wanted_voters(view_.wanted.replicas);
-    if (ordinal == view_.wanted.replicas ||
-        std::ranges::none_of(members_at(ordinal), &SetMember::voter))
-      return {};
-    return {.waiting = pod_name(ordinal) + " is one voter too many: " + why_not_a_voter()};
   }
 
   std::string why_not_a_voter() const {
@@ -175,6 +166,17 @@ class Plan {
       return {.act = Act::kRemove, .uuid = member.uuid, .ordinal = *ordinal};
     }
     return {.waiting = std::move(waiting)};
+  }
+
+  SetStep surplus() const {
+    const int ordinal = wanted_voters(view_.wanted.replicas);
+    const Members members = members_at(ordinal);
+    const auto voter = std::ranges::find_if(members, &SetMember::voter);
+    if (ordinal == view_.wanted.replicas || voter == members.end()) return {};
+    std::string obstacle = staying_obstacle(view_.set, view_.wanted.name, ordinal);
+    if (obstacle.empty()) return {.act = Act::kDemote, .uuid = (*voter)->uuid, .ordinal = ordinal};
+    return {.waiting = pod_name(ordinal) +
+                       " becomes a learner when all other voters are well: " + std::move(obstacle)};
   }
 
   SetStep restarts() const {

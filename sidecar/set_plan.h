@@ -6,6 +6,7 @@
 //   coming     a new pod's member joins as a learner; what is left of an earlier one of the same
 //              pod is removed; the learner becomes a voter when it has caught up. In this order.
 //   going      a member leaves before its pod ends (departure_rules.h). This removes the others.
+//   surplus    a voter that a scale-in to an even number has left becomes a learner.
 //   restarts   pods of an earlier template, one at a time: first those whose broker does not run,
 //              then followers from the highest number down, the leader last. Only while everybody
 //              else is a voter that has caught up.
@@ -49,6 +50,7 @@ enum class Act : std::uint8_t {
   kNothing,
   kJoin,  // `uuid` may be empty: who answers at `address`
   kPromote,
+  kDemote,
   kRemove,
   kReplacePod,  // its broker does not run: it is deleted
   kRestartPod,  // it is evicted, as far as the PodDisruptionBudget allows

@@ -98,7 +98,7 @@ void EventMetrics::failed(kube::Failure failure) {
 
 SetMetrics::SetMetrics(metrics::Registry& registry) : requests_(registry) {
   for (const char* step :
-       {"join", "promote", "remove", "replace-pod", "restart-pod", "free-volume"}) {
+       {"join", "promote", "demote", "remove", "replace-pod", "restart-pod", "free-volume"}) {
     for (const bool done : {true, false}) {
       steps_[{step, done}] =
           registry.counter(kSetSteps, {{"step", step}, {"result", done ? "done" : "refused"}});

@@ -26,11 +26,6 @@ std::unexpected<Error> not_leader() {
   return make_error(ErrorCode::kUnavailable, "this member does not lead its broker set");
 }
 
-std::unexpected<Error> no_member(const raft::MemberId& uuid) {
-  return make_error(ErrorCode::kNotFound,
-                    fmt::format("member {} does not belong to this broker set", uuid));
-}
-
 }  // namespace
 
 GroupMembers::GroupMembers(BrokerContext& context, GroupPeers& peers)
@@ -169,17 +164,33 @@ Result<GroupMembers::Plan> GroupMembers::plan_promotion(const raft::MemberId& uu
   return Plan{std::move(next), fmt::format("member {} is a voter", uuid)};
 }
 
+Result<void> GroupMembers::hand_over_if_self(const raft::MemberId& uuid) {
+  if (uuid != core().self()) return {};
+  GANTRY_TRY(begin_transfer({}, true));
+  return make_error(ErrorCode::kUnavailable,
+                    "the leader hands over before it gives up its vote; ask again in a moment");
+}
+
+Result<GroupMembers::Plan> GroupMembers::plan_demotion(const raft::MemberId& uuid) {
+  raft::Membership next = core().membership();
+  const raft::Member* known = next.find(uuid);
+  if (known == nullptr) return no_member(uuid);
+  if (!known->voter) return Plan{};
+  GANTRY_TRY(check_demotion(core(), permits_, *known));
+  GANTRY_TRY(hand_over_if_self(uuid));
+  raft::Member member = *known;
+  member.voter = false;
+  next.put(member);
+  return Plan{std::move(next), fmt::format("member {} is a learner", uuid)};
+}
+
 Result<GroupMembers::Plan> GroupMembers::plan_removal(const raft::MemberId& uuid) {
   raft::Membership next = core().membership();
   const raft::Member* known = next.find(uuid);
   if (known == nullptr) return no_member(uuid);
   GANTRY_TRY(check_removal(core(), permits_, *known));
+  GANTRY_TRY(hand_over_if_self(uuid));
   next.remove(uuid);
-  if (uuid == core().self()) {
-    GANTRY_TRY(begin_transfer({}, true));
-    return make_error(ErrorCode::kUnavailable,
-                      "the leader hands over before it is removed; ask again in a moment");
-  }
   return Plan{std::move(next), fmt::format("member {} is removed", uuid)};
 }
 
@@ -194,6 +205,11 @@ void GroupMembers::promote(const raft::MemberId& uuid, Done done) {
   carry_out(fmt::format("promote uuid=\"{}\"", uuid), plan_promotion(uuid), std::move(done));
 }
 
+void GroupMembers::demote(const raft::MemberId& uuid, Done done) {
+  if (!storage_.leading()) return done(not_leader());
+  carry_out(fmt::format("demote uuid=\"{}\"", uuid), plan_demotion(uuid), std::move(done));
+}
+
 void GroupMembers::remove(const raft::MemberId& uuid, Done done) {
   if (!storage_.leading()) return done(not_leader());
   carry_out(fmt::format("remove uuid=\"{}\"", uuid), plan_removal(uuid), std::move(done));
@@ -202,6 +218,11 @@ void GroupMembers::remove(const raft::MemberId& uuid, Done done) {
 Result<void> GroupMembers::may_stop(const raft::MemberId& uuid) {
   if (!storage_.leading()) return not_leader();
   return permits_.ask(core(), uuid);
+}
+
+Result<void> GroupMembers::waits(const raft::MemberId& uuid) {
+  if (!storage_.leading()) return not_leader();
+  return permits_.wait(core(), uuid);
 }
 
 void GroupMembers::carry_out(const std::string& request, Result<Plan> plan, Done done) {

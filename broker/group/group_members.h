@@ -4,6 +4,7 @@
 //
 //   join     a connected stranger becomes a learner: it gets the log and is not counted
 //   promote  a learner that has caught up becomes a voter
+//   demote   a voter becomes a learner; the leader hands over first
 //   remove   a member leaves; the leader hands over first
 //   stop     a member may be away for a while, see StopPermits
 //
@@ -47,9 +48,12 @@ class GroupMembers final : private storage::RoleObserver {
   // `uuid` or `address` (host:port of the Raft listener) or both. `done` when committed.
   void join(const raft::MemberId& uuid, const std::string& address, Done done);
   void promote(const raft::MemberId& uuid, Done done);
+  void demote(const raft::MemberId& uuid, Done done);
   void remove(const raft::MemberId& uuid, Done done);
   // Whether the others can do without a member that is about to stop.
   Result<void> may_stop(const raft::MemberId& uuid);
+  // The member is in maintenance, but will not stop without asking again.
+  Result<void> waits(const raft::MemberId& uuid);
   // Begins to hand over leadership; empty: to the voter that is furthest ahead.
   Result<void> transfer(const raft::MemberId& target);
   // ... and waits: `done` gets the next leader, or why leadership stays or nobody is known to have
@@ -72,6 +76,8 @@ class GroupMembers final : private storage::RoleObserver {
   Result<void> check_address(const raft::Membership& group, const raft::Member& member) const;
   Result<Plan> plan_join(const raft::MemberId& uuid, const std::string& address);
   Result<Plan> plan_promotion(const raft::MemberId& uuid) const;
+  Result<void> hand_over_if_self(const raft::MemberId& uuid);
+  Result<Plan> plan_demotion(const raft::MemberId& uuid);
   Result<Plan> plan_removal(const raft::MemberId& uuid);
   // Changes the membership, or says why not; a refusal that repeats itself is logged once.
   void carry_out(const std::string& request, Result<Plan> plan, Done done);

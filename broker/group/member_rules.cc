@@ -38,8 +38,8 @@ Result<void> check_promotion(const raft::Core& leader, const StopPermits& permit
   return {};
 }
 
-Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
-                           const raft::Member& member) {
+Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits,
+                            const raft::Member& member) {
   if (!member.voter) return {};
   raft::Membership next = leader.membership();
   next.remove(member.id);
@@ -48,14 +48,21 @@ Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
         return other.voter && permits.stays(leader, other);
       }));
   if (answering >= next.quorum()) return {};
-  permits.note_waiting(member.id);
   if (next.voter_count() == 0) {
-    return make_error(ErrorCode::kConflict, "the last voter of a broker set cannot be removed");
+    return make_error(ErrorCode::kConflict,
+                      "the last voter of a broker set cannot be removed or demoted");
   }
   return make_error(ErrorCode::kConflict,
                     fmt::format("of the {} voters that would stay only {} answer, {} are needed; "
                                 "a voter that is far behind or in maintenance does not count",
                                 next.voter_count(), answering, next.quorum()));
+}
+
+Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
+                           const raft::Member& member) {
+  auto allowed = check_demotion(leader, permits, member);
+  if (!allowed) permits.note_waiting(member.id);
+  return allowed;
 }
 
 }  // namespace gantry::broker

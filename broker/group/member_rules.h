@@ -14,6 +14,10 @@ namespace gantry::broker {
 Result<void> check_promotion(const raft::Core& leader, const StopPermits& permits,
                              const raft::Member& learner);
 
+// kConflict: not now. Somebody else asks for this, so a refusal does not keep the member running.
+Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits,
+                            const raft::Member& member);
+
 // kConflict: not now. The member then counts as one that waits for its turn.
 Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
                            const raft::Member& member);

@@ -16,6 +16,11 @@ constexpr std::int64_t kAsksAgainUs = 3'000'000;  // a hook that waits asks twic
 
 }  // namespace
 
+std::unexpected<Error> no_member(const raft::MemberId& uuid) {
+  return make_error(ErrorCode::kNotFound,
+                    fmt::format("member {} does not belong to this broker set", uuid));
+}
+
 bool StopPermits::given(const raft::Core& leader, const raft::MemberId& member) const {
   const auto permit = permits_.find(member);
   if (permit == permits_.end() || clock_.steady_us() >= permit->second.until_us) return false;
@@ -42,10 +47,7 @@ bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) co
 Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& member) {
   const raft::Membership& group = leader.membership();
   const raft::Member* who = group.find(member);
-  if (who == nullptr) {
-    return make_error(ErrorCode::kNotFound,
-                      fmt::format("member {} does not belong to this broker set", member));
-  }
+  if (who == nullptr) return no_member(member);
   const auto progress = leader.progress().find(member);
   const std::uint64_t start = progress == leader.progress().end() ? 0 : progress->second.start;
   // Nobody counts on a learner, and nobody can stand in for the only voter.
@@ -69,6 +71,13 @@ void StopPermits::note_waiting(const raft::MemberId& member) {
   const std::int64_t now_us = clock_.steady_us();
   std::erase_if(waits_until_us_, [&](const auto& entry) { return entry.second <= now_us; });
   waits_until_us_[member] = now_us + kAsksAgainUs;
+}
+
+Result<void> StopPermits::wait(const raft::Core& leader, const raft::MemberId& member) {
+  if (leader.membership().find(member) == nullptr) return no_member(member);
+  permits_.erase(member);
+  note_waiting(member);
+  return {};
 }
 
 Result<void> StopPermits::check_others_stay(const raft::Core& leader,

@@ -17,6 +17,8 @@ namespace gantry::broker {
 // A member keeps up when it lags by no more than what may be on its way to it anyway.
 inline constexpr std::int64_t kKeepsUpLagMax = 16 << 20;
 
+std::unexpected<Error> no_member(const raft::MemberId& uuid);
+
 class StopPermits {
  public:
   explicit StopPermits(const Clock& clock) : clock_(clock) {}
@@ -27,6 +29,8 @@ class StopPermits {
   // The member has asked to go, and waits for its turn. For a moment it counts as one that stays,
   // even in maintenance; otherwise two such members would wait for each other.
   void note_waiting(const raft::MemberId& member);
+  // ... and gives back its permit, if it has one: it asks again before it stops.
+  Result<void> wait(const raft::Core& leader, const raft::MemberId& member);
   // Whether the member is there, keeps up, and is not about to stop.
   bool stays(const raft::Core& leader, const raft::Member& member) const;
 

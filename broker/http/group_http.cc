@@ -137,24 +137,24 @@ void GroupHttp::mount_members(http::HttpServer& server) {
       members.join(join.uuid, join.address, std::move(done));
     });
   });
-  server.post("/v1/members/{uuid}/promote", [this](const http::Request& request) {
-    return change(request, [uuid = request.params.at("uuid")](GroupMembers& members,
-                                                              GroupMembers::Done done) {
-      members.promote(uuid, std::move(done));
-    });
-  });
-  server.post("/v1/members/{uuid}/stop", [this](const http::Request& request) {
-    return change(request, [uuid = request.params.at("uuid")](GroupMembers& members,
-                                                              GroupMembers::Done done) {
-      done(members.may_stop(uuid));
-    });
-  });
-  server.del("/v1/members/{uuid}", [this](const http::Request& request) {
-    return change(request, [uuid = request.params.at("uuid")](GroupMembers& members,
-                                                              GroupMembers::Done done) {
-      members.remove(uuid, std::move(done));
-    });
-  });
+  // The handler of a request about the member that the path names.
+  const auto of_member = [this](auto request_of) {
+    return [this, request_of](const http::Request& request) {
+      return change(request, [request_of, uuid = request.params.at("uuid")](
+                                 GroupMembers& members, GroupMembers::Done done) {
+        if constexpr (std::is_invocable_v<decltype(request_of), GroupMembers&, raft::MemberId>) {
+          done((members.*request_of)(uuid));
+        } else {
+          (members.*request_of)(uuid, std::move(done));
+        }
+      });
+    };
+  };
+  server.post("/v1/members/{uuid}/promote", of_member(&GroupMembers::promote));
+  server.post("/v1/members/{uuid}/demote", of_member(&GroupMembers::demote));
+  server.post("/v1/members/{uuid}/stop", of_member(&GroupMembers::may_stop));
+  server.post("/v1/members/{uuid}/wait", of_member(&GroupMembers::waits));
+  server.del("/v1/members/{uuid}", of_member(&GroupMembers::remove));
 }
 
 std::string GroupHttp::members(GroupSources& sources) const {

@@ -5,7 +5,9 @@
 //                                      as the leader knows it
 //   PUT    /v1/members                 {"uuid": …, "address": …}: joins as a learner
 //   POST   /v1/members/{uuid}/promote  learner to voter
+//   POST   /v1/members/{uuid}/demote   voter to learner
 //   POST   /v1/members/{uuid}/stop     may it be away for a while?
+//   POST   /v1/members/{uuid}/wait     it has drained, but does not stop yet
 //   DELETE /v1/members/{uuid}
 //   PUT    /v1/members/waiting         {"text": …}: what whoever looks after the set waits for
 //   GET    /v1/raft                    the consensus state of this member

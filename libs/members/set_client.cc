@@ -72,12 +72,20 @@ Result<void> SetClient::promote(const std::string& uuid) const {
   return change("POST", "/v1/members/" + uuid + "/promote");
 }
 
+Result<void> SetClient::demote(const std::string& uuid) const {
+  return change("POST", "/v1/members/" + uuid + "/demote");
+}
+
 Result<void> SetClient::remove(const std::string& uuid) const {
   return change("DELETE", "/v1/members/" + uuid);
 }
 
 Result<void> SetClient::may_stop(const std::string& uuid) const {
   return change("POST", "/v1/members/" + uuid + "/stop");
+}
+
+Result<void> SetClient::waits(const std::string& uuid) const {
+  return change("POST", "/v1/members/" + uuid + "/wait");
 }
 
 Result<void> SetClient::tell_waiting(const std::string& text) const {

@@ -31,9 +31,12 @@ class SetClient {
   Result<SetState> own_state(std::chrono::milliseconds timeout = kAnswerMax) const;
   Result<void> join(const std::string& uuid, const std::string& address) const;
   Result<void> promote(const std::string& uuid) const;
+  Result<void> demote(const std::string& uuid) const;
   Result<void> remove(const std::string& uuid) const;
   // Whether the others can do without that member for a while.
   Result<void> may_stop(const std::string& uuid) const;
+  // That member has drained, but the others may count on it for the next three seconds.
+  Result<void> waits(const std::string& uuid) const;
   // What people are shown who ask for the members.
   Result<void> tell_waiting(const std::string& text) const;
 

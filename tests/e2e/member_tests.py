@@ -131,7 +131,7 @@ def leader_disk():
 
 @test("members.an-even-number-of-replicas")
 def even():
-    """Four voters bear no more failures than three: the fourth pod learns, and somebody is told why."""
+    """Four voters bear no more failures than three: the fourth pod learns, and somebody is told why. The same holds after a scale-in."""
     surplus = f"{release.SET}-3"
     with scene.fault("four replicas for a while"):
         kubectl_replicas(4)
@@ -144,6 +144,12 @@ def even():
         kubectl_replicas(3)
         until_members_are_pods()
         until(f"{surplus} to end", lambda: len(release.pods("broker")) == 3)
+    with scene.fault("two replicas for a while"):
+        kubectl_replicas(2)
+        wanted = [(f"{release.SET}-0", True), (f"{release.SET}-1", False)]
+        until("one voter and a learner", lambda: members() == wanted, detail=members)
+        kubectl_replicas(3)
+        until_members_are_pods()
 
 
 @test("members.one-and-three-again")

@@ -67,6 +67,7 @@ def redirect(context):
     uuid = group.uuid(follower)
     group.until("the follower to know the leader", lambda: follower.request("GET", "/v1/raft")[1]["leader"])
     for method, path in (("DELETE", f"/v1/members/{uuid}"), ("POST", f"/v1/members/{uuid}/promote"),
+                         ("POST", f"/v1/members/{uuid}/demote"),
                          ("POST", f"/v1/raft/transfer?target={uuid}")):
         status, answer, location = follower.request(method, path)
         assert status == 307 and location == f"http://127.0.0.1:{leader.http_port}{path}", (status, answer, location)

@@ -108,6 +108,7 @@ void Pod::carry_out(const sidecar::SetStep& step, const std::string& pod_uid) {
   ++kubernetes_.counts["change asked for by a sidecar"];
   ignore_result(step.act == Act::kJoin      ? api.join(*leader, step.address)
                 : step.act == Act::kPromote ? api.promote(*leader, step.uuid)
+                : step.act == Act::kDemote  ? api.demote(*leader, step.uuid)
                                             : api.remove(*leader, step.uuid),
                 "the next step is planned anew");
 }
@@ -140,6 +141,12 @@ Result<void> Pod::may_stop(const std::string& uuid) {
   const auto leader = kubernetes_.api.leader_of(node_);
   if (!leader) return std::unexpected(leader.error());
   return kubernetes_.api.may_stop(**leader, uuid);
+}
+
+Result<void> Pod::waits(const std::string& uuid) {
+  const auto leader = kubernetes_.api.leader_of(node_);
+  if (!leader) return std::unexpected(leader.error());
+  return kubernetes_.api.waits(**leader, uuid);
 }
 
 // --- the preStop hook ----------------------------------------------------------------------------

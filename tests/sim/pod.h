@@ -50,6 +50,7 @@ class Pod final : private sidecar::OwnBroker {
   Result<members::SetState> state_at(const members::SetMember& member) override;
   Result<void> remove(const std::string& uuid) override;
   Result<void> may_stop(const std::string& uuid) override;
+  Result<void> waits(const std::string& uuid) override;
 
   // Does nothing if this pod has ended by then.
   void later(std::int64_t ms_max, std::function<void()> task);

@@ -37,7 +37,6 @@ class PodChurn {
     control();
     cluster_.world.at(4000 * kMs, [this] { disturb(); });
     while (now_ms() < kChurnMs) turn();
-    kubernetes_.wanted.replicas |= 1;
     while (!settled()) {
       if (now_ms() > kChurnMs + kSettleMaxMs) throw Violation{"it does not settle: " + describe()};
       turn();
@@ -142,8 +141,9 @@ class PodChurn {
            std::ranges::all_of(kubernetes_.pods, [&](const auto& pod) {
              const sidecar::PodView view = pod->view();
              if (view.ordinal >= replicas) return !view.exists();
-             return view.ready && !view.outdated && !view.deleting &&
-                    members_.is_voter(pod->node().uuid());
+             const bool votes = view.ordinal < sidecar::wanted_voters(replicas);
+             return view.exists() && view.ready == votes && !view.outdated && !view.deleting &&
+                    members_.is_voter(pod->node().uuid()) == votes;
            });
   }
 

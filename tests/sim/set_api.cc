@@ -69,13 +69,30 @@ Result<void> SetApi::promote(Node& leader, const std::string& uuid) {
   return change(leader, next);
 }
 
+Result<void> SetApi::demote(Node& leader, const std::string& uuid) {
+  raft::Membership next = core_of(leader).membership();
+  const raft::Member* const known = next.find(uuid);
+  if (known == nullptr || !known->voter) return {};
+  GANTRY_TRY(broker::check_demotion(core_of(leader), permits_of(leader), *known));
+  GANTRY_TRY(hand_over_if_self(leader, uuid));
+  raft::Member member = *known;
+  member.voter = false;
+  next.put(member);
+  return change(leader, next);
+}
+
 Result<void> SetApi::remove(Node& leader, const std::string& uuid) {
   raft::Membership next = core_of(leader).membership();
   const raft::Member* const known = next.find(uuid);
   if (known == nullptr) return make_error(ErrorCode::kNotFound, "it is no member");
   GANTRY_TRY(broker::check_removal(core_of(leader), permits_of(leader), *known));
+  GANTRY_TRY(hand_over_if_self(leader, uuid));
   next.remove(uuid);
-  if (uuid != leader.uuid()) return change(leader, next);
+  return change(leader, next);
+}
+
+Result<void> SetApi::hand_over_if_self(Node& leader, const std::string& uuid) {
+  if (uuid != leader.uuid()) return {};
   sim::SimLoop::Task hand_over = [&] {
     ignore_result(leader.storage().replica().transfer({}, true), "it is asked for again");
   };
@@ -85,6 +102,10 @@ Result<void> SetApi::remove(Node& leader, const std::string& uuid) {
 
 Result<void> SetApi::may_stop(Node& leader, const std::string& uuid) {
   return permits_of(leader).ask(core_of(leader), uuid);
+}
+
+Result<void> SetApi::waits(Node& leader, const std::string& uuid) {
+  return permits_of(leader).wait(core_of(leader), uuid);
 }
 
 broker::StopPermits& SetApi::permits_of(Node& node) {

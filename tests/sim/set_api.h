@@ -25,8 +25,10 @@ class SetApi {
   // These only begin a change: whoever asked sees later what came of it.
   Result<void> join(Node& leader, const std::string& address);
   Result<void> promote(Node& leader, const std::string& uuid);
+  Result<void> demote(Node& leader, const std::string& uuid);
   Result<void> remove(Node& leader, const std::string& uuid);
   Result<void> may_stop(Node& leader, const std::string& uuid);
+  Result<void> waits(Node& leader, const std::string& uuid);
 
   // Called with each membership that a leader begins to use.
   std::function<void(const raft::Membership&)> on_change;
@@ -35,6 +37,7 @@ class SetApi {
 
  private:
   broker::StopPermits& permits_of(Node& node);
+  static Result<void> hand_over_if_self(Node& leader, const std::string& uuid);
   Result<void> change(Node& leader, const raft::Membership& next);
 
   Cluster& cluster_;

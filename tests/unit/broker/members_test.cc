@@ -231,6 +231,35 @@ class TwoMembers : public ::testing::Test {
   raft::MemberId second_id_;
 };
 
+TEST_F(TwoMembers, ALeaderThatIsDemotedHandsOverAndFollows) {
+  const std::string first_id = members()["self"];
+  const auto demote = [&](const std::string& uuid) {
+    return decided(second_, "POST", "/v1/members/" + uuid + "/demote");
+  };
+  ASSERT_EQ(decided(first_, "POST", "/v1/members/" + first_id + "/demote").status, 307);
+  ASSERT_EQ(demote(first_id).status, 200);
+  EXPECT_EQ(demote(first_id).status, 200) << "every request may be repeated";
+  EXPECT_THAT(demote(second_id_).body, HasSubstr("the last voter"));
+  EXPECT_EQ(demote(member_id('0')).status, 404);
+  first_.stop();
+  second_.send("T", "the only voter needs nobody else");
+  first_.start();
+  EXPECT_TRUE(first_.eventually([&] { return BrokerRig::bodies(first_.pull("T")).size() == 1; }));
+}
+
+TEST_F(TwoMembers, AMemberInMaintenanceCountsWhileItSaysThatItWaits) {
+  const std::string demote = "/v1/members/" + members()["self"].get<std::string>() + "/demote";
+  ASSERT_EQ(second_.http("PUT", "/v1/maintenance").status, 200);
+  ASSERT_TRUE(
+      first_.eventually([&] { return members()["members"].dump().contains("\"passive\":true"); }));
+  EXPECT_THAT(first_.http("POST", demote).body, HasSubstr("only 0 answer"));
+  EXPECT_EQ(first_.http("POST", "/v1/members/" + member_id('0') + "/wait").status, 404);
+  EXPECT_TRUE(first_.eventually([&] {
+    EXPECT_EQ(first_.http("POST", "/v1/members/" + second_id_ + "/wait").status, 200);
+    return first_.http("POST", demote).body.contains("hands over");
+  }));
+}
+
 TEST_F(TwoMembers, APullThatWaitsIsAnsweredWhenTheLeaderHandsOver) {
   constexpr std::chrono::seconds kHeldFor{20};
   auto consumer = net::BlockingClient::connect(

@@ -206,6 +206,7 @@ TEST(DepartureRulesTest, APodThatKnowsNoMemberAnyMoreAsksThePodsThatStay) {
     }
     Result<void> remove(const std::string&) override { return {}; }
     Result<void> may_stop(const std::string&) override { return {}; }
+    Result<void> waits(const std::string&) override { return {}; }
     bool has_leader = false;
   } broker;
   DepartureRules rules({"b", 3}, broker, system_clock());

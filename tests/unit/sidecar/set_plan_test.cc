@@ -66,11 +66,14 @@ TEST_F(SetPlanTest, LeavesAloneWhatIsAsWanted) {
   EXPECT_THAT(step.waiting, IsEmpty());
 }
 
-TEST_F(SetPlanTest, SaysThatAScaleInHasLeftAnEvenNumberOfVoters) {
+TEST_F(SetPlanTest, DemotesTheSurplusVoterThatAScaleInHasLeft) {
   have(4);
-  expect_waiting("b-3 is one voter too many");
-  silence(1);
-  expect_waiting("b-1 does not answer");
+  expect(Act::kDemote, "m3", 3);
+  view.set.members[1].follows = false;
+  expect_waiting("b-3 becomes a learner when all other voters are well");
+  view.set.members[1].follows = true;
+  view.set.members[3].voter = false;
+  expect_waiting("b-3 stays a learner");
 }
 
 TEST_F(SetPlanTest, SaysWhatToDoAboutALostNode) {
