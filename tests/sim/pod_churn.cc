@@ -141,9 +141,10 @@ class PodChurn {
            std::ranges::all_of(kubernetes_.pods, [&](const auto& pod) {
              const sidecar::PodView view = pod->view();
              if (view.ordinal >= replicas) return !view.exists();
+             const raft::Member* member = members_.find(pod->node().uuid());
              const bool votes = view.ordinal < sidecar::wanted_voters(replicas);
-             return view.exists() && view.ready == votes && !view.outdated && !view.deleting &&
-                    members_.is_voter(pod->node().uuid()) == votes;
+             return pod->node().up() && member != nullptr && member->voter == votes &&
+                    view.ready == votes && !view.outdated && !view.deleting;
            });
   }
 
