@@ -36,6 +36,9 @@ Messaging::Messaging(BrokerContext& context) : context_(context) {
   context_.retention = &retention_;
   lites_.news.set_wake([this](const LiteConsumer& consumer) { return pops_.wake(consumer); });
   context_.tags = &tags_;
+  context_.stats.set_system_topics([&storage = context_.storage](std::string_view topic) {
+    return storage.system_topics().is_system_topic(topic);
+  });
   context_.storage.add_role_observer(*this);
 }
 

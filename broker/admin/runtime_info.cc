@@ -35,10 +35,10 @@ std::string human_bytes(std::int64_t bytes) {
 void add_puts(const BrokerStats& s, Table& t) {
   t["msgPutTotalYesterdayMorning"] = std::to_string(s.day().put_yesterday_morning);
   t["msgPutTotalTodayMorning"] = std::to_string(s.day().put_today_morning);
-  t["msgPutTotalTodayNow"] = std::to_string(s.put_messages);
+  t["msgPutTotalTodayNow"] = std::to_string(s.day().put_now);
   t["msgGetTotalYesterdayMorning"] = std::to_string(s.day().get_yesterday_morning);
   t["msgGetTotalTodayMorning"] = std::to_string(s.day().get_today_morning);
-  t["msgGetTotalTodayNow"] = std::to_string(s.get_messages);
+  t["msgGetTotalTodayNow"] = std::to_string(s.day().get_now);
   t["putMessageTimesTotal"] = std::to_string(s.put_messages);
   t["putMessageSizeTotal"] = std::to_string(s.put_bytes);
   t["putMessageAverageSize"] = fmt::format(

@@ -55,6 +55,7 @@ void BrokerStats::count_put(std::string_view name, MessageType type, std::uint64
   ++stats.size_buckets[t][bucket];
   stats.size_sum[t] += body_bytes;
   ++put_messages;
+  if (!stats.of_system) ++day_.put_now;
   put_bytes += record_bytes;
 }
 
@@ -137,8 +138,8 @@ void BrokerStats::sample(std::int64_t now_ms, std::string_view cluster) {
     if (day_number_ >= 0) {
       day_.put_yesterday_morning = day_.put_today_morning;
       day_.get_yesterday_morning = day_.get_today_morning;
-      day_.put_today_morning = put_messages;
-      day_.get_today_morning = get_messages;
+      day_.put_today_morning = day_.put_now;
+      day_.get_today_morning = day_.get_now;
     }
     day_number_ = day_number;
   }
@@ -148,6 +149,7 @@ void BrokerStats::count_get(std::string_view topic, std::string_view group, std:
                             std::size_t bytes, std::int64_t spent_ms) {
   ++get_found;
   get_messages += messages;
+  if (!is_system_topic_(topic)) day_.get_now += messages;
   get_bytes += bytes;
   get_entire_time_max_ms = std::max(get_entire_time_max_ms, spent_ms);
   GroupTopicStats& entry = group_topic(topic, group);

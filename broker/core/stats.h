@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/string_hash.h"
 #include "broker/core/rpc_latency.h"
@@ -21,6 +22,7 @@ namespace gantry::broker {
 enum class MessageType : std::uint8_t { kNormal, kDelay, kTransaction, kFifo };
 
 struct TopicStats {
+  bool of_system = false;
   std::uint64_t put_messages = 0;
   std::uint64_t put_bytes = 0;
   std::array<std::uint64_t, 4> put_by_type{};  // by MessageType
@@ -63,11 +65,16 @@ class BrokerStats {
   // Drops what was counted for topics and groups that do not exist any more.
   using Exists = std::function<bool(std::string_view name)>;
   void keep_only(const Exists& topic_exists, const Exists& group_exists);
+  // Their messages are left out of the totals of the day, as in RocketMQ. Call it before counting.
+  void set_system_topics(Exists is_system) { is_system_topic_ = std::move(is_system); }
 
   TopicStats& topic(std::string_view name) {
     if (TopicStats* found = last_topic_.get(name)) return *found;
-    entry(topics_, name);
-    return *last_topic_.remember(*topics_.find(name));
+    auto it = topics_.find(name);
+    if (it == topics_.end()) {
+      it = topics_.emplace(name, TopicStats{.of_system = is_system_topic_(name)}).first;
+    }
+    return *last_topic_.remember(*it);
   }
   // `topic@group`, RocketMQ's key.
   GroupTopicStats& group_topic(std::string_view topic, std::string_view group) {
@@ -106,12 +113,13 @@ class BrokerStats {
   const StatsItem& found() const { return found_; }
   const StatsItem& missed() const { return missed_; }
   const StatsItem& transferred() const { return transferred_; }
-  // Messages that a consumer has got with one answer, `spent_ms` after it had asked.
+  // Messages that a consumer has got with one answer, `spent_ms` after it had asked, or after
+  // they had come if it was waiting for them.
   void count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
                  std::size_t bytes, std::int64_t spent_ms);
   struct Day {
-    std::uint64_t put_yesterday_morning = 0, put_today_morning = 0;
-    std::uint64_t get_yesterday_morning = 0, get_today_morning = 0;
+    std::uint64_t put_yesterday_morning = 0, put_today_morning = 0, put_now = 0;
+    std::uint64_t get_yesterday_morning = 0, get_today_morning = 0, get_now = 0;
   };
   const Day& day() const { return day_; }
 
@@ -141,6 +149,7 @@ class BrokerStats {
   GroupTopicStats uncounted_;  // for those without room
   std::array<StringMap<StatsItem>, 7> items_;
   StatsItem puts_, found_, missed_, transferred_;
+  Exists is_system_topic_ = [](std::string_view) { return false; };
   Day day_;
   std::int64_t day_number_ = -1;
   StringMap<TopicStats> topics_;

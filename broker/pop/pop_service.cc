@@ -54,7 +54,10 @@ PopService::PopService(BrokerContext& context, Scheduler& scheduler)
       alarms_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
       held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
       stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
-      woken_(context.loop, context.clock, [this](HeldPop pop) { execute(std::move(pop)); }) {
+      woken_(context.loop, context.clock, [this](HeldPop pop) {
+        pop.arrived_us = context_.clock.steady_us();
+        execute(std::move(pop));
+      }) {
   context_.storage.add_observer(*this);
   timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
 }

@@ -35,7 +35,7 @@ struct HeldPull {
   MessageFilter filter;
   OnPulled done;
   std::int64_t deadline_ms = 0;  // by the monotonic clock
-  std::int64_t arrived_us = 0;
+  std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
   bool was_held = false;
   QueueOffset read_from = request.offset;  // what lies between them is not wanted
   room::Pool::Claim stall{};               // while it waits for the disk or for room

@@ -44,8 +44,10 @@ PullService::PullService(BrokerContext& context)
       reader_(context),
       held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
       stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
-      woken_(context.loop, context.clock,
-             [this](HeldPull pull) { execute(std::move(pull), Pass::kWoken); }) {
+      woken_(context.loop, context.clock, [this](HeldPull pull) {
+        pull.arrived_us = context_.clock.steady_us();
+        execute(std::move(pull), Pass::kWoken);
+      }) {
   context_.storage.add_observer(*this);
   timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
   advanced_timer_ = context_.loop.every(kAdvancedSweepPeriod, [this] { sweep_advanced(); });

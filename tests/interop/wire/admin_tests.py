@@ -321,6 +321,25 @@ def broker_config(context):
         equal(broker.call(25, {}, b"brokerConfigPath=/tmp/x\n").code, 16, "black listed key")
 
 
+@test("config.messages-of-today-leave-out-system-topics", alone=True)
+def messages_of_today(context):
+    """The dashboard shows this number. A message with a delay counts when it arrives, so one of two hours does not."""
+    topic = context.topic()
+    with context.to_broker() as broker:
+        def sent_today():
+            answer = wait(lambda: (said := broker.call(28, {})).code == 0 and said, "the first sample of the rates", 30)
+            return int(json.loads(answer.body)["table"]["msgPutTotalTodayNow"])
+
+        def counted():
+            before = sent_today()
+            send(broker, topic, b"now")
+            send(broker, topic, b"later", properties={"DELAY": "18"})
+            return sent_today() - before
+
+        # Retries of earlier tests may arrive meanwhile. They can only add to the count.
+        equal(min(counted() for _ in range(10)), 1, "messages that were counted")
+
+
 @test("config.runtime-info")
 def runtime_info(context):
     """Code 28: the keys that the exporter needs are there and numeric."""

@@ -122,9 +122,14 @@ void BrokerRig::restart_cold() {
   files.cold = true;
 }
 
-Command BrokerRig::call(RequestCode code, const Fields& fields, std::string body) {
+Command BrokerRig::request_of(RequestCode code, const Fields& fields) {
   Command request = Command::request(protocol::to_int(code));
   for (const auto& [key, value] : fields) request.with(key, value);
+  return request;
+}
+
+Command BrokerRig::call(RequestCode code, const Fields& fields, std::string body) {
+  Command request = request_of(code, fields);
   request.body = std::move(body);
   auto answer = client_->call(std::move(request), kTimeout);
   if (answer) return std::move(*answer);
@@ -170,6 +175,10 @@ Sent BrokerRig::send(const std::string& topic, std::string body, const std::stri
 }
 
 protocol::Command BrokerRig::pull(const std::string& topic, Fields more) {
+  return call(protocol::RequestCode::kPullMessage, pull_fields(topic, std::move(more)));
+}
+
+Fields BrokerRig::pull_fields(const std::string& topic, Fields more) {
   more.insert({{"consumerGroup", "G"},
                {"topic", topic},
                {"queueId", "0"},
@@ -180,7 +189,7 @@ protocol::Command BrokerRig::pull(const std::string& topic, Fields more) {
                {"suspendTimeoutMillis", "0"},
                {"subscription", "*"},
                {"subVersion", "0"}});
-  return call(protocol::RequestCode::kPullMessage, more);
+  return more;
 }
 
 std::vector<std::string> BrokerRig::bodies(const Command& answer) {

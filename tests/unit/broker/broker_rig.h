@@ -108,6 +108,9 @@ class BrokerRig {
 
   protocol::Command call(protocol::RequestCode code, const Fields& fields = {},
                          std::string body = {});
+  // For a request that goes over a connection of the test's own.
+  static protocol::Command request_of(protocol::RequestCode code, const Fields& fields);
+  static Fields pull_fields(const std::string& topic, Fields more);
   void create_topic(const std::string& topic, int queues = 1);
   Sent send(const std::string& topic, std::string body, const std::string& properties = {},
             int queue = 0);

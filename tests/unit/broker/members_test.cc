@@ -265,17 +265,11 @@ TEST_F(TwoMembers, APullThatWaitsIsAnsweredWhenTheLeaderHandsOver) {
   auto consumer = net::BlockingClient::connect(
       "127.0.0.1:" + std::to_string(first_.remoting_port()), 2 * kHeldFor);
   ASSERT_TRUE(consumer) << consumer.error().message;
-  Command pull = Command::request(protocol::to_int(RequestCode::kPullMessage));
-  pull.with("consumerGroup", "G")
-      .with("topic", "T")
-      .with("queueId", "0")
-      .with("queueOffset", "0")
-      .with("maxMsgNums", "32")
-      .with("sysFlag", "6")  // may wait; carries its subscription
-      .with("commitOffset", "0")
-      .with("suspendTimeoutMillis", std::to_string(kHeldFor / std::chrono::milliseconds(1)))
-      .with("subscription", "*")
-      .with("subVersion", "0");
+  const Fields waits{
+      {"sysFlag", "6"},  // may wait; carries its subscription
+      {"suspendTimeoutMillis", std::to_string(kHeldFor / std::chrono::milliseconds(1))}};
+  Command pull =
+      BrokerRig::request_of(RequestCode::kPullMessage, BrokerRig::pull_fields("T", waits));
   auto answer = std::async(std::launch::async,
                            [&] { return (*consumer)->call(std::move(pull), 2 * kHeldFor); });
   const auto held = ContainsRegex("processor=\"pull_held\"[^\n]* 1\n");

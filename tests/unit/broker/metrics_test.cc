@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <future>
 #include <optional>
 #include <sstream>
 
@@ -181,6 +182,29 @@ TEST_F(MetricsTest, LagComesFromCommittedOffsetsWithoutAConsumer) {
   commit(0, 5);
   EXPECT_EQ(lag("lag_messages"), 0);
   EXPECT_EQ(lag("lag_latency_milliseconds"), 0);
+}
+
+TEST(RuntimeInfo, WaitingForAMessageIsNoLatency) {
+  BrokerRig rig;
+  rig.start();
+  rig.create_topic("T");
+  constexpr std::chrono::seconds kPatience{30};
+  auto consumer =
+      net::BlockingClient::connect("127.0.0.1:" + std::to_string(rig.remoting_port()), kPatience);
+  ASSERT_TRUE(consumer) << consumer.error().message;
+  auto answer = std::async(std::launch::async, [&] {
+    const Fields fields =
+        BrokerRig::pull_fields("T", {{"sysFlag", "6"}, {"suspendTimeoutMillis", "60000"}});
+    return (*consumer)->call(BrokerRig::request_of(protocol::RequestCode::kPullMessage, fields),
+                             kPatience);
+  });
+  const auto held = ::testing::ContainsRegex("processor=\"pull_held\"[^\n]* 1\n");
+  EXPECT_TRUE(rig.eventually([&] { return ::testing::Matches(held)(rig.http_get("/metrics")); }));
+  rig.clock.move(std::chrono::seconds(20));
+  rig.send("T", "at last");
+  EXPECT_EQ(answer.get().value().code, 0);
+  const std::string table = rig.call(protocol::RequestCode::kGetBrokerRuntimeInfo).body;
+  EXPECT_THAT(table, ::testing::ContainsRegex("\"getMessageEntireTimeMax\":\"[0-9]{1,4}\""));
 }
 
 TEST_F(MetricsTest, LagLatencyIsTheAgeOfTheOldestMessageLeft) {
