@@ -272,6 +272,7 @@ void Serving::introduce_parts() {
   context_.member_relay = &member_relay_;
   context_.sends = &sends_;
   context_.registrar = &registrar_;
+  context_.store_host_source = &store_host_;
   context_.started_ms = context_.clock.wall_ms();
 }
 

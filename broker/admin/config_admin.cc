@@ -5,6 +5,7 @@
 
 #include "broker/admin/config_file.h"
 #include "broker/route/namesrv_registrar.h"
+#include "broker/route/store_host.h"
 #include "config/source.h"
 #include "log/log.h"
 
@@ -77,6 +78,7 @@ void take_effect(BrokerContext& context, config::BrokerConfig changed) {
       now.leader_external_address != before.leader_external_address) {
     context.registrar->register_all();
   }
+  if (now.store_host_external || before.store_host_external) context.store_host_source->look_up();
 }
 
 // The change is in force; the remark says what about it is not as one might think.

@@ -39,6 +39,7 @@ class PullService;
 class QueueLocks;
 class Retention;
 class SendHandlers;
+class StoreHost;
 class TagQueries;
 class TimerDelivery;
 class Transactions;
@@ -80,6 +81,7 @@ struct BrokerContext {
   SendHandlers* sends = nullptr;
   grpc::Service* grpc = nullptr;
   NamesrvRegistrar* registrar = nullptr;
+  StoreHost* store_host_source = nullptr;
   net::BufferBudget* buffers = nullptr;  // of all clients' connections; null: no bound
   std::int64_t started_ms = 0;           // when the broker began, wall clock
   bool refuses_messages = false;         // maintenance without a successor

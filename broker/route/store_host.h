@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The address that stands in records and in message ids: tools dial it to look a message up. It is
-// the one that the leader registers, which may be a name, while a record has room for an address
-// only. Belongs to the log shard.
+// the one that the leader registers, or with storeHostExternal the one for clients outside. Either
+// may be a name, while a record has room for an address only. Belongs to the log shard.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include <string>
 
 #include "config/broker_config.h"
+#include "net/connection.h"
 #include "net/name_lookup.h"
 #include "protocol/record.h"
 #include "runtime/shard.h"
@@ -26,17 +27,19 @@ class StoreHost {
 
   const protocol::RecordHost& value() const { return value_; }
 
-  // A name is looked up again: at the start, and whenever this member begins to lead. Repeated
-  // until it is known.
+  // Call it at the start, when this member begins to lead, and when the configuration changes. A
+  // name is looked up until it is known.
   void look_up();
 
  private:
   void on_found(const Result<std::string>& ip);
+  void take(const protocol::RecordHost& host);
 
   runtime::Shard& shard_;
+  const config::BrokerConfig& config_;
+  const std::uint16_t own_port_;
   const Changed changed_;
-  std::string name_;  // empty: an address, nothing to look up
-  std::uint16_t port_;
+  net::HostPort wanted_;
   protocol::RecordHost value_;
   bool warned_ = false;
   net::NameLookup lookup_;

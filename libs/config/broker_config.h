@@ -45,6 +45,7 @@ struct BrokerConfig {
   std::string
       leader_advertised_address;        // host[:port] registered by the leader; empty: own address
   std::string leader_external_address;  // host:port for clients outside; empty: not reachable
+  bool store_host_external = false;
   std::vector<std::string> namesrv_addr;  // host:port
   int server_channel_max_idle_time_seconds = 120;
   int server_socket_backlog = 1024;

@@ -146,6 +146,13 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                         "`externalListenPort`.",
          .change = Change::kLive,
          .gantry_only = true}),
+    row<&B::store_host_external>(
+        {.key = "storeHostExternal",
+         .type = OptionType::kBool,
+         .description = "Whether new messages and their ids name `leaderExternalAddress`, so that "
+                        "[tools outside](outside.md#message-ids) can follow them.",
+         .change = Change::kLive,
+         .gantry_only = true}),
     row<&B::namesrv_addr>({.key = "namesrvAddr",
                            .type = OptionType::kList,
                            .description = "NameServers as `host:port`.",

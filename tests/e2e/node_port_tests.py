@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Node ports that are taken, and those that are given in the values of a second release."""
 import json
+import re
 
 from bad_input_tests import NAMESPACE, RELEASE, installed, refused
 from external_tests import mqadmin_at
@@ -23,7 +24,6 @@ DASHBOARD_CALLS = (
     ("printMsg -t shown", "the-body"),
     ("resetOffsetByTime -g readers -t shown -s 0", "broker-0"),
     ("consumerProgress -g readers -t shown", "Diff Total: 1"),
-    ("deleteTopic -c DefaultCluster -t shown", "success"),
 )
 
 
@@ -63,7 +63,8 @@ def fast_port():
 @test("external.the-port-two-below-leads-to-the-broker")
 def vip_channel():
     """Old clients use it, and so does the dashboard. These commands make the same calls of the admin library as its pages."""
-    with outside.place() as inside, installed(f"external.nodePorts={{{BROKER}}}", f"external.namesrv.nodePort={NAMES}"):
+    with outside.place() as inside, installed(f"external.nodePorts={{{BROKER}}}", f"external.namesrv.nodePort={NAMES}",
+                                              "broker.config.storeHostExternal=true"):
         kubectl("--namespace", NAMESPACE, "rollout", "status", f"statefulset/{RELEASE}-gantry-broker-0", "--timeout=3m")
         node = outside.node_address()
 
@@ -73,6 +74,12 @@ def vip_channel():
         def status():
             return mqadmin("topicStatus -t TBW102")
         until("an answer by the VIP channel", lambda: "broker-0" in status(), interval=1, detail=status)
-        for command, wanted in DASHBOARD_CALLS:
+
+        def shows(command, wanted):
             said = mqadmin(command)
             expect(wanted in said, f"mqadmin {command}: {wanted} is not in: {said}")
+        for command, wanted in DASHBOARD_CALLS:
+            shows(command, wanted)
+        offset_id = re.search(r"msgId=([0-9A-F]{32}),", mqadmin("printMsg -t shown"))[1]
+        shows(f"queryMsgById -t shown -i {offset_id}", f"{node}:{BROKER}")
+        shows("deleteTopic -c DefaultCluster -t shown", "success")

@@ -53,6 +53,24 @@ TEST_F(StoreHostTest, RecordsNameTheAddressBehindTheNameThatTheLeaderRegisters) 
       rig.eventually([&] { return rig.send("orders", "hello").host.text() == "127.0.0.1:4711"; }));
 }
 
+TEST_F(StoreHostTest, RecordsFollowTheExternalAddressIfTheyAreToNameIt) {
+  start();
+  const std::string own = "127.0.0.1:" + std::to_string(rig.remoting_port());
+  const auto host = [&] { return rig.send("orders", "hello").host.text(); };
+  const auto set = [&](const std::string& line) {
+    EXPECT_EQ(rig.call(RequestCode::kUpdateBrokerConfig, {}, line + "\n").code, 0) << line;
+  };
+  set("storeHostExternal=true");
+  EXPECT_EQ(host(), own) << "there is no external address yet";
+  ASSERT_EQ(rig.http("PUT", "/v1/external-address", R"({"address":"203.0.113.5:30911"})").status,
+            200);
+  EXPECT_EQ(host(), "203.0.113.5:30911");
+  set("leaderExternalAddress=localhost:4711");
+  EXPECT_TRUE(rig.eventually([&] { return host() == "127.0.0.1:4711"; }));
+  set("storeHostExternal=false");
+  EXPECT_EQ(host(), own);
+}
+
 TEST_F(StoreHostTest, ABrokerServesWhileItsNameIsNotKnown) {
   rig.config.broker_ip1 = "nobody.invalid";
   start();
