@@ -169,7 +169,8 @@ def node_ports():
     for ports in ((), (31000,), (31000, 32000)):
         expect(hooks(*ports) == [["pair-node-ports", name]], f"with the node ports {ports}: {hooks(*ports)}")
     expect(not hooks(31000, 30998), "ports that are in their places are moved")
-    for setting in ("external.nodePorts={31000}", "external.type=LoadBalancer", "external.enabled=false"):
+    for setting in ("external.nodePorts={31000}", "external.type=LoadBalancer", "external.enabled=false",
+                    "rbac.create=false,broker.memberSecret.existingSecret=members"):
         expect(not hooks(settings=[setting]), f"there is a hook with {setting}")
 
 

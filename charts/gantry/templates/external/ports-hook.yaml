@@ -1,5 +1,5 @@
 {{- $services := include "gantry.external.unpaired" . | fromJsonArray }}
-{{- if $services }}
+{{- if and $services .Values.rbac.create }}
 # Clients that use the VIP channel dial the node port two below the one in the route. Whoever may change a Service can
 # redirect traffic, so this right belongs to a hook and not to the brokers' pods.
 {{ include "gantry.hook" (dict "root" . "name" "ports-hook" "when" "post-install,post-upgrade"
