@@ -5,6 +5,7 @@ import fcntl
 import functools
 import hashlib
 import os
+import platform
 import re
 import shutil
 import subprocess
@@ -13,6 +14,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent.parent
 CACHE = Path(os.environ.get("GANTRY_CACHE", "/var/tmp/gantry-interop"))
+PIP_INSTALL = [sys.executable, "-m", "pip", "install", "--upgrade", "--target", ".", "-r", "requirements.txt"]
 
 
 class InstallError(Exception):
@@ -129,14 +131,14 @@ def _need_version(command, oldest):
         raise NoToolchain(f"it needs {command[0]} {oldest[0]}.{oldest[1]} or later")
 
 
-def _built_agent(language, command):
-    """The folder in which `command` has run on a copy of rpc/agents/<language>."""
-    source, target = HERE / "rpc" / "agents" / language, CACHE / f"agent-{language}"
+def _built_agent(language, command, source=None):
+    """The folder in which `command` has run on a copy of `source`, by default rpc/agents/<language>."""
+    source, target = source or HERE / "rpc" / "agents" / language, CACHE / f"agent-{language}"
     files = sorted(path for path in source.iterdir() if path.is_file())
     digest = hashlib.sha256(b"".join(path.read_bytes() for path in files) + sys.version.encode()).hexdigest()
     mark = target / ".digest"
     if not mark.exists() or mark.read_text() != digest:
-        print(f"building the gRPC client for {language}", file=sys.stderr)
+        print(f"building the client for {language}", file=sys.stderr)
         shutil.copytree(source, target, dirs_exist_ok=True, copy_function=shutil.copy)
         _run(command, cwd=target, env=dict(os.environ, GOTOOLCHAIN="local", CGO_ENABLED="0"))
         mark.write_text(digest)
@@ -147,7 +149,16 @@ def _built_agent(language, command):
 def python_packages():
     """The folder of the official Python client, with what it needs."""
     need_tool("pip3", "python3-pip")
-    return str(_built_agent("python", [sys.executable, "-m", "pip", "install", "--upgrade", "--target", ".", "-r", "requirements.txt"]))
+    return str(_built_agent("python", PIP_INSTALL))
+
+
+@_one_at_a_time
+def cpp_client():
+    """The folder of the official C++ client, which Apache publishes inside a Python package."""
+    if platform.machine() != "x86_64":
+        raise NoToolchain("it was published for x86-64 only")
+    need_tool("pip3", "python3-pip")
+    return str(_built_agent("cpp", PIP_INSTALL, HERE / "cpp" / "package"))
 
 
 @_one_at_a_time

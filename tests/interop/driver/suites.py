@@ -18,9 +18,10 @@ import time
 from driver import install
 from rpc.agent import LANGUAGES
 
-CLIENTS = ["wire", "java5", "java4", "go", "admin", "guide", "grpc", "access", "java5-secured", "java4-secured", "grpc-secured"]
+CLIENTS = ["wire", "java5", "java4", "go", "cpp", "admin", "guide", "grpc", "access", "java5-secured", "java4-secured", "cpp-secured",
+           "grpc-secured"]
 # What these run, unless somebody asks for something else: who talks to the servers, and how.
-SECURED_TESTS = r"/(send|push|orderly)\.|/transaction.commit|^grpc.*(fields|access)"
+SECURED_TESTS = r"/(send|push|orderly)\.|/transaction.commit|^(grpc|cpp).*(fields|access)"
 CLIENT_SECONDS = 900
 
 
@@ -45,6 +46,8 @@ def command(client, work):
         return [sys.executable, "-m", "access.main"]
     if client == "guide":
         return [sys.executable, "-m", "guide.main"]
+    if client.startswith("cpp"):
+        return ["env", f"HOME={work}", sys.executable, "-m", "cpp.main"]  # it writes its logs there
     if client.startswith("grpc"):
         for language in LANGUAGES:
             with contextlib.suppress(install.NoToolchain):  # its tests say so
@@ -117,7 +120,7 @@ class Client:
             arguments += ["--user", target.user[0], "--password", target.user[1]]
         arguments += ["--fast"] if options.fast else []
         arguments += ["--members", str(target.members)]
-        arguments += ["--kill-leader"] if target.members > 1 and name not in ("wire", "guide", "grpc") else []
+        arguments += ["--kill-leader"] if target.members > 1 and name not in ("wire", "cpp", "guide", "grpc") else []
         arguments += ["--grpc", *target.grpc_addresses()] if name.startswith("grpc") else []
         self.name = name
         self.log = target.work / f"client-{name}.log"
