@@ -6,7 +6,7 @@ import subprocess
 import time
 
 from authority import Authority, served
-from harness.broker import BINARIES, free_port
+from harness.broker import BINARIES, free_port, send_ext
 from harness.forwarder import Forwarder
 from harness.group import Group
 from harness.java_client import JavaClient
@@ -15,6 +15,7 @@ from harness.limited import Innocent, assert_within_memory, little, produce_and_
 from harness.namesrv import NameServer
 from harness.network import Network
 from harness.runner import test
+from harness.tool import gantry
 from harness.wait import until
 from table_limit_tests import answers_to, encoded
 from wire import remoting
@@ -166,3 +167,22 @@ def next_leader(context):
     client.lines.acked.assert_no_place_twice()
     missing = set(client.lines.acked.values()) - client.lines.got
     assert not missing, f"{len(missing)} acknowledged messages never came, such as {sorted(missing)[:3]}"
+
+
+@test("external.the-command-line-follows-ids-with-either-address")
+def ids(context):
+    outside = Outside(context, "storeHostExternal=true")
+    with outside.group.leader().connect() as leader:
+        offset_id = leader.call(310, send_ext(TOPIC, 0), b"failed").ext["msgId"]
+        dead = {"group": "g", "offset": str(int(offset_id[16:], 16)), "delayLevel": "-1", "originTopic": TOPIC}
+        assert leader.call(36, dead).code == 0
+    assert int(offset_id[8:16], 16) == int(outside.leader.address.rsplit(":", 1)[1]), offset_id
+    until("the route of the dead letters", lambda: outside.namesrv.master("%DLQ%g"))
+
+    def inside(*words):
+        return gantry(outside.namesrv.address, *words)
+    for tool in (outside.gantry, inside):
+        assert tool("message", "get", offset_id, "--body").stdout == "failed"
+        resent = tool("dlq", "resend", "g", "--offset", "0", "--yes")
+        assert resent.returncode == 0, resent.stderr
+    assert outside.gantry("consume", TOPIC, "--from", "earliest", "--count", "3").stdout.count("failed") == 3
