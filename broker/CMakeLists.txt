@@ -97,6 +97,7 @@ gantry_library(NAME broker_app
     offset/consumer_offsets.cc
     offset/offset_by_time.cc
     pop/held_pops.cc
+    pop/pop_ages.cc
     pop/pop_alarms.cc
     pop/pop_leftovers.cc
     pop/pop_log.cc

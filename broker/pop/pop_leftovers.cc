@@ -47,11 +47,14 @@ template <class Visit>
 void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
                              const std::set<std::string>& but_groups, Visit&& visit) const {
   bool go_on = true;
+  const std::int64_t now_us = context_.clock.steady_us();
   const auto visit_window = [&](const state::QueueKey& of, const state::PopWindow& window) {
     store::ConsumeQueue* const queue = context_.storage.queues().find(of.topic, of.queue_id);
     if (queue == nullptr) return;
+    const QueueOffset overdue =
+        span == kAnySpan ? QueueOffset(0) : context_.pops->ages().overdue_before(of, now_us);
     for (const auto& [offset, lease] : window.leases()) {
-      const bool far_behind = window.next() - offset > span;
+      const bool far_behind = window.next() - offset > span || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
       const auto entry = queue->at(offset);
       if (!entry || entry->blank()) continue;
@@ -88,6 +91,7 @@ void PopLeftovers::make_way(LogPosition limit, std::move_only_function<void()> d
 }
 
 void PopLeftovers::move_far_behind() {
+  context_.pops->ages().follow(context_.storage.state().pops(), context_.clock.steady_us());
   if (std::exchange(moving_, true)) return;
   move_all(LogPosition(0), kSpanMax, {}, [this] { moving_ = false; });
 }

@@ -45,8 +45,9 @@ class PopLeftovers final : public LogUser {
     std::set<std::string> stuck_groups;
   };
   using WhenMoved = std::move_only_function<void(Round)>;
-  // Those that lie before `limit` in the log, and those that are more than `span` messages behind
-  // the newest one that was taken. visit(leftover) returns false to end.
+  // Those that lie before `limit` in the log. With a `span`, also those that are more than so many
+  // messages behind the newest one that was taken, and those that are overdue (PopAges).
+  // visit(leftover) returns false to end.
   template <class Visit>
   void visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
                  Visit&& visit) const;

@@ -222,6 +222,10 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
   drop_queues_without_messages(batch);
   // In a later turn, and only until its deadline: the next attempt may fail in the same way.
   if (batch.messages == 0) return hold(std::move(pop), true);
+  for (const PoppedQueue& queue : batch.queues) {
+    pop.request.in_order ? ages_.forget(queue.of)
+                         : ages_.taken(queue.of, queue.take.to, context_.clock.steady_us());
+  }
   context_.stats.count_get(pop.request.topic, pop.request.group, batch.messages,
                            batch.records.size(),
                            (context_.clock.steady_us() - pop.arrived_us) / 1000);

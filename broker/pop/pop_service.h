@@ -17,6 +17,7 @@
 #include "broker/core/woken.h"
 #include "broker/lite/lite_news.h"
 #include "broker/pop/held_pops.h"
+#include "broker/pop/pop_ages.h"
 #include "broker/pop/pop_alarms.h"
 #include "broker/pop/pop_log.h"
 #include "broker/pop/pop_queues.h"
@@ -69,8 +70,13 @@ class PopService final : private storage::CommitObserver {
   // As far as it is committed.
   Standing standing(const state::QueueKey& of, state::PopFinish::Delivery delivery) const;
 
+  PopAges& ages() { return ages_; }
+
   // A term of this member begins.
-  void begin() { queues_.begin_term(); }
+  void begin() {
+    queues_.begin_term();
+    ages_.clear();
+  }
   // Answers every held request with what there is now (shutdown, change of leader).
   void stop();
 
@@ -101,6 +107,7 @@ class PopService final : private storage::CommitObserver {
   PopReader reader_;
   PopLog log_;
   PopAlarms alarms_;
+  PopAges ages_;
   HeldPops held_;
   room::Pool stalled_;
   Woken<HeldPop> woken_;

@@ -274,6 +274,27 @@ TEST_F(PopTest, BeforeALogFileGoesItsMessagesMoveToTheRetryTopic) {
   EXPECT_THAT(found, ElementsAre("kept"));
 }
 
+TEST_F(PopTest, AfterADayWithoutAnAcknowledgementAMessageMovesUnlessOrderMatters) {
+  start();
+  for (const char* body : {"old", "young"}) rig_.send("T", body);
+  // Groups are looked at in the order of their names, so "G" comes last.
+  for (const Fields& group : {Fields{{"consumerGroup", "A"}, {"order", "true"}}, Fields{}}) {
+    Fields one = group;
+    one["maxMsgNums"] = "1";
+    EXPECT_THAT(popped(one), ElementsAre("old"));
+  }
+  rig_.clock.move(2h);
+  EXPECT_THAT(popped({{"consumerGroup", "B"}}), ElementsAre("old", "young"));
+  EXPECT_THAT(popped(), ElementsAre("old", "young"));
+  rig_.clock.move(23h);
+  const auto has_moved = [&] { return committed() > 0; };
+  ASSERT_TRUE(rig_.eventually(has_moved) || rig_.eventually(has_moved)) << "once in ten seconds";
+  EXPECT_EQ(committed(), 1);
+  EXPECT_EQ(committed("A"), 0);
+  EXPECT_EQ(committed("B"), 0);
+  EXPECT_TRUE(rig_.eventually([&] { return std::ranges::count(popped(), "old") == 1; }));
+}
+
 TEST_F(PopTest, AGroupWhoseMessagesCannotMoveHoldsUpNoOther) {
   start();
   rig_.send("T", "kept");
