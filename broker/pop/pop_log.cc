@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/pop/pop_log.h"
 
-#include <iterator>
 #include <utility>
 
 namespace gantry::broker {
@@ -22,6 +21,16 @@ std::size_t bytes_of(const state::PopStep& step) {
          messages * kMessageBytes;
 }
 
+// Most clients acknowledge the messages of a pop one by one.
+bool join_finishes(state::PopStep& last, const state::PopStep& next) {
+  auto* const earlier = std::get_if<state::PopFinish>(&last.what);
+  const auto* const later = std::get_if<state::PopFinish>(&next.what);
+  if (earlier == nullptr || later == nullptr || last.of != next.of) return false;
+  earlier->deliveries.insert(earlier->deliveries.end(), later->deliveries.begin(),
+                             later->deliveries.end());
+  return true;
+}
+
 }  // namespace
 
 void PopLog::add(std::vector<state::PopStep> steps, Done done) {
@@ -29,7 +38,9 @@ void PopLog::add(std::vector<state::PopStep> steps, Done done) {
   for (const state::PopStep& step : steps) bytes += bytes_of(step);
   if (!done_.empty() && bytes_ + bytes > state::kCommandBytesMax) write();
   bytes_ += bytes;
-  std::ranges::move(steps, std::back_inserter(steps_));
+  for (state::PopStep& step : steps) {
+    if (steps_.empty() || !join_finishes(steps_.back(), step)) steps_.push_back(std::move(step));
+  }
   done_.push_back(std::move(done));
   context_.loop.schedule(*this);
 }

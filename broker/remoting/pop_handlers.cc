@@ -220,10 +220,12 @@ void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeade
   if (!receipt)
     return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadReceipt,
                           receipt.error().message);
-  const state::QueueKey of = queue_of(header);
+  state::QueueKey of = queue_of(header);
   const QueueOffset offset(header.offset);
   if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
-  context.pops->finish({{of, {{offset, receipt->popped_ms}}}}, reply_later(exchange));
+  std::vector<PopService::Finished> one;  // a list in braces would be copied
+  one.push_back({std::move(of), {{offset, receipt->popped_ms}}});
+  context.pops->finish(std::move(one), reply_later(exchange));
 }
 
 void on_batch_ack(BrokerContext& context, Exchange& exchange) {
