@@ -84,9 +84,7 @@ void TimerCensus::read_piece(LogLookup& lookup) {
 
 void TimerCensus::stored(const protocol::RecordView& record) {
   if (!complete_) return;  // it will be read
-  const auto target = storage::real_target(record.properties);
-  const bool recall = !storage::RecordFacts::of(record.properties).recalled_key.empty();
-  if (target && !recall) change(target->topic, 1);
+  if (const auto target = storage::timer_target(record.properties)) change(target->topic, 1);
 }
 
 void TimerCensus::over(LogPosition timer, std::string_view topic) {

@@ -62,8 +62,7 @@ Result<Appended> TimerDelivery::append(const OutgoingMessage& timer, std::int64_
   auto appended = context_.appender->append(timer);
   if (!appended) return appended;
   uncommitted_.add(appended->end, out_ms);
-  const bool recall = !storage::RecordFacts::of(timer.properties).recalled_key.empty();
-  if (const auto target = storage::real_target(timer.properties); target && !recall) {
+  if (const auto target = storage::timer_target(timer.properties)) {
     ++counts_[std::string(target->topic)].stored;
   }
   return appended;

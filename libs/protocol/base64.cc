@@ -20,17 +20,19 @@ std::size_t value_of(char digit) {
 }  // namespace
 
 std::string to_base64(std::string_view bytes) {
-  std::string text;
-  std::uint32_t bits = 0;
-  int count = 0;
-  for (const char byte : bytes) {
-    bits = (bits << 8) | static_cast<unsigned char>(byte);
-    for (count += 8; count >= kBitsPerDigit;) {
-      count -= kBitsPerDigit;
-      text += kDigits[(bits >> count) & 63];
-    }
+  const auto byte = [bytes](std::size_t at) -> std::uint32_t {
+    return at < bytes.size() ? static_cast<unsigned char>(bytes[at]) : 0;
+  };
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');
+  char* out = text.data();
+  for (std::size_t at = 0; at < bytes.size(); at += 3) {
+    const std::uint32_t bits = byte(at) << 16 | byte(at + 1) << 8 | byte(at + 2);
+    *out++ = kDigits[bits >> 18];
+    *out++ = kDigits[(bits >> 12) & 63];
+    *out++ = kDigits[(bits >> 6) & 63];
+    *out++ = kDigits[bits & 63];
   }
-  if (count > 0) text += kDigits[(bits << (kBitsPerDigit - count)) & 63];
+  text.resize((bytes.size() * 8 + kBitsPerDigit - 1) / kBitsPerDigit);
   return text;
 }
 

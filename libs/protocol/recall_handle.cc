@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/recall_handle.h"
 
-#include <fmt/core.h>
+#include <fmt/compile.h>
 
 #include <array>
 #include <charconv>
@@ -17,7 +17,10 @@ constexpr std::size_t kParts = 5;
 
 std::string encode_recall_handle(std::string_view topic, std::string_view broker_name,
                                  std::int64_t deliver_ms, std::string_view unique_key) {
-  return to_base64(fmt::format("v1 {} {} {} {}", topic, broker_name, deliver_ms, unique_key));
+  fmt::memory_buffer text;
+  fmt::format_to(fmt::appender(text), FMT_COMPILE("v1 {} {} {} {}"), topic, broker_name, deliver_ms,
+                 unique_key);
+  return to_base64({text.data(), text.size()});
 }
 
 Result<RecallHandle> decode_recall_handle(std::string_view text) {

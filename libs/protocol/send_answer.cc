@@ -12,7 +12,7 @@ namespace gantry::protocol {
 namespace {
 
 constexpr std::size_t kLengthFields = 8;  // the length field, and serialize type with header length
-constexpr std::size_t kTailMax = 320;     // everything behind the message ids but the unique key
+constexpr std::size_t kTailMax = 320;     // behind the message ids, without key and handle
 constexpr std::string_view kMessageIds = "\"msgId\":\"";
 
 char* put_part(char* p, std::string_view text) {
@@ -53,12 +53,12 @@ void SendAnswerWriter::write_piecewise(const SendAnswer& answer, std::string& ou
 }
 
 void SendAnswerWriter::write(const SendAnswer& answer, std::string& out) const {
-  if (!answer.recall_handle.empty() || !is_plain_json_text(answer.uniq_key)) {
+  if (!is_plain_json_text(answer.uniq_key) || !is_plain_json_text(answer.recall_handle)) {
     return write_piecewise(answer, out);
   }
   const std::size_t begin = out.size();
-  const std::size_t room =
-      head_.size() + answer.message_ids.size() + answer.uniq_key.size() + kTailMax;
+  const std::size_t room = head_.size() + answer.message_ids.size() + answer.uniq_key.size() +
+                           answer.recall_handle.size() + kTailMax;
   out.resize_and_overwrite(begin + room, [&](char* data, std::size_t) {
     char* const frame = data + begin;
     char* p = put_part(frame, head_);
@@ -67,6 +67,8 @@ void SendAnswerWriter::write(const SendAnswer& answer, std::string& out) const {
     p = put_number(put_part(p, "\",\"queueOffset\":\""), answer.queue_offset.v);
     if (!answer.uniq_key.empty())
       p = put_part(put_part(p, "\",\"transactionId\":\""), answer.uniq_key);
+    if (!answer.recall_handle.empty())
+      p = put_part(put_part(p, "\",\"recallHandle\":\""), answer.recall_handle);
     p = put_number(put_part(p, "\"},\"flag\":1,\"language\":\"CPP\",\"opaque\":"), answer.opaque);
     p = put_number(put_part(p, ",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":"), kVersion);
     p = put_part(p, "}");

@@ -9,15 +9,38 @@ namespace gantry::storage {
 
 namespace property = protocol::property;
 
+namespace {
+
+struct TargetProperties {
+  explicit TargetProperties(std::string_view properties) {
+    protocol::for_each_property(properties, [this](std::string_view name, std::string_view value) {
+      if (name == property::kRealTopic) topic = value;
+      if (name == property::kRealQueueId) queue = value;
+      if (name == property::kTimerRecalledKey) recalled_key = value;
+    });
+  }
+
+  std::optional<RealTarget> target() const {
+    RealTarget found{topic, -1};
+    const char* const end = queue.data() + queue.size();
+    const auto [rest, error] = std::from_chars(queue.data(), end, found.queue_id);
+    if (topic.empty() || error != std::errc() || rest != end || found.queue_id < 0)
+      return std::nullopt;
+    return found;
+  }
+
+  std::string_view topic, queue, recalled_key;
+};
+
+}  // namespace
+
 std::optional<RealTarget> real_target(std::string_view properties) {
-  const auto topic = protocol::find_property(properties, property::kRealTopic);
-  const auto queue = protocol::find_property(properties, property::kRealQueueId);
-  if (!topic || topic->empty() || !queue) return std::nullopt;
-  RealTarget target{*topic, -1};
-  const char* const end = queue->data() + queue->size();
-  const auto [rest, error] = std::from_chars(queue->data(), end, target.queue_id);
-  if (error != std::errc() || rest != end || target.queue_id < 0) return std::nullopt;
-  return target;
+  return TargetProperties(properties).target();
+}
+
+std::optional<RealTarget> timer_target(std::string_view properties) {
+  const TargetProperties found(properties);
+  return found.recalled_key.empty() ? found.target() : std::nullopt;
 }
 
 void append_real_target(std::string& properties, const RealTarget& target) {

@@ -17,6 +17,8 @@ struct RealTarget {
 
 // Nullopt: the properties name no target. The topic is a view into them.
 std::optional<RealTarget> real_target(std::string_view properties);
+// The same, but also nullopt for the recall of a timer, which is never delivered.
+std::optional<RealTarget> timer_target(std::string_view properties);
 void append_real_target(std::string& properties, const RealTarget& target);
 
 }  // namespace gantry::storage

@@ -366,6 +366,8 @@ TEST(SendAnswerWriter, SameBytesAsResponseWriter) {
   for (const std::string_view region : {"DefaultRegion", "", "quoted \"r\""}) {
     for (const SendAnswer& answer :
          {SendAnswer{7, "7F00000100002A9F0000000000000000", 3, QueueOffset(12), "KEY1"},
+          SendAnswer{7, "7F", 3, QueueOffset(12), "KEY1", many_ids},
+          SendAnswer{7, "7F", 3, QueueOffset(12), {}, "a \"handle\""},
           SendAnswer{INT32_MIN, "7F", INT32_MIN, QueueOffset(INT64_MIN), {}},
           SendAnswer{-1, many_ids, 0, QueueOffset(INT64_MAX), "needs \"escapes\"\n"},
           SendAnswer{0, {}, 65535, QueueOffset(0), "\xE2\x82\xAC"}}) {
@@ -377,6 +379,7 @@ TEST(SendAnswerWriter, SameBytesAsResponseWriter) {
       pieces.ext("queueId", static_cast<std::int64_t>(answer.queue_id));
       pieces.ext("queueOffset", answer.queue_offset.v);
       if (!answer.uniq_key.empty()) pieces.ext("transactionId", answer.uniq_key);
+      if (!answer.recall_handle.empty()) pieces.ext("recallHandle", answer.recall_handle);
       pieces.finish(0);
 
       SendAnswerWriter writer;

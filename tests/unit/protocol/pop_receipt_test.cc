@@ -56,5 +56,13 @@ TEST(Base64, ReadsBothAlphabets) {
   EXPECT_EQ(from_base64("a b"), std::nullopt);
 }
 
+TEST(Base64, HasNoPadding) {
+  EXPECT_EQ(to_base64(""), "");
+  EXPECT_EQ(to_base64("f"), "Zg");
+  EXPECT_EQ(to_base64("fo"), "Zm8");
+  EXPECT_EQ(to_base64("foo"), "Zm9v");
+  EXPECT_EQ(to_base64("\xfb\xff\xbe\xff"), "-_--_w");
+}
+
 }  // namespace
 }  // namespace gantry::protocol
