@@ -14,6 +14,7 @@ namespace {
 
 constexpr Logger kLog("pull");
 constexpr std::size_t kEntriesPerRead = 64;
+constexpr std::size_t kEntriesAhead = 4;  // the records of a queue lie far apart
 constexpr std::size_t kPrefetchBytes = 256 << 10;
 
 }  // namespace
@@ -114,6 +115,12 @@ void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::ui
     bool full = false;
     for (std::size_t i = 0; i < *count; ++i) {
       const store::QueueEntry& entry = entries_[i];
+      if (i + kEntriesAhead < *count) {
+        const store::QueueEntry& soon = entries_[i + kEntriesAhead];
+        if (!soon.blank() && filter.matches(soon.tags_code)) {
+          log.prefetch(soon.position, static_cast<std::size_t>(soon.size));
+        }
+      }
       if (entry.blank() || !filter.matches(entry.tags_code)) {
         ++at;
         ++scanned;

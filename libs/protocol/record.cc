@@ -19,13 +19,12 @@ std::unexpected<Error> corrupt(std::string what) {
   return make_error(ErrorCode::kCorrupt, std::move(what));
 }
 
-RecordHost load_host(const char* p, bool v6) {
-  RecordHost host;
+const char* load_host(const char* p, bool v6, RecordHost& host) {
   host.v6 = v6;
   const std::size_t ip_bytes = v6 ? 16 : 4;
-  std::memcpy(host.ip.data(), p, ip_bytes);
+  v6 ? std::memcpy(host.ip.data(), p, 16) : std::memcpy(host.ip.data(), p, 4);
   host.port = load_be<std::int32_t>(p + ip_bytes);
-  return host;
+  return p + host.encoded_bytes();
 }
 
 char* store_host(char* p, const RecordHost& host) {
@@ -81,12 +80,13 @@ Result<RecordHost> RecordHost::parse(std::string_view ip_text, std::int32_t port
                     fmt::format("'{}' is not an IPv4 or IPv6 address", text));
 }
 
-Result<RecordView> decode_record(std::string_view bytes) {
+namespace {
+
+Result<void> load_record(std::string_view bytes, RecordView& r) {
   if (bytes.size() < kRecordBytesMin) {
     return corrupt(fmt::format("{} bytes are fewer than the smallest record", bytes.size()));
   }
   const char* p = bytes.data();
-  RecordView r;
   r.total_size = load_be<std::uint32_t>(p);
   r.magic = load_be<std::uint32_t>(p + 4);
   if (r.magic != kRecordMagicV1 && r.magic != kRecordMagicV2) {
@@ -112,12 +112,10 @@ Result<RecordView> decode_record(std::string_view bytes) {
   std::size_t left = r.total_size - smallest;
 
   p += kFixedBeforeBornHost;
-  r.born_host = load_host(p, born_v6);
-  p += r.born_host.encoded_bytes();
+  p = load_host(p, born_v6, r.born_host);
   r.store_timestamp_ms = load_be<std::int64_t>(p);
   p += 8;
-  r.store_host = load_host(p, store_v6);
-  p += r.store_host.encoded_bytes();
+  p = load_host(p, store_v6, r.store_host);
   r.reconsume_times = load_be<std::int32_t>(p);
   r.prepared_transaction_offset = load_be<std::int64_t>(p + 4);
   const auto body_size = load_be<std::uint32_t>(p + 12);
@@ -138,7 +136,18 @@ Result<RecordView> decode_record(std::string_view bytes) {
   }
   r.properties = {p + 2, left};
   r.bytes = bytes.substr(0, r.total_size);
-  return r;
+  return {};
+}
+
+}  // namespace
+
+// In place: copying a view that was just written field by field takes longer than decoding it.
+Result<RecordView> decode_record(std::string_view bytes) {
+  Result<RecordView> record;
+  if (auto loaded = load_record(bytes, *record); !loaded) {
+    record = std::unexpected(std::move(loaded).error());
+  }
+  return record;
 }
 
 Result<void> verify_checksum(const RecordView& record, ChecksumPolicy policy) {

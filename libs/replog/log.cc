@@ -369,6 +369,12 @@ Result<protocol::RecordView> Log::read_record(LogPosition position, std::size_t 
   return record;
 }
 
+void Log::prefetch(LogPosition position, std::size_t size) const {
+  constexpr std::size_t kLineBytes = 64, kBytesMax = 512;  // the processor foresees the rest
+  const std::string_view cached = cache_.at(position).substr(0, std::min(size, kBytesMax));
+  for (std::size_t at = 0; at < cached.size(); at += kLineBytes) __builtin_prefetch(&cached[at]);
+}
+
 Result<std::string> Log::read_record_blocking(LogPosition position) {
   if (position < files_->begin() || position >= applied_) {
     return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));

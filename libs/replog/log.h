@@ -210,6 +210,8 @@ class Log final : public CommandLog, private runtime::TurnHook {
   // *would_block: not in memory; fetch() it and ask again.
   Result<protocol::RecordView> read_record(LogPosition position, std::size_t size,
                                            bool* would_block);
+  // A hint that this record will be read soon. It only concerns the caches of the processor.
+  void prefetch(LogPosition position, std::size_t size) const;
   // The same without knowing the size. `missing`: what to fetch() if it is not in memory (kBusy).
   struct Missing {
     LogPosition position;
