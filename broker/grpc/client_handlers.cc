@@ -8,10 +8,12 @@
 #include "broker/grpc/service.h"
 #include "broker/grpc/settings.h"
 #include "broker/lite/lites.h"
+#include "log/log.h"
 
 namespace gantry::broker::grpc {
 namespace {
 
+constexpr Logger kLog("grpc");
 constexpr std::int64_t kBetweenHeartbeatsUs = 1'000'000;
 
 void leave(Service& service, const std::shared_ptr<Session>& session) {
@@ -73,6 +75,11 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
   asked->on_answer = service.guard(
       [&service, call, request](Call&, wire::Code status, std::string frames) mutable {
         if (status == wire::OK) return call->answer(status, std::move(frames));
+        static RateLimit limit(10000);
+        kLog.warn(limit,
+                  "the leader could not be asked about a group, so its consumer gets the settings "
+                  "that this broker knows group={:.255} status={}",
+                  request.settings().consuming().group().name(), static_cast<int>(status));
         answer_consumer(service, *call, request);
       });
   service.start(asked);

@@ -146,7 +146,14 @@ void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
   const CallPtr call = service_.make_own_call("Keep", any->set, batch->caller, request);
   // The consumer may have acknowledged them through another broker.
   call->on_answer = lifetime_.guard(
-      [this, group = batch->group](Call& kept, wire::Code, std::string_view frames) {
+      [this, group = batch->group](Call& kept, wire::Code status, std::string_view frames) {
+        if (status != wire::OK) {
+          static RateLimit limit(10000);
+          kLog.warn(limit,
+                    "messages were not renewed, so other consumers may get them too group={} "
+                    "client={} status={}",
+                    group, kept.caller.client_id, static_cast<int>(status));
+        }
         wire::KeepResponse response;
         if (!parse(http2::take_frame(frames).value_or(""), response)) return;
         for (const std::string& receipt : response.over()) forget(kept, group, receipt);
