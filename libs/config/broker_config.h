@@ -54,6 +54,7 @@ struct BrokerConfig {
   static constexpr int kNoPort = -1, kUsualPort = -2;
   int grpc_server_port = kUsualPort;  // 0: any free port; load: 8081, or kNoPort
   bool grpc_admin_server_enable = false;
+  bool grpc_admin_server_auth_enable = false;
   int grpc_admin_server_port = 8088;
   bool enable_topic_message_type_check = true;
   std::int64_t default_invisible_time_ms = 60'000;

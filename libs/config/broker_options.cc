@@ -67,6 +67,12 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .type = OptionType::kBool,
          .description = "Whether the [Admin service](../protocol/grpc-admin.md) of gRPC is served.",
          .gantry_only = true}),
+    row<&B::grpc_admin_server_auth_enable>(
+        {.key = "grpcAdminServerAuthEnable",
+         .type = OptionType::kBool,
+         .description = "Whether that service refuses all calls while access control is off or "
+                        "admits anonymous clients.",
+         .gantry_only = true}),
     row<&B::grpc_admin_server_port>({.key = "grpcAdminServerPort",
                                      .type = OptionType::kInt,
                                      .description = "Port of the Admin service.",

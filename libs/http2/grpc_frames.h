@@ -17,6 +17,7 @@ enum class GrpcStatus : std::uint8_t {
   kInvalidArgument = 3,
   kPermissionDenied = 7,
   kResourceExhausted = 8,
+  kFailedPrecondition = 9,
   kUnimplemented = 12,
   kInternal = 13,
   kUnauthenticated = 16,

@@ -209,3 +209,17 @@ def rights(context):
     with contextlib.closing(Admin(address, ADMIN)) as admin:  # the broker signs what it asks on her behalf
         until("an answer", lambda: status(admin("ListConsumerConnection", group=GROUP)) == "OK")
     assert not admitted(("admin", "wrong"), "UNAUTHENTICATED")
+
+
+@test("grpc-admin.may-insist-on-access-control")
+def insists(context):
+    users = ["authenticationEnabled=true", FIRST_USER]
+    for number, (settings, expected) in enumerate((
+            ([], "UNAUTHENTICATED"), (users, "FAILED_PRECONDITION"),
+            ([*users, "authorizationEnabled=true", "anonymousAllowed=true"], "UNAUTHENTICATED"),
+            ([*users, "authorizationEnabled=true"], "OK"))):
+        broker = context.broker("grpcAdminServerAuthEnable=true", *settings, store=f"store-{number}")
+        address = with_admin(broker)
+        broker.start()
+        with contextlib.closing(Admin(address, ADMIN)) as admin:
+            assert admin.begin("GetProxyRuntimeStats").code().name == expected, settings

@@ -154,6 +154,18 @@ void AdminService::on_stream(const std::shared_ptr<http2::GrpcStream>& stream) {
     return stream->finish(GrpcStatus::kUnimplemented,
                           fmt::format("there is no method {:.200}", as_utf8(path)));
   }
+  if (const config::BrokerConfig& config = messaging.context.config;
+      config.grpc_admin_server_auth_enable) {
+    if (!config.authentication_enabled || config.anonymous_allowed) {
+      return stream->finish(GrpcStatus::kUnauthenticated,
+                            "grpcAdminServerAuthEnable needs authenticationEnabled=true and "
+                            "anonymousAllowed=false");
+    }
+    if (!config.authorization_enabled) {
+      return stream->finish(GrpcStatus::kFailedPrecondition,
+                            "grpcAdminServerAuthEnable needs authorizationEnabled=true");
+    }
+  }
   on_only_request(stream, [this, method, stream](std::string_view request) {
     Needs needs;
     needs.begin(method->resource);
