@@ -3,14 +3,18 @@
 #include <fmt/core.h>
 #include <fmt/ranges.h>
 
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <set>
 
+#include "access/acl_info.h"
 #include "cli/command_line.h"
 #include "cli/commands.h"
 #include "cli/json_output.h"
 #include "cli/plain_acl.h"
+#include "cli/rocksdb_values.h"
+#include "cli/stored_acl.h"
 #include "cli/table.h"
 #include "config/option.h"
 #include "protocol/access_bodies.h"
@@ -92,13 +96,13 @@ Outcome remove_rules(Context& context, const std::string& user, const std::strin
 
 // --- import ---
 
-Outcome import_at(Context& context, const BrokerNode& node, const PlainAcl& acl, int& made) {
+Outcome import_at(Context& context, const BrokerNode& node, const ImportedUsers& acl, int& made) {
   client::Broker broker = context.broker(node.address);
   const auto known = broker.users();
   if (!known) return fail(known.error());
   std::set<std::string, std::less<>> names;
   for (const protocol::UserInfo& user : *known) names.insert(user.username);
-  for (const PlainAcl::Account& account : acl.accounts) {
+  for (const ImportedUsers::Account& account : acl.accounts) {
     if (names.contains(account.user.username)) {
       context.warn(fmt::format("user {} is there already at broker {} and stays as it is",
                                account.user.username, node.name));
@@ -112,15 +116,49 @@ Outcome import_at(Context& context, const BrokerNode& node, const PlainAcl& acl,
   return {};
 }
 
-Outcome import_file(Context& context, const std::string& file) {
+Result<ImportedUsers> read_plain_acl(const std::string& file) {
   std::ifstream in(file);
-  if (!in)
-    return fail(ExitCode::kNotFound, Cause::kNotFound, fmt::format("{} cannot be read", file));
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  const auto acl = parse_plain_acl(text);
-  if (!acl)
-    return fail(ExitCode::kFailed, Cause::kBadValue,
-                fmt::format("{}: {}", file, acl.error().message));
+  if (!in) return make_error(ErrorCode::kNotFound, "it cannot be read");
+  return parse_plain_acl(std::string{std::istreambuf_iterator<char>(in), {}});
+}
+
+// `directory` is a store, or the authConfigPath of one.
+Result<ImportedUsers> read_stored_acl(std::filesystem::path directory) {
+  const auto has = [&](const char* database) {
+    std::error_code error;
+    return std::filesystem::exists(directory / database / "CURRENT", error) || error;
+  };
+  if (has("config/users")) directory /= "config";
+  if (!has("users")) {
+    return make_error(ErrorCode::kNotFound, "expected a RocksDB in config/users or in users");
+  }
+  const auto users = rocksdb_values(directory / "users");
+  if (!users) return std::unexpected(users.error());
+  const auto acls =
+      has("acls") ? rocksdb_values(directory / "acls") : Result<std::vector<std::string>>();
+  if (!acls) return std::unexpected(acls.error());
+  return parse_stored_acl(*users, *acls);
+}
+
+Outcome import_users(Context& context, const std::string& path) {
+  std::error_code ignored;
+  const auto acl =
+      std::filesystem::is_directory(path, ignored) ? read_stored_acl(path) : read_plain_acl(path);
+  if (!acl) {
+    const bool is_missing = acl.error().code == ErrorCode::kNotFound;
+    return fail(is_missing ? ExitCode::kNotFound : ExitCode::kFailed,
+                is_missing ? Cause::kNotFound : Cause::kBadValue,
+                fmt::format("{}: {}", path, acl.error().message));
+  }
+  // Before anything is made: a second import would leave a user without its rules.
+  for (const ImportedUsers::Account& account : acl->accounts) {
+    if (account.acl.policies.empty()) continue;
+    if (const auto rules = access::rules_of(account.acl); !rules) {
+      return fail(
+          ExitCode::kFailed, Cause::kBadValue,
+          fmt::format("{}: user {}: {}", path, account.user.username, rules.error().message));
+    }
+  }
   const auto masters = context.masters();
   if (!masters) return std::unexpected(masters.error());
   int made = 0;
@@ -181,12 +219,17 @@ void add_acl_commands(Command app, Context& context) {
   remove.add_option("user", *of, "Name of the user").required().type_name("USER");
   remove.add_option("resource", *resource, "As in the rule").type_name("RESOURCE");
 
-  auto file = std::make_shared<std::string>();
+  auto path = std::make_shared<std::string>();
   Command import = add_command(family, context, "import",
-                               "Take over users and permissions of a plain_acl.yml (ACL 1.0)",
-                               "  gantry acl import conf/plain_acl.yml\n",
-                               [&context, file] { return import_file(context, *file); });
-  import.add_option("file", *file, "The file").required().type_name("FILE");
+                               "Take over the users and rules of Apache RocketMQ from its files",
+                               "  gantry acl import conf/plain_acl.yml\n"
+                               "  gantry acl import ~/store\n",
+                               [&context, path] { return import_users(context, *path); });
+  import
+      .add_option("path", *path,
+                  "A plain_acl.yml (ACL 1.0), or a store directory (ACL 2.0; needs RocksDB's ldb)")
+      .required()
+      .type_name("PATH");
 }
 
 }  // namespace gantry::cli

@@ -43,8 +43,8 @@ Result<void> add_rules(const YAML::Node& list, std::string_view kind,
   return {};
 }
 
-Result<PlainAcl::Account> account_of(const YAML::Node& node) {
-  PlainAcl::Account account;
+Result<ImportedUsers::Account> account_of(const YAML::Node& node) {
+  ImportedUsers::Account account;
   account.user.username = text(node["accessKey"]);
   account.user.password = text(node["secretKey"]);
   const std::string admin = text(node["admin"]);
@@ -69,12 +69,12 @@ Result<PlainAcl::Account> account_of(const YAML::Node& node) {
 
 }  // namespace
 
-Result<PlainAcl> parse_plain_acl(std::string_view yaml) try {
+Result<ImportedUsers> parse_plain_acl(std::string_view yaml) try {
   const YAML::Node document = YAML::Load(std::string(yaml));
   if (!document.IsMap() || !document["accounts"].IsSequence()) {
     return make_error(ErrorCode::kInvalidArgument, "expected a list named 'accounts'");
   }
-  PlainAcl acl;
+  ImportedUsers acl;
   if (document["globalWhiteRemoteAddresses"].size() > 0) {
     acl.left_out.emplace_back(
         "globalWhiteRemoteAddresses: clients at these addresses need a user, too");

@@ -59,6 +59,10 @@ Result<state::ImportedState> read_apache_import(Parts& parts) {
   auto read = state::read_apache_config(parts.files, parts.path("config"));
   if (!read) return std::unexpected(read.error());
   for (const std::string& note : read->notes) kLog.info("{}", note);
+  if (parts.files.exists(parts.path("config/users/CURRENT")).value_or(false)) {
+    kLog.warn("the users of RocketMQ stay in config/users until you run `gantry acl import {}`",
+              parts.config.store_path_root_dir);
+  }
   state::ImportedState import = std::move(read->state);
   import.transactions = open_transactions(parts, import);
   auto timers = read_apache_timers(parts);

@@ -12,6 +12,7 @@
 #include "access/acl_info.h"
 #include "access/signature.h"
 #include "cli/plain_acl.h"
+#include "cli/stored_acl.h"
 #include "protocol/access_bodies.h"
 #include "protocol/command.h"
 
@@ -56,7 +57,14 @@ void check_acl(std::string_view json) {
 void check_old_acl(std::string_view yaml) {
   const auto acl = cli::parse_plain_acl(yaml);
   if (!acl) return;
-  for (const cli::PlainAcl::Account& account : acl->accounts) check_rules(account.acl);
+  for (const cli::ImportedUsers::Account& account : acl->accounts) check_rules(account.acl);
+}
+
+// A user and its rules, one per line.
+void check_stored_acl(std::string_view values) {
+  const std::string user(values.substr(0, values.find('\n'))), rules(values.substr(user.size()));
+  const auto acl = cli::parse_stored_acl({&user, 1}, {&rules, 1});
+  if (acl) check_rules(acl->accounts.front().acl);
 }
 
 void check_signature(std::string_view frame) {
@@ -87,6 +95,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       break;
     case 'y':
       check_old_acl(rest);
+      break;
+    case 'd':
+      check_stored_acl(rest);
       break;
     case 'g':
       check_call_signature(rest);
