@@ -119,7 +119,10 @@ Result<void> OperatorApp::Impl::start_http() {
   for (const http::Probe probe : {http::Probe::kLive, http::Probe::kReady, http::Probe::kStartup}) {
     health_.add(probe, "reconciler", turns);
   }
-  http_ = std::make_unique<http::HttpServer>();
+  auto https =
+      tls::optional_server_context({config_.tls_server_cert_path, config_.tls_server_key_path});
+  if (!https) return std::unexpected(std::move(https).error());
+  http_ = std::make_unique<http::HttpServer>(http::HttpServerOptions{.tls = *std::move(https)});
   health_.mount(*http_);
   http::mount_metrics(*http_, *registry_);
   http_->get("/v1/node", [this](const http::Request&) {

@@ -187,7 +187,10 @@ Result<void> SidecarApp::Impl::start_http() {
   };
   health_.add(http::Probe::kReady, "sidecar", running);
   health_.add(http::Probe::kStartup, "sidecar", running);
-  http_ = std::make_unique<http::HttpServer>();
+  auto https =
+      tls::optional_server_context({config_.tls_server_cert_path, config_.tls_server_key_path});
+  if (!https) return std::unexpected(std::move(https).error());
+  http_ = std::make_unique<http::HttpServer>(http::HttpServerOptions{.tls = *std::move(https)});
   health_.mount(*http_);
   http::mount_metrics(*http_, *registry_);
   http_->get("/v1/node", [this](const http::Request&) { return node(); });

@@ -5,6 +5,7 @@
 
 #include "config/checks.h"
 #include "config/operator_options.h"
+#include "config/tls_server_mode.h"
 
 namespace gantry::config {
 namespace {
@@ -38,6 +39,8 @@ void check_operator(OperatorConfig& config, std::vector<std::string>& errors,
         "key \"scalerTlsPath\" is missing: expected the directory with the certificate that "
         "KEDA is to check by \"scalerTlsSecret\"");
   }
+  check_tls(TlsServerMode::kPermissive, config.tls_server_cert_path, config.tls_server_key_path,
+            errors);
   if (config.broker_names.empty()) {
     errors.emplace_back("key \"brokerNames\" is missing: expected the names of the broker sets");
   }

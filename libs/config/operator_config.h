@@ -33,7 +33,9 @@ struct OperatorConfig {
 
   // Network.
   std::string http_address = "0.0.0.0";
-  int http_port = 5560;    // 0: any free port
+  int http_port = 5560;              // 0: any free port
+  std::string tls_server_cert_path;  // empty: no HTTPS
+  std::string tls_server_key_path;
   int scaler_port = 5561;  // the same
   std::string scaler_address = "127.0.0.1:5561";
   std::string scaler_tls_path;    // directory with tls.crt and tls.key; empty: not encrypted

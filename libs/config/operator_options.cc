@@ -85,6 +85,18 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
                         .min = 0,
                         .max = 65535,
                         .gantry_only = true}),
+    row<&O::tls_server_cert_path>(
+        {.key = "tlsServerCertPath",
+         .type = OptionType::kString,
+         .description = "PEM file with a certificate, with which that port serves HTTPS as well. "
+                        "It is read again when it changes.",
+         .default_note = "none: no HTTPS",
+         .gantry_only = true}),
+    row<&O::tls_server_key_path>({.key = "tlsServerKeyPath",
+                                  .type = OptionType::kString,
+                                  .description = "PEM file with its key.",
+                                  .default_note = "none",
+                                  .gantry_only = true}),
     row<&O::scaler_port>({.key = "scalerPort",
                           .type = OptionType::kInt,
                           .description = "Port at which KEDA asks for the lag of consumer groups "

@@ -5,6 +5,7 @@
 
 #include "config/checks.h"
 #include "config/sidecar_options.h"
+#include "config/tls_server_mode.h"
 
 namespace gantry::config {
 namespace {
@@ -69,6 +70,8 @@ void check_sidecar(SidecarConfig& config, std::vector<std::string>& errors,
     errors.push_back("key \"externalAddress\" has the value \"" + config.external_address +
                      "\": expected host:port, in which $HOST and $PORT may stand");
   }
+  check_tls(TlsServerMode::kPermissive, config.tls_server_cert_path, config.tls_server_key_path,
+            errors);
   if (config.service_account_path.empty()) {
     errors.push_back("key \"serviceAccountPath\" is empty: expected a directory");
   }

@@ -20,7 +20,9 @@ struct SidecarConfig {
   // Network.
   std::string broker_http_address = "http://127.0.0.1:5557";
   std::string http_address = "0.0.0.0";
-  int http_port = 5559;  // 0: any free port
+  int http_port = 5559;              // 0: any free port
+  std::string tls_server_cert_path;  // empty: no HTTPS
+  std::string tls_server_key_path;
 
   // Process.
   std::string log_level = "info";

@@ -27,6 +27,18 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
                         .min = 0,
                         .max = 65535,
                         .gantry_only = true}),
+    row<&S::tls_server_cert_path>(
+        {.key = "tlsServerCertPath",
+         .type = OptionType::kString,
+         .description = "PEM file with a certificate, with which that port serves HTTPS as well. "
+                        "It is read again when it changes.",
+         .default_note = "none: no HTTPS",
+         .gantry_only = true}),
+    row<&S::tls_server_key_path>({.key = "tlsServerKeyPath",
+                                  .type = OptionType::kString,
+                                  .description = "PEM file with its key.",
+                                  .default_note = "none",
+                                  .gantry_only = true}),
     // Process.
     row<&S::log_level>({.key = "logLevel",
                         .type = OptionType::kEnum,

@@ -128,6 +128,11 @@ Result<Context> server_context(const OwnFiles& own) {
   });
 }
 
+Result<Context> optional_server_context(const OwnFiles& own) {
+  if (own.certificate.empty()) return Context();
+  return server_context(own);
+}
+
 Result<Context> http2_server_context(const OwnFiles& own) {
   return Context::from({own.certificate, own.key}, [own]() -> Result<SslContext> {
     SslContext context = make_context();

@@ -37,6 +37,8 @@ using Context = secrets::Renewed<SslContext>;  // empty: no TLS
 
 // Errors name the file.
 Result<Context> server_context(const OwnFiles& own);
+// The same, but empty without a certificate.
+Result<Context> optional_server_context(const OwnFiles& own);
 // Offers HTTP/2 (ALPN). Without files it shows a certificate that it makes itself: that is for
 // clients which insist on TLS but check nothing.
 Result<Context> http2_server_context(const OwnFiles& own);

@@ -5,7 +5,9 @@ import re
 import signal
 import subprocess
 import time
+import urllib.request
 
+from authority import Authority, served
 from harness.broker import BINARIES, check_acked
 from harness.group import Group, Recorder
 from harness.kubernetes import ApiServer, Sidecar
@@ -308,3 +310,12 @@ def surroundings(context):
     assert "POD_NAME" in start(f"serviceAccountPath={context.work}", **cluster)
     assert "POD_NAMESPACE" in start(f"serviceAccountPath={context.work}", POD_NAME="b-0", **cluster)
     assert 'did you mean "leaderLabel"?' in start("leaderLable=x", POD_NAME="b-0", **cluster)
+
+
+@test("sidecar.serves-https-as-well")
+def https(context):
+    authority = Authority(context.work / "authority.pem")
+    sidecar = Set(context, *served(authority.issue(context.work / "sidecar.pem", "sidecar"))).sidecars[0]
+    for scheme in ("https", "http"):
+        with urllib.request.urlopen(f"{scheme}://127.0.0.1:{sidecar.http_port}/metrics", timeout=10, context=authority.client()) as answer:
+            assert b"gantry_sidecar_" in answer.read()
