@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What TLS and access control cost: clients with and without them take turns at one broker."""
+"""What TLS and access control cost: clients with and without them take turns."""
 import statistics
 
 import load
@@ -8,11 +8,9 @@ from servers import Gantry, started
 from shard_cost import SHARD, cpu_ns
 
 PASSWORD = "password-of-the-sender"
-CLIENTS = {
-    "neither": {},
-    "TLS": {"GANTRY_TLS": "any"},
-    "a user with rules": {"GANTRY_USER": "sender", "GANTRY_PASSWORD": PASSWORD},
-}
+USER, UNCHECKED = "a user with rules", "a user, at a broker without access control"
+SIGNS = {"GANTRY_USER": "sender", "GANTRY_PASSWORD": PASSWORD}
+CLIENTS = {"neither": {}, "TLS": {"GANTRY_TLS": "any"}, USER: SIGNS, UNCHECKED: SIGNS}
 TURNS = 5  # per round; many short runs share the moods of the disk
 
 
@@ -34,18 +32,21 @@ def _send(server, variables, count):
 def measure(options):
     runs = {client: [] for client in CLIENTS}
     for _ in range(options.rounds):
-        with started(_broker) as (server,):
+        with started(_broker, lambda work: Gantry(work, "shards=1", separate=False)) as (server, open_server):
             password = server.work / "password"
             password.write_text(PASSWORD)
             load.create_topic(server, "Sent")
+            load.create_topic(open_server, "Sent")
             load.gantry(server, "user", "create", "sender", "--password-file", password)
             load.gantry(server, "acl", "allow", "sender", "pub,get", "Topic:Sent")
             for _ in range(TURNS):
                 for client, variables in CLIENTS.items():
-                    runs[client].append(_send(server, variables, 30_000 * options.seconds))
+                    runs[client].append(_send(open_server if client == UNCHECKED else server, variables, 30_000 * options.seconds))
     medians = {client: [statistics.median(figures) for figures in zip(*measured)] for client, measured in runs.items()}
     plain_rate, plain_ns = medians["neither"]
     lines = ["Sends of 1 KiB with TLS or access control. The rate includes the work of the client, which signs every request:", "",
              "| client with | messages/s | × neither | CPU time of the broker, ns per message | × neither |", "|---|---:|---:|---:|---:|"]
     lines += [f"| {client} | {rate:,.0f} | {rate / plain_rate:.2f} | {ns:,.0f} | {ns / plain_ns:.2f} |" for client, (rate, ns) in medians.items()]
-    return "\n".join(lines)
+    rate, ns = (checked / unchecked for checked, unchecked in zip(medians[USER], medians[UNCHECKED]))
+    return "\n".join([*lines, "", "A client that signs is slower, so the broker gets fewer requests per read. With the same client, a broker "
+                      f"that checks has {rate:.2f} times the rate and {ns:.2f} times the CPU time of one that does not."])
