@@ -192,8 +192,8 @@ rbac:
   create: true
 
 security:
-  enabled: false
-  enforce: true
+  enabled: auto
+  enforce: auto
   existingSecret: ""
   tls:
     certificates: generated

@@ -81,6 +81,8 @@ def tool_pod():
     notes = helm.notes("--set", "namesrv.addresses={a:1,b:2}", "--set", "namesrv.enabled=false", "--set", "image.pullSecrets={mirror}",
                        "--set", "networkPolicy.enabled=true")
     page = (helm.ROOT / "docs" / "operations" / "kubernetes.md").read_text()
+    stored = helm.select(helm.template(), "ConfigMap", "mq-gantry-cli")[0]["data"]["overrides"]
+    page = re.sub(r'"\$\(kubectl -n mq get configmap mq-gantry-cli .*\)"', lambda _: shlex.quote(stored), page)
     for text in (notes, page):
         command = re.search(r"^ *kubectl \S+ \S+ run gantry-cli (?:.*\\\n)+.*", text, re.M)
         expect(command, f"no kubectl run in {text}")

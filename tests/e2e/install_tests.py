@@ -4,7 +4,7 @@ import json
 import re
 import time
 
-from harness import release
+from harness import client_image, release
 from harness.reader import Reader
 from harness.release import BROKER_HTTP, BROKERS, LEADER_LABEL, NAME_SERVERS, condition
 from harness.shell import CommandFailed, kubectl, run, say
@@ -73,6 +73,13 @@ def tool():
     expect(re.search(r"broker-0 +0 +master", said), f"the tool says: {said}")
 
 
+def code_of_a_send(reader, *variables):
+    send = ("import sys; from connect import connect; from wire.framework import send_ext; "
+            "print(connect(sys.argv[1]).call(310, send_ext('orders'), b'tea').code)")
+    leader = f"mq-gantry-broker-0-leader.{reader.namespace}.svc.cluster.local:{release.REMOTING}"
+    return client_image.execute("env", *variables, "python3", "-c", send, leader).strip()
+
+
 @test("install.the-quick-start-works")
 def quick_start():
     reader = Reader(f"{release.NAMESPACE}-start")
@@ -82,6 +89,9 @@ def quick_start():
         said = reader.follow(example("docs/start/kubernetes.md", "produce"))
         expect("two coffees" in said, said)
         say(f"    from helm install to the first message: {time.monotonic() - began:.0f} s")
+        password = reader.follow(example("docs/start/kubernetes.md", "user create")).split()[0]
+        expect(code_of_a_send(reader) == "16", "a client without a user may send")
+        expect(code_of_a_send(reader, "GANTRY_USER=billing", f"GANTRY_PASSWORD={password}") == "0", "the user may not send")
     finally:
         reader.follow(example("docs/start/kubernetes.md", "delete namespace"))
 

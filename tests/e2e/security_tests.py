@@ -20,7 +20,7 @@ NAME_SERVER = f"{NAME}-namesrv.{DOMAIN}:9876"
 PODS = [f"{NAME}-broker-0-{n}" for n in range(3)]
 MEMBERS = [f"{pod}.{NAME}-broker-0.{DOMAIN}:{release.REMOTING}" for pod in PODS]
 THREE = ["broker.replicas=3", "broker.minReadySeconds=0", "namesrv.minReadySeconds=0", "broker.drain.lingerSeconds=1"]
-SECURED = [*THREE, "security.enabled=true"]
+DEFAULT = [*THREE, "security.enabled=auto"]  # the harness switches it off otherwise
 NO_PERMISSION = "'code': 16"
 TOPIC = "orders"
 
@@ -100,7 +100,7 @@ def load(recorders, user=()):
 def renew_certificates():
     servers = {f"{NAME}-namesrv-tls": [NAME_SERVER], f"{NAME}-broker-0-tls": MEMBERS}
     here("delete", "secrets", *servers)
-    upgrade(*SECURED)
+    upgrade(*DEFAULT)
     for name, addresses in servers.items():
         fresh = secret(name)["tls.crt"].strip()
         until(f"servers to show the new {name}", lambda: refresh_volumes() or all(certificate_of(a) == fresh for a in addresses), interval=1)
@@ -148,13 +148,13 @@ def life():
     recorders = []
     with installed(*THREE):
         release.wait_for_rollout(RELEASE, NAMESPACE)
-        hasty = helm("upgrade", RELEASE, release.CHART, *options(SECURED), check=False)
+        hasty = helm("upgrade", RELEASE, release.CHART, *options([*THREE, "security.enabled=true"]), check=False)
         expect("security.enforce=false" in hasty.stderr, f"one step is not refused: {hasty}")
         with load(recorders):
-            upgrade(*SECURED, "security.enforce=false")
+            upgrade(*DEFAULT)
         first = make_user("first")
         with load(recorders, first):
-            upgrade(*SECURED)
+            upgrade(*DEFAULT, "security.enforce=true")
         expect_refused("anonymous")
         expect_refused("without-a-rule", first)
         expect(not takes_token("none"), "whoever is in the pod's network may take the broker out of service")
@@ -164,6 +164,7 @@ def life():
             expect_refused(f"{TOPIC}-of-a-deleted-user", first)
             renew_certificates()
             replace_inner_secrets()
+            expect_refused("anonymous-after-an-upgrade-with-the-defaults")
         errors = recorder.refusals[before:]
         say(f"    while a user, certificates, the brokers' password and the token were replaced: {len(recorder.acked)} sent, {len(errors)} errors")
         expect(not errors, errors[:3])
@@ -175,7 +176,7 @@ def life():
 @test("security.a-new-release-may-require-tls")
 def required():
     command = example("docs/operations/access.md", "helm install", {" mq ": f" {RELEASE} "})
-    with installed(*THREE, "security.tls.required=true", command=command):
+    with installed(*DEFAULT, "security.tls.required=true", command=command):
         release.wait_for_rollout(RELEASE, NAMESPACE)
         user = make_user("billing")
         until("the user to be served", lambda: not make_topic(TOPIC, user), detail=lambda: make_topic(TOPIC, user), interval=1)
@@ -185,6 +186,8 @@ def required():
         users = run(release.CHART.parents[1] / "cli/kubectl-gantry", "-n", NAMESPACE, "user", "list", text_in="")
         expect("billing" in users, users)
         expect_console_for_users()
+        for address in (f"{PODS[0]}.{NAME}-broker-0.{DOMAIN}:5559", f"{NAME}-operator.{DOMAIN}:5560"):
+            expect(certificate_of(address) == secret(f"{NAME}-http-tls")["tls.crt"].strip(), f"{address} shows another certificate")
 
 
 @test("security.images-list-what-is-in-them")

@@ -21,7 +21,7 @@
       valueFrom:
         fieldRef:
           fieldPath: metadata.name
-    {{- if .root.Values.security.enabled }}
+    {{- if include "gantry.security.enabled" .root }}
     # For the preStop hook.
     {{- include "gantry.security.httpClient" .root | nindent 4 }}
     {{- end }}

@@ -78,7 +78,8 @@ with what only an empty store looks at.
   "httpPort" (include "gantry.port.sidecarHttp" .)
   "leaderLabel" .Values.sidecar.leaderLabel
   "manageMembers" .Values.sidecar.manageMembers
-  "stopTimeoutMillis" (printf "%ds" (sub (int .Values.broker.terminationGracePeriodSeconds) 2))) .Values.sidecar.config) -}}
+  "stopTimeoutMillis" (printf "%ds" (sub (int .Values.broker.terminationGracePeriodSeconds) 2)))
+  (include "gantry.tls.config" (dict "root" . "component" "sidecar") | fromJson) .Values.sidecar.config) -}}
 {{- end -}}
 
 {{/*

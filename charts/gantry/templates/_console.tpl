@@ -9,13 +9,13 @@
 
 {{/* Not empty: a hook makes the token. With access control, people log in as users instead. */}}
 {{- define "gantry.console.tokenIsMade" -}}
-{{- if and (include "gantry.console.runs" .) .Values.rbac.create (not .Values.security.enabled) (not .Values.console.existingSecret) }}yes{{ end -}}
+{{- if and (include "gantry.console.runs" .) .Values.rbac.create (not (include "gantry.security.enabled" .)) (not .Values.console.existingSecret) }}yes{{ end -}}
 {{- end -}}
 
 {{/* The Secret with the token. Empty: there is none. */}}
 {{- define "gantry.console.secret" -}}
 {{- if include "gantry.console.tokenIsMade" . }}{{ include "gantry.console.name" . }}
-{{- else if not .Values.security.enabled }}{{ .Values.console.existingSecret }}{{ end -}}
+{{- else if not (include "gantry.security.enabled" .) }}{{ .Values.console.existingSecret }}{{ end -}}
 {{- end -}}
 
 {{- define "gantry.console.container" -}}
@@ -33,7 +33,7 @@
     {{- range concat $ownHosts $values.hosts }}
     - --host={{ . }}
     {{- end }}
-    {{- if .Values.security.enabled }}
+    {{- if include "gantry.security.enabled" . }}
     - --users
     {{- else if include "gantry.console.secret" . }}
     - --token-file=/etc/gantry-console/secret

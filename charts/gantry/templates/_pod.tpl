@@ -54,7 +54,7 @@ the labels by which the release knows its own. A shell may write files.
 */}}
 {{- define "gantry.cliOverrides" -}}
 {{- $container := dict "name" "gantry-cli" "securityContext" (omit .Values.securityContext "readOnlyRootFilesystem") -}}
-{{- if .Values.security.enabled -}}{{- $_ := set $container "env" (include "gantry.security.administrator" . | fromYamlArray) -}}{{- end -}}
+{{- if include "gantry.security.enabled" . -}}{{- $_ := set $container "env" (include "gantry.security.administrator" . | fromYamlArray) -}}{{- end -}}
 {{- $spec := dict "securityContext" (omit .Values.podSecurityContext "fsGroup" "fsGroupChangePolicy") "containers" (list $container) -}}
 {{- if include "gantry.tls.used" . -}}
 {{- $cli := dict "root" . "component" "cli" -}}

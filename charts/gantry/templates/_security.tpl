@@ -13,18 +13,18 @@ get those of its keys that they need.
 {{- define "gantry.security.config" -}}
 {{- $config := include "gantry.tls.config" . | fromJson -}}
 {{- $path := include "gantry.security.path" . -}}
-{{- if .root.Values.security.enabled -}}
+{{- if include "gantry.security.enabled" .root -}}
 {{- $_ := set $config "innerClientAuthenticationCredentials" (printf "%s/members" $path) -}}
 {{- if ne .component "operator" -}}
 {{- $_ := set $config "initAuthenticationUser" (printf "%s/admin" $path) -}}
 {{- end -}}
 {{- if eq .component "namesrv" -}}
-{{- $_ := set $config "authenticationEnabled" .root.Values.security.enforce -}}
+{{- $_ := set $config "authenticationEnabled" (not (empty (include "gantry.security.enforced" .root))) -}}
 {{- end -}}
 {{- if eq .component "broker" -}}
-{{- $config = merge $config (dict "authenticationEnabled" true "authorizationEnabled" true "anonymousAllowed" (not .root.Values.security.enforce)) -}}
+{{- $config = merge $config (dict "authenticationEnabled" true "authorizationEnabled" true "anonymousAllowed" (not (include "gantry.security.enforced" .root))) -}}
 {{- /* Until then, sidecars of older pods may have no token, and they must ask the leader before they stop. */ -}}
-{{- if .root.Values.security.enforce }}{{ $_ := set $config "httpTokenFile" "/etc/gantry-http/token" }}{{ end -}}
+{{- if include "gantry.security.enforced" .root }}{{ $_ := set $config "httpTokenFile" "/etc/gantry-http/token" }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $config -}}
@@ -33,7 +33,7 @@ get those of its keys that they need.
 {{/* As above; the component may also be "cli", and "sidecar" for mounts. */}}
 {{- define "gantry.security.volumes" -}}
 {{- if include "gantry.tls.served" .root }}{{ include "gantry.tls.volumes" . }}{{ end }}
-{{- if and .root.Values.security.enabled (ne .component "cli") }}
+{{- if and (include "gantry.security.enabled" .root) (ne .component "cli") }}
 - name: access
   secret:
     secretName: {{ include "gantry.security.secret" .root }}
@@ -58,7 +58,7 @@ get those of its keys that they need.
 
 {{- define "gantry.security.mounts" -}}
 {{- if include "gantry.tls.served" .root }}{{ include "gantry.tls.mounts" . }}{{ end }}
-{{- if .root.Values.security.enabled }}
+{{- if include "gantry.security.enabled" .root }}
 {{- if has .component (list "broker" "namesrv" "operator") }}
 - {name: access, mountPath: {{ include "gantry.security.path" . }}, readOnly: true}
 {{- end }}
@@ -94,11 +94,13 @@ get those of its keys that they need.
 {{- define "gantry.validate.security" -}}
 {{- include "gantry.validate.tls" . -}}
 {{- include "gantry.validate.securitySteps" . -}}
-{{- if .Values.security.enabled -}}
+{{- if include "gantry.security.enabled" . -}}
 {{- range $component := list "broker" "namesrv" "operator" -}}
 {{- $keys := include "gantry.security.config" (dict "root" $ "component" $component "set" 0) | fromJson | keys | sortAlpha -}}
 {{- include "gantry.validate.config" (dict "what" (printf "%s.config" $component) "config" (index $.Values $component).config "keys" $keys) -}}
 {{- end -}}
+{{- $keys := include "gantry.tls.config" (dict "root" . "component" "sidecar") | fromJson | keys | sortAlpha -}}
+{{- include "gantry.validate.config" (dict "what" "sidecar.config" "config" .Values.sidecar.config "keys" $keys) -}}
 {{- if and (not .Values.security.existingSecret) (not .Values.rbac.create) -}}
 {{- include "gantry.refuse" "rbac.create is false: nothing may make the Secret with users. Make one with the keys username, password, members-username, members-password and http-token, and name it in security.existingSecret" -}}
 {{- end -}}

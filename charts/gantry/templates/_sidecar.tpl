@@ -38,7 +38,7 @@
         fieldRef:
           fieldPath: spec.nodeName
     {{- end }}
-    {{- if .root.Values.security.enabled }}
+    {{- if include "gantry.security.enabled" .root }}
     {{- include "gantry.security.httpClient" .root | nindent 4 }}
     {{- end }}
     {{- with $values.extraEnv }}

@@ -1,16 +1,17 @@
 {{/*
 Certificates: one Secret with tls.crt, tls.key and ca.crt for each broker set, and one for the NameServers. All of them have the
 name of the release, which its own clients check. Only that of a broker set has the set's name, which its members check.
+Sidecars and the operator share one more for their HTTP ports. It has neither name, so they cannot pose as a server.
 */}}
 
 {{/* Not empty: servers have certificates. */}}
 {{- define "gantry.tls.served" -}}
-{{- if and .Values.security.enabled (ne .Values.security.tls.certificates "none") }}yes{{ end -}}
+{{- if and (include "gantry.security.enabled" .) (ne .Values.security.tls.certificates "none") }}yes{{ end -}}
 {{- end -}}
 
 {{/* Not empty: the release's own clients use TLS. While security is not enforced, some servers may have no certificate yet. */}}
 {{- define "gantry.tls.used" -}}
-{{- if .Values.security.enforce }}{{ include "gantry.tls.served" . }}{{ end -}}
+{{- if include "gantry.security.enforced" . }}{{ include "gantry.tls.served" . }}{{ end -}}
 {{- end -}}
 
 {{- define "gantry.tls.name" -}}
@@ -20,6 +21,12 @@ name of the release, which its own clients check. Only that of a broker set has 
 {{/* Of a broker set: (dict "root" $ "set" N). */}}
 {{- define "gantry.tls.setSecret" -}}{{ include "gantry.set.name" . }}-tls{{- end -}}
 {{- define "gantry.tls.namesrvSecret" -}}{{ include "gantry.namesrv.name" . }}-tls{{- end -}}
+{{/* Empty: the chart makes no certificates, and sidecars and the operator have none. */}}
+{{- define "gantry.tls.httpSecret" -}}
+{{- if and (include "gantry.tls.served" .) (ne .Values.security.tls.certificates "existing") (or .Values.sidecar.enabled .Values.operator.enabled) -}}
+{{ include "gantry.fullname" . }}-http-tls
+{{- end -}}
+{{- end -}}
 
 {{/* JSON: the names of each certificate, by the name of its Secret. */}}
 {{- define "gantry.tls.certificates" -}}
@@ -36,16 +43,22 @@ name of the release, which its own clients check. Only that of a broker set has 
 {{- $own := list (printf "%s.%s" (include "gantry.namesrv.name" .) $domain) (printf "*.%s.%s" (include "gantry.namesrv.headless" .) $domain) -}}
 {{- $_ := set $all (include "gantry.tls.namesrvSecret" .) (concat $common $own) -}}
 {{- end -}}
+{{- with include "gantry.tls.httpSecret" . -}}
+{{- $_ := set $all . (list (printf "%s.%s" (include "gantry.operator.name" $) $domain) (printf "%s-sidecar.%s" (include "gantry.fullname" $) $domain)) -}}
+{{- end -}}
 {{- toJson $all -}}
 {{- end -}}
 
-{{/* JSON: the keys of a server's configuration, as gantry.security.config. */}}
+{{/* JSON: the keys of a server's configuration, as gantry.security.config. The component may also be "sidecar". */}}
 {{- define "gantry.tls.config" -}}
 {{- $config := dict -}}
 {{- $used := include "gantry.tls.used" .root -}}
 {{- $trust := dict "tlsClientTrustCertPath" "/etc/gantry-trust/ca.crt" "tlsClientServerName" (include "gantry.tls.name" .root) -}}
-{{- if eq .component "operator" -}}
-{{- if $used }}{{ $config = $trust }}{{ end -}}
+{{- if has .component (list "operator" "sidecar") -}}
+{{- if and $used (eq .component "operator") }}{{ $config = $trust }}{{ end -}}
+{{- if include "gantry.tls.httpSecret" .root -}}
+{{- $config = merge $config (dict "tlsServerCertPath" "/etc/gantry-http-tls/tls.crt" "tlsServerKeyPath" "/etc/gantry-http-tls/tls.key") -}}
+{{- end -}}
 {{- else if include "gantry.tls.served" .root -}}
 {{- $config = dict "tlsServerCertPath" "/etc/gantry-tls/tls.crt" "tlsServerKeyPath" "/etc/gantry-tls/tls.key"
   "tlsServerMode" (ternary "enforcing" "permissive" .root.Values.security.tls.required) -}}
@@ -57,7 +70,7 @@ name of the release, which its own clients check. Only that of a broker set has 
 {{- toJson $config -}}
 {{- end -}}
 
-{{/* Only brokers and NameServers get a key. */}}
+{{/* Only brokers and NameServers get the key of a server. */}}
 {{- define "gantry.tls.volumes" -}}
 {{- $secret := include "gantry.tls.setSecret" (dict "root" .root "set" (default 0 .set)) -}}
 {{- if eq .component "namesrv" }}{{ $secret = include "gantry.tls.namesrvSecret" .root }}{{ end -}}
@@ -65,6 +78,15 @@ name of the release, which its own clients check. Only that of a broker set has 
 - name: tls
   secret:
     secretName: {{ $secret }}
+    defaultMode: 0440
+    items:
+      - {key: tls.crt, path: tls.crt}
+      - {key: tls.key, path: tls.key}
+{{- end }}
+{{- with and (has .component (list "broker" "operator")) (include "gantry.tls.httpSecret" .root) }}
+- name: http-tls
+  secret:
+    secretName: {{ . }}
     defaultMode: 0440
     items:
       - {key: tls.crt, path: tls.crt}
@@ -82,6 +104,9 @@ name of the release, which its own clients check. Only that of a broker set has 
 {{- define "gantry.tls.mounts" -}}
 {{- if has .component (list "broker" "namesrv") }}
 - {name: tls, mountPath: /etc/gantry-tls, readOnly: true}
+{{- end }}
+{{- if and (has .component (list "sidecar" "operator")) (include "gantry.tls.httpSecret" .root) }}
+- {name: http-tls, mountPath: /etc/gantry-http-tls, readOnly: true}
 {{- end }}
 {{- if ne .component "namesrv" }}
 - {name: trust, mountPath: /etc/gantry-trust, readOnly: true}

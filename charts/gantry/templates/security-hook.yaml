@@ -1,4 +1,4 @@
-{{- if and .Values.security.enabled (not .Values.security.existingSecret) }}
+{{- if and (include "gantry.security.enabled" .) (not .Values.security.existingSecret) }}
 # Makes the users' Secret, as secret-hook.yaml does for that of the members.
 {{ include "gantry.hook" (dict "root" . "name" "access-hook" "when" "pre-install,pre-upgrade"
   "rules" (list (dict "apiGroups" (list "") "resources" (list "secrets") "verbs" (list "create")))

@@ -43,7 +43,7 @@ tests:
     set: {security.enforce: false}
     asserts:
       - matchRegex: {path: 'data["namesrv.yaml"]', pattern: 'authenticationEnabled: "false"'}
-  - it: gives the sidecar the token, but no password and no key
+  - it: gives the sidecar the token, but no password and not the key of the broker
     template: templates/broker/statefulsets.yaml
     asserts:
       - contains:
@@ -55,6 +55,14 @@ tests:
       - notContains:
           path: spec.template.spec.containers[1].volumeMounts
           content: {name: tls, mountPath: /etc/gantry-tls, readOnly: true}
+  - it: gives sidecars and the operator a certificate without the names of servers
+    template: templates/certificates.yaml
+    documentSelector: {path: metadata.name, value: mq-gantry-http-tls}
+    set: {security.tls.certificates: cert-manager, security.tls.issuerRef.name: ours}
+    asserts:
+      - equal:
+          path: spec.dnsNames
+          value: [mq-gantry-operator.shop.svc.cluster.local, mq-gantry-sidecar.shop.svc.cluster.local]
   - it: gives each broker set a certificate of its own
     template: templates/broker/statefulsets.yaml
     set: {broker.sets: 2}

@@ -2,6 +2,7 @@ suite: StorageClasses that the cluster does not have
 release: {name: mq, namespace: shop}
 capabilities: {majorVersion: 1, minorVersion: 34}
 templates: [templates/broker/statefulsets.yaml]
+set: {security.enabled: false}  # the plug-in cannot list a kind of which it has no object
 tests:
   - it: one that is there
     kubernetesProvider: &two

@@ -9,15 +9,15 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 KINDS = {
-    "/api/v1": {"name": "services", "kind": "Service", "namespaced": True},
-    "/apis/apps/v1": {"name": "statefulsets", "kind": "StatefulSet", "namespaced": True},
-    "/apis/storage.k8s.io/v1": {"name": "storageclasses", "kind": "StorageClass", "namespaced": False},
+    "/api/v1": [{"name": "services", "kind": "Service", "namespaced": True}, {"name": "configmaps", "kind": "ConfigMap", "namespaced": True}],
+    "/apis/apps/v1": [{"name": "statefulsets", "kind": "StatefulSet", "namespaced": True}],
+    "/apis/storage.k8s.io/v1": [{"name": "storageclasses", "kind": "StorageClass", "namespaced": False}],
 }
 
 
-def discovery(group_version, kind):
+def discovery(group_version, kinds):
     return {"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": group_version.removeprefix("/apis/").removeprefix("/api/"),
-            "resources": [{**kind, "singularName": "", "verbs": ["get", "list"]}]}
+            "resources": [{**kind, "singularName": "", "verbs": ["get", "list"]} for kind in kinds]}
 
 
 def status(code, reason, message):
@@ -28,7 +28,7 @@ def answer(path, objects, forbidden):
     """(code, body). `objects`: path to object or list; `forbidden`: names of resources that may not be read."""
     if path in KINDS:
         return 200, discovery(path, KINDS[path])
-    for kind in KINDS.values():
+    for kind in sum(KINDS.values(), []):
         if kind["name"] in path and kind["name"] in forbidden:
             return status(403, "Forbidden", f'{kind["name"]} is forbidden: User "somebody" cannot read resource "{kind["name"]}"')
     if path in objects:
@@ -66,6 +66,16 @@ def stateful_set(namespace, name, replicas, size, storage_class=None, release="m
     return f"/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}", {
         "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": name, "namespace": namespace, "labels": {"app.kubernetes.io/instance": release}},
         "spec": {"replicas": replicas, "volumeClaimTemplates": [{"metadata": {"name": "store"}, "spec": spec}]}}
+
+
+def no_stateful_sets(namespace):
+    """(path, object)"""
+    return f"/apis/apps/v1/namespaces/{namespace}/statefulsets", {"apiVersion": "apps/v1", "kind": "StatefulSetList", "metadata": {}, "items": []}
+
+
+def config_map(namespace, item):
+    """(path, object)"""
+    return f"/api/v1/namespaces/{namespace}/configmaps/{item['metadata']['name']}", item
 
 
 def storage_classes(*names, default=None, growing=()):

@@ -38,7 +38,7 @@ rules:
       - {{ include "gantry.set.name" (dict "root" $ "set" $set) }}
       {{- end }}
   {{- end }}
-  {{- if .Values.security.enabled }}
+  {{- if include "gantry.security.enabled" . }}
   # The passwords of GantryUsers. Their names are not known in advance.
   - apiGroups: [""]
     resources: [secrets]

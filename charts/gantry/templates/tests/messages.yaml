@@ -29,7 +29,7 @@ spec:
           value: {{ include "gantry.clientAddress" . | quote }}
         - name: MESSAGES
           value: {{ mul 8 (int .Values.broker.sets) | quote }}
-        {{- if .Values.security.enabled }}
+        {{- if include "gantry.security.enabled" . }}
         {{- include "gantry.security.administrator" . | nindent 8 }}
         {{- end }}
       command: [/bin/bash, -euo, pipefail, -c]
