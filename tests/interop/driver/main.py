@@ -45,8 +45,9 @@ def run_clients(target, options, results):
                 if not target.user:
                     target.secure()
             # These ask one broker for what only the master says, or remembers of its clients; and
-            # examples for beginners do not try again.
-            with target.moves_leadership(name not in ("wire", "admin", "guide")):
+            # examples for beginners do not try again. The C++ client is asked about a transaction
+            # only by a master that has had its heartbeat, which comes every 30 seconds.
+            with target.moves_leadership(name not in ("wire", "admin", "guide", "cpp")):
                 client = Client(name, target, control, options)
                 try:
                     client.run(results)
