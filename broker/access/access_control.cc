@@ -53,7 +53,7 @@ bool AccessControl::admit(const Row& row, Exchange& exchange) {
     return true;
   }
   const std::string_view user = exchange.request().ext.get(access::kUser);
-  if (user.empty() && config.anonymous_allowed) {
+  if (is_anonymous(user)) {
     ++stats_.anonymous;
     if (!row.traits.frequent) note_change(row, exchange, "(anonymous)");
     return true;
@@ -90,7 +90,7 @@ std::optional<AccessControl::Denial> AccessControl::refuses(std::string_view cal
                                                             const Claim& claim,
                                                             const Needs& needs) {
   if (!context_.config.authentication_enabled) return std::nullopt;
-  if (claim.user.empty() && context_.config.anonymous_allowed) {
+  if (is_anonymous(claim.user)) {
     ++stats_.anonymous;
     return std::nullopt;
   }
@@ -173,6 +173,13 @@ bool AccessControl::remembers(const Session& session, const access::Wanted& want
   });
 }
 
+// Clients may have kept an access key from earlier, which was ignored while access control was off.
+bool AccessControl::is_anonymous(std::string_view user) const {
+  if (!context_.config.anonymous_allowed) return false;
+  return user.empty() ||
+         (context_.storage.state().users().find(user) == nullptr && !is_super(user));
+}
+
 bool AccessControl::is_super(std::string_view user) const {
   const access::User* const known = context_.storage.state().users().find(user);
   if (known != nullptr) return known->is_super;
@@ -183,7 +190,7 @@ bool AccessControl::is_super(const protocol::CommandView& request) const {
   if (!context_.config.authentication_enabled) return true;
   const std::string_view user =
       request.ext.find(kForwardedUser).value_or(request.ext.get(access::kUser));
-  return user.empty() || is_super(user);
+  return user.empty() || is_anonymous(user) || is_super(user);
 }
 
 TopicCheck AccessControl::topic_check(const Exchange& exchange) const {

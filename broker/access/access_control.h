@@ -79,6 +79,7 @@ class AccessControl {
   std::optional<std::string> forbids(Session& session, const Needs& needs,
                                      const std::string& address);
   bool remembers(const Session& session, const access::Wanted& wanted) const;
+  bool is_anonymous(std::string_view user) const;  // and therefore served unchecked
   bool is_super(std::string_view user) const;
   void note_change(const Row& row, const Exchange& exchange, std::string_view user);
   bool refuse(Exchange& exchange, Cause cause, std::string why);

@@ -218,7 +218,10 @@ TEST_F(AccessTest, DuringAnUpgradeAnonymousClientsAreServedAndCounted) {
   rig_.config.anonymous_allowed = true;
   start();
   EXPECT_EQ(send({}, "T").code, 0);
-  EXPECT_EQ(send({"alice", "wrong"}, "T").code, kNoPermission);
+  EXPECT_EQ(send({"key-from-earlier", "secret"}, "T").code, 0);
+  for (const char* known : {"alice", "member"}) {
+    EXPECT_EQ(send({known, "wrong"}, "T").code, kNoPermission) << known;
+  }
   EXPECT_THAT(rig_.http_get("/metrics"), HasSubstr("gantry_anonymous_requests_total"));
 }
 
