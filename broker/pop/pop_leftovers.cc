@@ -48,18 +48,22 @@ void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
                              const std::set<std::string>& but_groups, Visit&& visit) const {
   bool go_on = true;
   const std::int64_t now_us = context_.clock.steady_us();
+  const std::int64_t passed_ms = context_.storage.store_time().passed_ms();
   const auto visit_window = [&](const state::QueueKey& of, const state::PopWindow& window) {
     store::ConsumeQueue* const queue = context_.storage.queues().find(of.topic, of.queue_id);
     if (queue == nullptr) return;
     const QueueOffset overdue =
         span == kAnySpan ? QueueOffset(0) : context_.pops->ages().overdue_before(of, now_us);
     for (const auto& [offset, lease] : window.leases()) {
-      const bool far_behind = window.next() - offset > span || offset < overdue;
+      const bool spans = window.next() - offset > span;
+      const bool is_with_first_consumer = lease.returns == 0 && lease.visible_ms > passed_ms;
+      if (offset < overdue && !spans && is_with_first_consumer) continue;  // it has asked for time
+      const bool far_behind = spans || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
       const auto entry = queue->at(offset);
       if (!entry || entry->blank()) continue;
       if (!far_behind && entry->position >= limit) return;
-      go_on = visit(Leftover{of, offset, entry->position});
+      go_on = visit(Leftover{of, offset, entry->position, lease.returns});
     }
   };
   context_.storage.state().pops().tree().for_each(
@@ -119,7 +123,8 @@ void PopLeftovers::move(Round round, WhenMoved done) {
                     .position = one.position,
                     .delay_level = kFirstLevel,
                     .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
-                    .must_move = true};
+                    .must_move = true,
+                    .returns = one.returns};
   const std::string_view topic = popped_topic(one.of.topic, one.of.group);
   if (!reads_retry_topic(context_, one.of.group) && !protocol::is_retry_topic(topic)) {
     message.popped_topic = topic;

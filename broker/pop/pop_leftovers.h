@@ -37,6 +37,7 @@ class PopLeftovers final : public LogUser {
     state::QueueKey of;
     QueueOffset offset;
     LogPosition position;
+    std::int32_t returns = 0;
   };
   // One attempt to move messages. A group whose message cannot be moved is passed over from then
   // on, so that it holds up no others.

@@ -143,7 +143,7 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
   again.queue_id = target.queue_id;
   again.type = target.type;
   again.properties = text;
-  ++again.reconsume_times;
+  again.reconsume_times += message.returns + 1;
   const auto appended = context_.appender->append(again);
   if (!appended)
     return done(

@@ -28,6 +28,7 @@ struct GivenBack {
   TopicCheck check{};
   // It becomes a dead letter if its properties have no room for those of a retry.
   bool must_move = false;
+  std::int32_t returns = 0;  // how often it has come back by POP, which its record does not say
 };
 
 class MessageReturns {

@@ -278,7 +278,9 @@ TEST_F(PopTest, AfterADayWithoutAnAcknowledgementAMessageMovesUnlessOrderMatters
   start();
   for (const char* body : {"old", "young"}) rig_.send("T", body);
   // Groups are looked at in the order of their names, so "G" comes last.
-  for (const Fields& group : {Fields{{"consumerGroup", "A"}, {"order", "true"}}, Fields{}}) {
+  for (const Fields& group :
+       {Fields{{"consumerGroup", "A"}, {"order", "true"}},
+        Fields{{"consumerGroup", "C"}, {"invisibleTime", "100000000"}}, Fields{}}) {
     Fields one = group;
     one["maxMsgNums"] = "1";
     EXPECT_THAT(popped(one), ElementsAre("old"));
@@ -290,9 +292,15 @@ TEST_F(PopTest, AfterADayWithoutAnAcknowledgementAMessageMovesUnlessOrderMatters
   const auto has_moved = [&] { return committed() > 0; };
   ASSERT_TRUE(rig_.eventually(has_moved) || rig_.eventually(has_moved)) << "once in ten seconds";
   EXPECT_EQ(committed(), 1);
-  EXPECT_EQ(committed("A"), 0);
-  EXPECT_EQ(committed("B"), 0);
-  EXPECT_TRUE(rig_.eventually([&] { return std::ranges::count(popped(), "old") == 1; }));
+  EXPECT_EQ(committed("A"), 0) << "it consumes in order";
+  EXPECT_EQ(committed("B"), 0) << "it began later";
+  EXPECT_EQ(committed("C"), 0) << "it has asked for more than a day";
+  protocol::Command retry;
+  ASSERT_TRUE(rig_.eventually([&] {
+    retry = pop({{"maxMsgNums", "1"}});
+    return BrokerRig::bodies(retry) == Texts{"old"};
+  }));
+  EXPECT_EQ(protocol::decode_record(retry.body)->reconsume_times, 2);
 }
 
 TEST_F(PopTest, AGroupWhoseMessagesCannotMoveHoldsUpNoOther) {
