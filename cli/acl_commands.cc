@@ -140,10 +140,10 @@ Result<ImportedUsers> read_stored_acl(std::filesystem::path directory) {
   return parse_stored_acl(*users, *acls);
 }
 
-Outcome import_users(Context& context, const std::string& path) {
+Outcome import_users(Context& context, const std::string& path, const BrokerFilter& to) {
   std::error_code ignored;
-  const auto acl =
-      std::filesystem::is_directory(path, ignored) ? read_stored_acl(path) : read_plain_acl(path);
+  const bool is_store = std::filesystem::is_directory(path, ignored);
+  const auto acl = is_store ? read_stored_acl(path) : read_plain_acl(path);
   if (!acl) {
     const bool is_missing = acl.error().code == ErrorCode::kNotFound;
     return fail(is_missing ? ExitCode::kNotFound : ExitCode::kFailed,
@@ -159,8 +159,11 @@ Outcome import_users(Context& context, const std::string& path) {
           fmt::format("{}: user {}: {}", path, account.user.username, rules.error().message));
     }
   }
-  const auto masters = context.masters();
+  const auto masters = context.masters(to);
   if (!masters) return std::unexpected(masters.error());
+  if (is_store && masters->size() > 1) {
+    return bad_usage("a store has the users of one broker, so name that one with --broker");
+  }
   int made = 0;
   for (const BrokerNode& node : *masters) {
     if (auto done = import_at(context, node, *acl, made); !done) return done;
@@ -220,16 +223,18 @@ void add_acl_commands(Command app, Context& context) {
   remove.add_option("resource", *resource, "As in the rule").type_name("RESOURCE");
 
   auto path = std::make_shared<std::string>();
+  auto to = std::make_shared<BrokerFilter>();
   Command import = add_command(family, context, "import",
                                "Take over the users and rules of Apache RocketMQ from its files",
                                "  gantry acl import conf/plain_acl.yml\n"
-                               "  gantry acl import ~/store\n",
-                               [&context, path] { return import_users(context, *path); });
+                               "  gantry acl import ~/store --broker broker-a\n",
+                               [&context, path, to] { return import_users(context, *path, *to); });
   import
       .add_option("path", *path,
                   "A plain_acl.yml (ACL 1.0), or a store directory (ACL 2.0; needs RocksDB's ldb)")
       .required()
       .type_name("PATH");
+  import.add_option("--broker", to->broker, "Only to this broker set").type_name("NAME");
 }
 
 }  // namespace gantry::cli

@@ -60,8 +60,8 @@ Result<state::ImportedState> read_apache_import(Parts& parts) {
   if (!read) return std::unexpected(read.error());
   for (const std::string& note : read->notes) kLog.info("{}", note);
   if (parts.files.exists(parts.path("config/users/CURRENT")).value_or(false)) {
-    kLog.warn("the users of RocketMQ stay in config/users until you run `gantry acl import {}`",
-              parts.config.store_path_root_dir);
+    kLog.warn("to take over the users of RocketMQ, run `gantry acl import {} --broker {}`",
+              parts.config.store_path_root_dir, parts.config.broker_name);
   }
   state::ImportedState import = std::move(read->state);
   import.transactions = open_transactions(parts, import);

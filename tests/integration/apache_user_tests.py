@@ -42,7 +42,7 @@ def make(address, name):
 
 
 def users_and_rules(address):
-    users, acls = (json.loads(as_admin(address, code, {}).body) for code in (LIST_USERS, LIST_ACLS))
+    users, acls = (json.loads(as_admin(address, code, {}).body or "[]") for code in (LIST_USERS, LIST_ACLS))
     return ({(user["username"], user["password"], user["userType"], user["userStatus"]) for user in users if user["username"] in ACCOUNTS},
             {(acl["subject"], policy["policyType"], rule["resource"], rule["decision"], *sorted(rule["actions"]), *rule.get("sourceIps", ()))
              for acl in acls for policy in acl["policies"] for rule in policy["entries"]})
@@ -70,14 +70,18 @@ def imported(context):
     assert [len(part) for part in theirs] == [3, 6], theirs
 
     names = NameServer(context)
-    ours = context.broker("mappedFileSizeCommitLog=67108864", f"namesrvAddr={names.address}", *SECURED)
+    ours = context.broker("mappedFileSizeCommitLog=67108864", "brokerName=ours", f"namesrvAddr={names.address}", *SECURED)
+    other = context.broker("brokerName=other", f"namesrvAddr={names.address}", *SECURED, store="other")
     ours.start()
+    other.start()
     assert "gantry acl import" in ours.log_text()
-    until("the broker to register", lambda: call(names.address, None, 105, {"topic": "orders"}).code == 0)
+    until("both to register", lambda: all(name in call(names.address, None, 106, {}).body for name in (b'"ours"', b'"other"')))
     admin = os.environ | {"GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1]}
     assert "rocksdb-tools" in gantry(names.address, "acl", "import", ours.store, status=1, env=admin | {"PATH": str(context.work)}).stderr
     before = files_of(ours.store / "config/users")
-    gantry(names.address, "acl", "import", ours.store, env=admin)
+    assert "--broker" in gantry(names.address, "acl", "import", ours.store, status=2, env=admin).stderr
+    gantry(names.address, "acl", "import", ours.store, "--broker", "ours", env=admin)
+    assert users_and_rules(other.address) == (set(), set())
     assert files_of(ours.store / "config/users") == before
     assert users_and_rules(ours.address) == theirs
     for name, expected in (("billing", 0), ("boss", 0), ("former", REFUSED), ("deleted", REFUSED)):
