@@ -3,9 +3,10 @@
 import yaml
 
 from harness import fake_api, helm
-from installed_tests import CLASSES, SET
+from installed_tests import CLASSES, SET, expect_all
 from suite import expect, test
 
+EMPTY = fake_api.stateful_set_list(helm.NAMESPACE)
 INSTALLED = {"off": "security.enabled=false", "offered": "security.enabled=true,security.enforce=false", "enforced": "security.enabled=true"}
 
 
@@ -19,7 +20,7 @@ def mode(*options):
 
 
 def mode_in_cluster(installed, *settings):
-    found = fake_api.config_map(helm.NAMESPACE, broker_settings("--set", INSTALLED[installed])) if installed else fake_api.no_stateful_sets(helm.NAMESPACE)
+    found = fake_api.core_object(helm.NAMESPACE, "ConfigMap", SET, data=broker_settings("--set", INSTALLED[installed])["data"]) if installed else EMPTY
     with fake_api.serving(CLASSES, found) as (options, _):
         return mode(*options, *(["--is-upgrade"] if installed else []), *(part for setting in settings for part in ("--set", setting)))
 
@@ -40,6 +41,18 @@ def upgrade():
     expect_modes(("off", "offered"), ("offered", "offered"), ("enforced", "enforced"), ("off", "security.enabled=false", "off"),
                  ("offered", "security.enforce=true", "enforced"), ("offered", "security.enabled=true", "enforced"),
                  ("enforced", "broker.config.authenticationWhitelist=34", "enforced"))
+
+
+@test("security.goes-by-what-is-left-of-a-release")
+def remains():
+    claim = fake_api.core_object(helm.NAMESPACE, "PersistentVolumeClaim", f"store-{SET}-0")
+    users = fake_api.core_object(helm.NAMESPACE, "Secret", "mq-gantry-access")
+    for left, more, expected in (([], ["--is-upgrade"], "enforced"), ([claim], [], "offered"), ([claim, users], [], "enforced")):
+        with fake_api.serving(CLASSES, EMPTY, *left) as (options, _):
+            expect(mode(*options, *more) == expected, f"{left}: expected {expected}")
+    secured = helm.select(helm.template("--set", INSTALLED["enforced"]), "StatefulSet", SET)
+    with fake_api.serving(CLASSES, fake_api.stateful_set_list(helm.NAMESPACE, *secured)) as (options, _):
+        expect_all(helm.refusal(*options), "its ConfigMap is gone", "security.enforce")
 
 
 @test("security.values-that-rule-it-out-stay-valid")

@@ -22,21 +22,31 @@ Whether security is on, and whether it is enforced. The values may say `auto`: s
 {{- $values.mode -}}
 {{- end -}}
 
-{{/* Never less than what is installed, and never so much that running clients are locked out. */}}
+{{/* Never less than what is installed, and never so much that clients of an existing store are locked out. */}}
 {{- define "gantry.security.autoMode" -}}
-{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "gantry.set.name" (dict "root" . "set" 0)) -}}
-{{- $config := dig "data" "broker.yaml" "" $installed | fromYaml -}}
-{{- if hasPrefix (include "gantry.security.path" .) (toString $config.innerClientAuthenticationCredentials) -}}
+{{- $namespace := .Release.Namespace -}}
+{{- $name := include "gantry.set.name" (dict "root" . "set" 0) -}}
+{{- $config := lookup "v1" "ConfigMap" $namespace $name | dig "data" "broker.yaml" "" | fromYaml -}}
+{{- $sets := dict -}}
+{{- if not $config }}{{ $sets = lookup "apps/v1" "StatefulSet" $namespace "" }}{{ end -}}
+{{- $set := dict -}}
+{{- range $sets.items }}{{ if eq .metadata.name $name }}{{ $set = . }}{{ end }}{{ end -}}
+{{- $path := include "gantry.security.path" . -}}
+{{- if hasPrefix $path (toString $config.innerClientAuthenticationCredentials) -}}
 {{- ternary "offered" "enforced" (eq (toString $config.anonymousAllowed) "true") -}}
+{{- else if contains $path (toJson $set) -}}
+{{- include "gantry.refuse" (printf "StatefulSet %s has users, but its ConfigMap is gone, so it is unknown whether clients need one. Set security.enabled=true and security.enforce" $name) -}}
 {{- else if not (include "gantry.security.possible" .) -}}
 off
-{{- else if $installed -}}
+{{- else if or $config $set -}}
 offered
-{{- else if and .Release.IsInstall (hasKey (lookup "apps/v1" "StatefulSet" .Release.Namespace "") "items") -}}
-enforced
-{{- else -}}
+{{- else if not (hasKey $sets "items") -}}
 {{- /* Without a cluster, as in Argo CD, an upgrade looks like an installation. */ -}}
 off
+{{- else if and (lookup "v1" "PersistentVolumeClaim" $namespace (printf "store-%s-0" $name)) (not (lookup "v1" "Secret" $namespace (include "gantry.security.secret" .))) -}}
+offered
+{{- else -}}
+enforced
 {{- end -}}
 {{- end -}}
 

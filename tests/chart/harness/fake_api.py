@@ -9,7 +9,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 KINDS = {
-    "/api/v1": [{"name": "services", "kind": "Service", "namespaced": True}, {"name": "configmaps", "kind": "ConfigMap", "namespaced": True}],
+    "/api/v1": [{"name": f"{kind.lower()}s", "kind": kind, "namespaced": True} for kind in ("Service", "ConfigMap", "Secret", "PersistentVolumeClaim")],
     "/apis/apps/v1": [{"name": "statefulsets", "kind": "StatefulSet", "namespaced": True}],
     "/apis/storage.k8s.io/v1": [{"name": "storageclasses", "kind": "StorageClass", "namespaced": False}],
 }
@@ -68,14 +68,14 @@ def stateful_set(namespace, name, replicas, size, storage_class=None, release="m
         "spec": {"replicas": replicas, "volumeClaimTemplates": [{"metadata": {"name": "store"}, "spec": spec}]}}
 
 
-def no_stateful_sets(namespace):
+def stateful_set_list(namespace, *items):
     """(path, object)"""
-    return f"/apis/apps/v1/namespaces/{namespace}/statefulsets", {"apiVersion": "apps/v1", "kind": "StatefulSetList", "metadata": {}, "items": []}
+    return f"/apis/apps/v1/namespaces/{namespace}/statefulsets", {"apiVersion": "apps/v1", "kind": "StatefulSetList", "metadata": {}, "items": items}
 
 
-def config_map(namespace, item):
+def core_object(namespace, kind, name, **fields):
     """(path, object)"""
-    return f"/api/v1/namespaces/{namespace}/configmaps/{item['metadata']['name']}", item
+    return f"/api/v1/namespaces/{namespace}/{kind.lower()}s/{name}", {"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, **fields}
 
 
 def storage_classes(*names, default=None, growing=()):

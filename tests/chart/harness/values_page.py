@@ -42,7 +42,7 @@ def value_at(values, path):
 
 def limits(schema):
     if "enum" in schema:
-        return " One of " + ", ".join(f"`{v}`" for v in schema["enum"]) + "."
+        return " One of " + ", ".join(f"`{str(v).lower() if isinstance(v, bool) else v}`" for v in schema["enum"]) + "."
     low, high = schema.get("minimum"), schema.get("maximum")
     if low is not None and high is not None:
         return f" From {low} to {high}."
