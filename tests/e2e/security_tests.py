@@ -176,7 +176,7 @@ def life():
 @test("security.a-new-release-may-require-tls")
 def required():
     command = example("docs/operations/access.md", "helm install", {" mq ": f" {RELEASE} "})
-    with installed(*DEFAULT, "security.tls.required=true", command=command):
+    with installed(*THREE, "security.enabled=true", "security.tls.required=true", command=command):
         release.wait_for_rollout(RELEASE, NAMESPACE)
         user = make_user("billing")
         until("the user to be served", lambda: not make_topic(TOPIC, user), detail=lambda: make_topic(TOPIC, user), interval=1)
