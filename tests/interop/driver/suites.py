@@ -47,6 +47,7 @@ def command(client, work):
     if client == "guide":
         return [sys.executable, "-m", "guide.main"]
     if client.startswith("cpp"):
+        install.cpp_client()  # while pip still finds its settings in HOME
         return ["env", f"HOME={work}", sys.executable, "-m", "cpp.main"]  # it writes its logs there
     if client.startswith("grpc"):
         for language in LANGUAGES:
