@@ -36,7 +36,7 @@ struct OperatorConfig {
   int http_port = 5560;              // 0: any free port
   std::string tls_server_cert_path;  // empty: no HTTPS
   std::string tls_server_key_path;
-  int scaler_port = 5561;  // the same
+  int scaler_port = 5561;  // 0: any free port
   std::string scaler_address = "127.0.0.1:5561";
   std::string scaler_tls_path;    // directory with tls.crt and tls.key; empty: not encrypted
   std::string scaler_tls_secret;  // whose ca.crt KEDA is to trust; empty: a CA that it knows
