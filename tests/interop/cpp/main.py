@@ -4,7 +4,6 @@
 import contextlib
 import os
 import sys
-import time
 
 from cpp import library
 from cpp.library import client, consumer, exceptions, message, producer
@@ -109,11 +108,12 @@ def delayed(context):
     by_level.set_delay_time_level(1)
     by_time.set_property("TIMER_DELAY_SEC", "3")
     with producer(context) as sender, consumer(context, topic) as inbox:
-        sent_ms = int(time.time() * 1000)
-        sender.send_sync(by_level)
-        sender.send_sync(by_time)
-        inbox.await_bodies(["level", "time"])
-    waited = {one.body: one.stored_ms - sent_ms for one in inbox}
+        for one in (message(topic, "at once"), by_level, by_time):
+            sender.send_sync(one)
+        inbox.await_bodies(["at once", "level", "time"])
+    # Both ends are store times: after a change of leader, these may be some milliseconds behind our clock (ADR 0011).
+    stored_ms = {one.body: one.stored_ms for one in inbox}
+    waited = {body: stored_ms[body] - stored_ms["at once"] for body in ("level", "time")}
     # RocketMQ rounds the time of a timer down to its second.
     check(waited["level"] >= 1000 and waited["time"] >= 2000, "a message came early", waited)
 
