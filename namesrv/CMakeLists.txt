@@ -12,4 +12,4 @@ gantry_library(NAME namesrv_app
 target_include_directories(gantry_namesrv_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_namesrv_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")
 
-gantry_executable(NAME gantry-namesrv SRCS main.cc DEPS namesrv_app process)
+gantry_executable(NAME gantry-namesrv SRCS main.cc DEPS namesrv_app process room)

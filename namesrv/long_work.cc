@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "namesrv/long_work.h"
 
+#include <cassert>
 #include <utility>
 
 #include "runtime/loop.h"
@@ -12,12 +13,15 @@ BackgroundWork::BackgroundWork(runtime::Loop& home, std::size_t bytes_max)
 
 BackgroundWork::~BackgroundWork() = default;
 
-bool BackgroundWork::run(std::size_t bytes, Task work, Part done) {
-  if (bytes_ != 0 && bytes_ + bytes > bytes_max_) return false;
+bool BackgroundWork::has_room_for(std::size_t bytes) const {
+  return bytes_ == 0 || bytes_ + bytes <= bytes_max_;
+}
+
+void BackgroundWork::run(std::size_t bytes, Task work, Part done) {
+  assert(has_room_for(bytes));
   bytes_ += bytes;
   waiting_.push_back({bytes, std::move(work), std::move(done)});
   if (!busy_) begin_next();
-  return true;
 }
 
 void BackgroundWork::begin_next() {

@@ -21,10 +21,12 @@ class LongWork {
   using Task = std::move_only_function<void()>;
   using Part = std::move_only_function<bool()>;  // true: call it again, in a later turn
   virtual ~LongWork() = default;
+  // On the shard. False: too much is waiting for more work that holds so many bytes.
+  virtual bool has_room_for(std::size_t bytes) const = 0;
   // On the shard. Runs `work` elsewhere and then `done` on the shard, in the order of the calls.
-  // `bytes` is what they hold meanwhile. False: too much is waiting, neither runs.
+  // `bytes` is what they hold meanwhile; there must be room for them.
   // Both may be destroyed on the other thread.
-  virtual bool run(std::size_t bytes, Task work, Part done) = 0;
+  virtual void run(std::size_t bytes, Task work, Part done) = 0;
 };
 
 class BackgroundWork final : public LongWork {
@@ -33,7 +35,8 @@ class BackgroundWork final : public LongWork {
   BackgroundWork(runtime::Loop& home, std::size_t bytes_max);
   ~BackgroundWork() override;  // finishes what is under way; `done` of what is left never runs
 
-  bool run(std::size_t bytes, Task work, Part done) override;
+  bool has_room_for(std::size_t bytes) const override;
+  void run(std::size_t bytes, Task work, Part done) override;
 
  private:
   struct Piece {

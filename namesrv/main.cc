@@ -11,6 +11,7 @@
 #include "namesrv/app.h"
 #include "process/open_files.h"
 #include "process/server.h"
+#include "room/process_memory.h"
 
 namespace {
 
@@ -58,6 +59,7 @@ int main(int argc, char** argv) {
       load, &NamesrvConfig::bind_address,
       [](NamesrvConfig config) {
         gantry::process::raise_open_files_limit();
+        gantry::room::return_large_blocks_at_once();
         return std::make_unique<NamesrvApp>(std::move(config));
       },
       &NamesrvApp::remoting_port);

@@ -13,7 +13,7 @@ namespace {
 constexpr Logger kLog("room");
 
 // In sixteenths of the limit.
-constexpr std::size_t kCacheMark = 8, kShortMark = 9, kBufferMark = 10, kMomentMark = 14;
+constexpr std::size_t kCacheMark = 8, kShortMark = 9, kBufferMark = 10, kMomentMark = 13;
 // A trim stops all threads that allocate, so it may take only a fiftieth of the time.
 constexpr std::int64_t kTrimPauseUs = 250'000, kTrimPauseFactor = 50;
 
@@ -33,10 +33,10 @@ void MemoryWatch::look() {
     shortage_.emplace();
     kLog.warn("{} resident_bytes={} limit_bytes={}",
               numbered(Cause::kNoRoom, "memory is short, so tables can hardly grow"),
-              resident_bytes_.load(), limit_bytes_);
+              resident_bytes_, limit_bytes_);
   } else if (shortage_ && resident_bytes_ < ends_below) {
     shortage_.reset();
-    kLog.info("memory is no longer short resident_bytes={}", resident_bytes_.load());
+    kLog.info("memory is no longer short resident_bytes={}", resident_bytes_);
   }
 }
 
@@ -61,14 +61,14 @@ std::optional<std::size_t> MemoryWatch::for_buffers(std::size_t held, std::size_
 }
 
 std::size_t MemoryWatch::for_a_moment() const {
-  return up_to(sixteenths(kMomentMark), 0, sixteenths(1), limit_bytes_);
+  const std::size_t mark = sixteenths(kMomentMark);
+  return std::max(sixteenths(1), mark - std::min(mark, memory_->resident_bytes()));
 }
 
 // With how much of this part the process would be at the mark.
 std::size_t MemoryWatch::up_to(std::size_t mark, std::size_t held, std::size_t least,
                                std::size_t full) const {
-  const std::size_t resident = resident_bytes_;
-  const std::size_t others = resident - std::min(resident, held);
+  const std::size_t others = resident_bytes_ - std::min(resident_bytes_, held);
   return std::min(full, std::max(least, mark - std::min(mark, others)));
 }
 

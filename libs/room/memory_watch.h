@@ -11,7 +11,6 @@
 // one thread.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <memory>
@@ -38,7 +37,8 @@ class MemoryWatch {
   // Empty: it cannot be told now, because buffers that were freed may still count as resident.
   std::optional<std::size_t> for_buffers(std::size_t held, std::size_t least,
                                          std::size_t full) const;
-  // What one piece of work may take for a moment. Any thread.
+  // What one piece of work may take for a moment. It measures anew, and leaves room for the work
+  // and the buffers that arrive meanwhile. Any thread.
   std::size_t for_a_moment() const;
 
  private:
@@ -49,7 +49,7 @@ class MemoryWatch {
   const std::size_t limit_bytes_;
   Clock& clock_;
   const std::unique_ptr<ProcessMemory> memory_;
-  std::atomic<std::size_t> resident_bytes_{0};
+  std::size_t resident_bytes_ = 0;
   bool is_untrimmed_ = false;
   std::int64_t trim_at_us_ = 0;
   std::optional<Shortage> shortage_;

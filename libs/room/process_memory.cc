@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <mutex>
 
 #include "log/log.h"
 
@@ -22,6 +23,7 @@ class ThisProcess final : public ProcessMemory {
 
   std::size_t resident_bytes() override {
     std::size_t mapped = 0, resident = 0, of_files = 0;
+    const std::lock_guard lock(mutex_);
     file_.clear();
     if (!(file_.seekg(0) >> mapped >> resident >> of_files) || of_files > resident) return 0;
     return (resident - of_files) * static_cast<std::size_t>(sysconf(_SC_PAGESIZE));
@@ -30,11 +32,18 @@ class ThisProcess final : public ProcessMemory {
   void trim() override { malloc_trim(0); }
 
  private:
+  std::mutex mutex_;
   std::ifstream file_{kPagesPath};  // stays open: clients may use up the descriptors
 };
 
 }  // namespace
 
 std::unique_ptr<ProcessMemory> this_process() { return std::make_unique<ThisProcess>(); }
+
+void return_large_blocks_at_once() {
+  constexpr int kLargeBytes = 1 << 20;
+  mallopt(M_MMAP_THRESHOLD, kLargeBytes);
+  mallopt(M_TRIM_THRESHOLD, 2 * kLargeBytes);  // the ratio that glibc itself keeps
+}
 
 }  // namespace gantry::room

@@ -11,11 +11,17 @@ class ProcessMemory {
  public:
   virtual ~ProcessMemory() = default;
   // Without the pages of files, which the kernel can take back. 0: the kernel does not tell.
+  // Any thread.
   virtual std::size_t resident_bytes() = 0;
   // Returns to the kernel what the allocator keeps for later. Takes milliseconds.
   virtual void trim() = 0;
 };
 
 std::unique_ptr<ProcessMemory> this_process();
+
+// From now on, the allocator returns a large block to the kernel as soon as it is freed. Otherwise
+// it keeps blocks of up to 32 MiB, and large frames that come and go leave holes of that size. The
+// price is a page fault for each page of each large block.
+void return_large_blocks_at_once();
 
 }  // namespace gantry::room

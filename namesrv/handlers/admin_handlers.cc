@@ -46,8 +46,10 @@ Command get_all_topics(Services& s, Exchange& /*exchange*/) {
 // It waits for the registrations that came before it, which would bring the route back.
 void delete_topic(Services& s, Exchange& exchange, const protocol::DeleteRouteHeader& route) {
   constexpr std::size_t kEntryBytes = 512;
-  const bool runs = s.long_work.run(
-      kEntryBytes + route.topic.size() + route.cluster.size(), [] {},
+  const std::size_t bytes = kEntryBytes + route.topic.size() + route.cluster.size();
+  if (!s.long_work.has_room_for(bytes)) return exchange.reply(too_much_work());
+  s.long_work.run(
+      bytes, [] {},
       [&s, topic = std::string(route.topic), cluster = std::string(route.cluster),
        late = exchange.late()] {
         if (cluster.empty()) {
@@ -58,7 +60,6 @@ void delete_topic(Services& s, Exchange& exchange, const protocol::DeleteRouteHe
         late.reply(ResponseCode::kSuccess);
         return false;
       });
-  if (!runs) exchange.reply(too_much_work());
 }
 
 Command get_topics_by_cluster(Services& s, Exchange& /*exchange*/,

@@ -198,13 +198,14 @@ void on_register_part(Services& s, Exchange& exchange, const protocol::Registrat
   const auto& request = exchange.request();
   auto header = registration_header(request);
   if (!header) return exchange.reply(error_response(header.error()));
+  if (!s.long_work.has_room_for(request.body.size())) return exchange.reply(too_much_work());
   const auto registration =
       std::make_shared<Registration>(Registration{.header = *std::move(header),
                                                   .part = part,
                                                   .connection = exchange.connection().id(),
                                                   .version = request.version,
                                                   .bytes = std::string(request.body)});
-  const bool runs = s.long_work.run(
+  s.long_work.run(
       registration->bytes.size(),
       [registration, free_bytes = s.free_bytes] {
         registration->body = decode_body(registration->header, registration->version,
@@ -217,7 +218,6 @@ void on_register_part(Services& s, Exchange& exchange, const protocol::Registrat
         late.reply(answer_to(s, *registration));
         return false;
       });
-  if (!runs) exchange.reply(too_much_work());
 }
 
 void on_register_broker(Services& s, Exchange& exchange) { on_register_part(s, exchange, {}); }

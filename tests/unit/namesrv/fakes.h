@@ -96,14 +96,13 @@ class ManualFileWriter final : public FileWriter {
 // Runs work at once, or when the test says so.
 class ManualWork final : public LongWork {
  public:
-  bool run(std::size_t /*bytes*/, Task work, Part done) override {
-    if (full) return false;
+  bool has_room_for(std::size_t /*bytes*/) const override { return !full; }
+  void run(std::size_t /*bytes*/, Task work, Part done) override {
     pending.push_back([work = std::move(work), done = std::move(done)]() mutable {
       work();
       for (bool more = true; more;) more = done();
     });
     if (!held) finish();
-    return true;
   }
   void finish() {
     for (; !pending.empty(); pending.pop_front()) pending.front()();

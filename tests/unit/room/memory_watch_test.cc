@@ -107,6 +107,15 @@ TEST_F(MemoryWatchTest, BuffersThatWereJustDroppedDoNotCountAgain) {
   EXPECT_EQ(watch_.for_buffers(70, 10, 400), std::nullopt);
 }
 
+TEST_F(MemoryWatchTest, WorkGetsWhatIsFreeNowAndNotAtTheLastLook) {
+  look_at(600);
+  EXPECT_EQ(watch_.for_a_moment(), 700U);
+  world_.used = 1100;
+  EXPECT_EQ(watch_.for_a_moment(), 200U);
+  world_.used = 1400;
+  EXPECT_EQ(watch_.for_a_moment(), 100U) << "small registrations are still read";
+}
+
 TEST(ShortageTest, ATableKeepsItsLevelAndGrowsALittle) {
   Share share("things", 3200 << 10);
   {
