@@ -87,6 +87,7 @@ gantry_library(NAME broker_app
     http/scrape.cc
     lite/lite_expiry.cc
     lite/lite_info.cc
+    lite/lite_lags.cc
     lite/lite_news.cc
     lite/lite_places.cc
     lite/lite_reader.cc

@@ -27,14 +27,6 @@ std::vector<std::string> groups_of(const BrokerContext& context, std::string_vie
 
 std::int32_t narrow(std::size_t count) { return static_cast<std::int32_t>(count); }
 
-protocol::LiteLag lag_of(const BrokerContext& context, std::string_view group,
-                         std::string_view topic, const std::string& name,
-                         const state::LiteTopic& lite) {
-  const auto committed =
-      context.storage.state().offsets().committed(group, protocol::lite_queue(topic, name), 0);
-  return {name, lite.end() - std::max(lite.begin(), committed.value_or(lite.begin()))};
-}
-
 }  // namespace
 
 std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(const BrokerContext& context,
@@ -154,43 +146,28 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const BrokerCo
   return info;
 }
 
+std::int64_t lite_lag(const BrokerContext& context, std::string_view group, protocol::LiteName name,
+                      const state::LiteTopic& lite) {
+  const auto committed = context.storage.state().offsets().committed(
+      group, protocol::lite_queue(name.topic, name.lite), 0);
+  return lite.end() - std::max(lite.begin(), committed.value_or(lite.begin()));
+}
+
 std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const BrokerContext& context,
                                                                 std::string_view group,
-                                                                std::string_view lite,
-                                                                std::size_t max) {
+                                                                std::string_view lite) {
   const auto config = find_lite_group(context, group, {});
   if (!config) return std::unexpected(config.error());
-  const std::string topic(lite_topic_of(**config));
   protocol::LiteGroupInfo info;
   info.group = group;
-  info.topic = topic;
-  const state::LiteTable& table = context.storage.state().lites();
-  if (!lite.empty()) {
-    info.lite = std::string(lite);
-    info.offsets.emplace();
-    info.lag = -1;
-    if (const auto* const found = table.find(topic, lite)) {
-      info.lag = lag_of(context, group, topic, *info.lite, *found).messages;
-      info.offsets = {found->end().v, found->end().v - info.lag, found->last_ms()};
-    }
-    return info;
+  info.topic = lite_topic_of(**config);
+  info.lite = std::string(lite);
+  info.offsets.emplace();
+  info.lag = -1;
+  if (const auto* const found = context.storage.state().lites().find(info.topic, lite)) {
+    info.lag = lite_lag(context, group, {info.topic, lite}, *found);
+    info.offsets = {found->end().v, found->end().v - info.lag, found->last_ms()};
   }
-  info.most.emplace();
-  const auto* const lites = table.of(topic);
-  if (lites == nullptr) return info;
-  std::vector<protocol::LiteLag>& most = *info.most;
-  const auto more = [](const auto& a, const auto& b) { return a.messages > b.messages; };
-  for (const auto& [name, of_lite] : *lites) {
-    protocol::LiteLag lag = lag_of(context, group, topic, name, of_lite);
-    if (lag.messages <= 0) continue;
-    info.lag += lag.messages;
-    most.push_back(std::move(lag));
-    std::ranges::push_heap(most, more);
-    if (most.size() <= max) continue;
-    std::ranges::pop_heap(most, more);
-    most.pop_back();
-  }
-  std::ranges::sort_heap(most, more);
   return info;
 }
 

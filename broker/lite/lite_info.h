@@ -30,10 +30,12 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const BrokerCo
                                                                   std::string_view group,
                                                                   std::string_view client,
                                                                   std::size_t max);
-// `lite` empty: of all, with the `max` that are furthest behind.
+// How many messages of a lite topic the group has not acknowledged.
+std::int64_t lite_lag(const BrokerContext& context, std::string_view group, protocol::LiteName name,
+                      const state::LiteTopic& lite);
+// Of one lite topic. LiteLags counts all of them.
 std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const BrokerContext& context,
                                                                 std::string_view group,
-                                                                std::string_view lite,
-                                                                std::size_t max);
+                                                                std::string_view lite);
 
 }  // namespace gantry::broker

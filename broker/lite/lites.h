@@ -5,6 +5,7 @@
 
 #include "broker/core/context.h"
 #include "broker/lite/lite_expiry.h"
+#include "broker/lite/lite_lags.h"
 #include "broker/lite/lite_news.h"
 #include "broker/lite/lite_places.h"
 #include "broker/lite/lite_subscribing.h"
@@ -13,7 +14,11 @@ namespace gantry::broker {
 
 struct Lites {
   explicit Lites(BrokerContext& context)
-      : places(context), news(context), subscribing(context, news), expiry(context) {}
+      : places(context),
+        news(context),
+        subscribing(context, news),
+        expiry(context),
+        lags(context) {}
 
   void begin_term() {
     places.begin_term();
@@ -25,6 +30,7 @@ struct Lites {
   LiteNews news;
   LiteSubscribing subscribing;
   LiteExpiry expiry;
+  LiteLags lags;
 };
 
 }  // namespace gantry::broker

@@ -141,10 +141,15 @@ protocol::Command on_client_info(BrokerContext& context, Exchange& /*exchange*/,
       lite_client_info(context, header.topic, header.group, header.client_id, max));
 }
 
-protocol::Command on_group_info(BrokerContext& context, Exchange& /*exchange*/,
-                                const protocol::LiteGroupHeader& header) {
+void on_group_info(BrokerContext& context, Exchange& exchange,
+                   const protocol::LiteGroupHeader& header) {
+  if (!header.lite.empty()) {
+    return exchange.reply(json_or_refusal(lite_group_info(context, header.group, header.lite)));
+  }
   const auto max = static_cast<std::size_t>(std::clamp(header.count_max, 0, kListedMax));
-  return json_or_refusal(lite_group_info(context, header.group, header.lite, max));
+  context.lites->lags.count(header.group, max, [late = exchange.late()](const auto& info) {
+    late.reply(json_or_refusal(info));
+  });
 }
 
 // Clients look at all of their lite topics once more.

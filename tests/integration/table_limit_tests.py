@@ -373,6 +373,25 @@ def lites(context):
     assert_within_memory(broker)
 
 
+@test("limits.the-lag-of-many-lite-topics")
+def lite_lag(context):
+    """It is counted in parts. Each lite topic counts once, and a request that comes later is answered earlier."""
+    broker = context.broker()
+    broker.start()
+    count, counts_max = 100_000, 16
+    send = encoded(310, send_ext("Chats", 0, "__LITE_TOPIC\x01chatXXXXXXX\x02"), "x")
+    with broker.connect(60) as c:
+        make_chats(c)
+        for numbers in [range(n, n + 1000) for n in range(0, count, 1000)] + [[0] * 3 + [count - 1] * 2 + [2000]]:
+            serve_all(c, [send.replace(b"XXXXXXX", b"%07d" % i) for i in numbers])
+        answers = answers_to(c, [encoded(200078, {"group": "agents", "topK": "3"})] * (counts_max + 1))
+    refused, *counted = answers
+    assert refused.code == 2 and f"{counts_max} lags of lite topics are being counted" in refused.remark, refused
+    for lag in (json.loads(answer.body) for answer in counted):
+        most = [(one["liteTopic"], one["lagCount"]) for one in lag["lagCountTopK"]]
+        assert (lag["totalLagCount"], most) == (count + 6, [("chat0000000", 4), ("chat0099999", 3), ("chat0002000", 2)]), lag
+
+
 @test("limits.long-names")
 def long_names(context):
     """Limits that are numbers of entries hold with the longest names, too."""
