@@ -30,6 +30,11 @@ SubscriptionGroupConfig wanted_group(const SubscriptionGroupConfig* known, const
   };
   group.retry_max_times = number("/maxRetries", fresh.retry_max_times);
   group.retry_queue_nums = number("/retryQueues", fresh.retry_queue_nums);
+  if (const auto given = spec.find("attributes"); given != spec.end() && given->is_object()) {
+    for (const auto& [key, value] : given->items()) {
+      if (value.is_string()) group.attributes[key] = value.get<std::string>();
+    }
+  }
   return group;
 }
 
@@ -37,7 +42,7 @@ Finding compare_group(const SubscriptionGroupConfig* known, const SubscriptionGr
   using enum Finding::Is;
   if (known == nullptr) return {.is = kMissing};
   std::string text;
-  const auto compare = [&text](const char* field, auto have, auto want) {
+  const auto compare = [&text](std::string_view field, auto have, auto want) {
     if (have == want) return;
     text += fmt::format("{}{} {} instead of {}", text.empty() ? "" : ", ", field, have, want);
   };
@@ -46,6 +51,10 @@ Finding compare_group(const SubscriptionGroupConfig* known, const SubscriptionGr
   compare("order", known->consume_message_orderly, wanted.consume_message_orderly);
   compare("maxRetries", known->retry_max_times, wanted.retry_max_times);
   compare("retryQueues", known->retry_queue_nums, wanted.retry_queue_nums);
+  for (const auto& [key, value] : wanted.attributes) {
+    const auto have = known->attributes.find(key);
+    compare(key, have == known->attributes.end() ? "unset" : have->second, value);
+  }
   return {.is = text.empty() ? kSame : kDifferent, .text = std::move(text)};
 }
 

@@ -121,6 +121,10 @@ Result<void> GroupScaling::store_starts(const std::string& group, const ScalingS
         return make_error(config.error().code, fmt::format("topic {} on {}: {}", topic, set.name,
                                                            config.error().message));
       }
+      // Such a group never reads the queues, so offsets in them would look like a growing lag.
+      const auto lites = consumes_lites(leader, group, *config);
+      if (!lites) return std::unexpected(lites.error());
+      if (*lites) continue;
       std::int32_t& known = started_[{group, set.name, topic}];
       if (known > 0) {
         // A topic that was deleted and made again has lost them.

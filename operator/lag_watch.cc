@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <mutex>
@@ -22,6 +23,8 @@ using std::chrono::milliseconds;
 constexpr milliseconds kIdleInterval{300};
 constexpr milliseconds kBusyInterval{2000};
 constexpr milliseconds kFindInterval{10'000};
+// Brokers count lite topics for at most one part in so many of the time.
+constexpr std::int64_t kLitePauseFactor = 10;
 
 std::int64_t us(milliseconds time) { return microseconds(time).count(); }
 
@@ -80,6 +83,10 @@ void LagWatch::look() {
                      .problem = lag ? std::string() : lag.error().message};
       if (!lag) find_again_us_ = 0;  // somebody else may lead by now
       known.next_us = now_us + us(known.entry.active() || !lag ? kBusyInterval : kIdleInterval);
+      if (known.entry.lag.of_lites) {
+        const std::int64_t took_us = system_clock().steady_us() - now_us;
+        known.next_us = std::max(known.next_us, now_us + kLitePauseFactor * took_us);
+      }
     }
     entries[name] = known.entry;
     known_[name] = std::move(known);

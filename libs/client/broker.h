@@ -95,6 +95,8 @@ class Broker {
   Result<protocol::LiteTopicInfo> lite_topic(std::string_view topic, std::string_view lite);
   // How far a group is, with the `most` lite topics that are furthest behind.
   Result<protocol::LiteGroupInfo> lite_group(std::string_view group, std::int32_t most);
+  // The topic whose lite topics a group consumes. kInvalidArgument: it is bound to none.
+  Result<std::string> bound_topic(std::string_view group);
 
   // Queues. Positions of messages; a queue that does not exist has 0.
   Result<std::int64_t> max_offset(const protocol::MessageQueue& queue);

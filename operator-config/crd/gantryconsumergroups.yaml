@@ -79,6 +79,11 @@ spec:
                   maximum: 10000
                   default: 1
                   description: Queues of the group's retry topic on each broker set.
+                attributes:
+                  type: object
+                  maxProperties: 16
+                  additionalProperties: {type: string, maxLength: 128}
+                  description: Attributes to set, such as lite.bind.topic. Others stay as they are.
                 scaling:
                   type: object
                   description: Consumers come and go with the group's lag. Needs KEDA.

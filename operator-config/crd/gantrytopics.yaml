@@ -74,7 +74,7 @@ spec:
                   description: Whether clients may read and write.
                 type:
                   type: string
-                  enum: [NORMAL, FIFO, DELAY, TRANSACTION, MIXED]
+                  enum: [NORMAL, FIFO, DELAY, TRANSACTION, PRIORITY, LITE, MIXED]
                   default: NORMAL
                   description: What kind of messages the topic is for (the attribute message.type).
                 order:

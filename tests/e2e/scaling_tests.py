@@ -123,33 +123,59 @@ def missing():
     namespaced("delete", "gantryconsumergroup", "lonely")
 
 
-@test("scaling.counts-what-grpc-consumers-have-not-acknowledged")
-def grpc_lag():
-    """The number that KEDA gets. The first message holds the offset back, as one does that waits for its next attempt."""
+def scaled_group_of_grpc_clients(name, topic, group):
+    """A topic and a group of that name, with these additions to their specs. Returns a client."""
     outside.require_own_node()  # a node reaches Services
-    name = "grpc-scaled"
-    apply("GantryTopic", name, {"queues": 1})
+    apply("GantryTopic", name, {"queues": 1, **topic})
     wait_for_reason("gantrytopic", name, "AsSpecified")
-    apply("GantryConsumerGroup", name, {"scaling": {"topics": [name], "target": {"name": "x"}, "maxReplicas": 2}})
-    path = f"/api/v1/namespaces/{release.NAMESPACE}/services/{OPERATOR}:5560/proxy/v1/groups/{name}/lag"
-
-    def wait_for_lag(count):
-        def said():
-            return json.loads(kubectl("get", "--raw", path, check=False).stdout or "{}")
-        until(f"a lag of {count}", lambda: said().get("messages") == count, detail=said)
-
+    apply("GantryConsumerGroup", name, {"scaling": {"topics": [name], "target": {"name": "x"}, "maxReplicas": 2}, **group})
     # The condition comes when the group has its start position.
     until("the group to be set up", lambda: any(c["type"] == "Scaling" and c["reason"] != "NoStartOffsets" for c in release.get(
         "gantryconsumergroup", name).get("status", {}).get("conditions", ())))
-    client = Client(release.get("service", f"{release.NAME}-gantry-grpc")["spec"]["clusterIP"] + ":8081")
+    return Client(release.get("service", f"{release.NAME}-gantry-grpc")["spec"]["clusterIP"] + ":8081")
+
+
+def wait_for_lag(name, **wanted):
+    """In the numbers that KEDA gets."""
+    path = f"/api/v1/namespaces/{release.NAMESPACE}/services/{OPERATOR}:5560/proxy/v1/groups/{name}/lag"
+
+    def said():
+        return json.loads(kubectl("get", "--raw", path, check=False).stdout or "{}")
+    until(f"a lag of {wanted}", lambda: wanted.items() <= said().items(), detail=said)
+
+
+@test("scaling.counts-what-grpc-consumers-have-not-acknowledged")
+def grpc_lag():
+    """The first message holds the offset back, as one does that waits for its next attempt."""
+    name = "grpc-scaled"
+    client = scaled_group_of_grpc_clients(name, {}, {})
     for _ in range(30):
         client.send(name)
-    wait_for_lag(30)
+    wait_for_lag(name, messages=30)
     first, *rest = client.take(name, name, 30, broker="broker-0", invisible=3600)
     ok(client.ack(name, *rest))
-    wait_for_lag(1)
+    wait_for_lag(name, messages=1)
     ok(client.ack(name, first))
-    wait_for_lag(0)
+    wait_for_lag(name, messages=0)
+    client.close()
+    namespaced("delete", "gantryconsumergroup,gantrytopic", name)
+
+
+@test("scaling.counts-what-waits-in-lite-topics")
+def lite_lag():
+    """Nobody reads the queue of their topic. As many consumers are of use as there are lite topics with messages."""
+    name, chats = "lite-scaled", ["ann", "bob", "eve"]
+    client = scaled_group_of_grpc_clients(name, {"type": "LITE"}, {"attributes": {"lite.bind.topic": name}})
+    ok(client.introduce(name, name, kind="LITE_SIMPLE_CONSUMER"))
+    ok(client.call("SyncLiteSubscription", topic={"name": name}, group={"name": name}, lite_topic_set=chats))
+    for chat in chats * 2:
+        client.send(name, lite_topic=chat)
+    wait_for_lag(name, messages=6, queues=3)
+    taken = client.take(name, name, 6, broker="broker-0", invisible=3600)
+    ok(client.ack(name, *(one for one in taken if one.system_properties.lite_topic != "eve")))
+    wait_for_lag(name, messages=2, queues=1)
+    ok(client.ack(name, *(one for one in taken if one.system_properties.lite_topic == "eve")))
+    wait_for_lag(name, messages=0)
     client.close()
     namespaced("delete", "gantryconsumergroup,gantrytopic", name)
 

@@ -123,7 +123,8 @@ class Client:
         return found
 
     def ack(self, group, *messages):
-        entries = [{"message_id": m.system_properties.message_id, "receipt_handle": m.system_properties.receipt_handle} for m in messages]
+        entries = [{"message_id": m.system_properties.message_id, "receipt_handle": m.system_properties.receipt_handle,
+                    **({"lite_topic": m.system_properties.lite_topic} if m.system_properties.lite_topic else {})} for m in messages]
         return self.call("AckMessage", group={"name": group}, topic=messages[0].topic, entries=entries)
 
     def hide(self, group, one, seconds):

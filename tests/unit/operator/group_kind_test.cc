@@ -27,5 +27,17 @@ TEST(GroupKind, ChangesWhatTheSpecNamesAndNothingElse) {
   EXPECT_EQ(compare_group(nullptr, wanted).is, Is::kMissing);
 }
 
+TEST(GroupKind, SetsTheAttributesThatTheSpecNamesAndKeepsOthers) {
+  protocol::SubscriptionGroupConfig known;
+  known.attributes = {{"priority.factor", "5"}, {"lite.sub.model", "Shared"}};
+  const auto wanted = wanted_group(
+      &known, "G",
+      {{"attributes", {{"lite.bind.topic", "chats"}, {"lite.sub.model", "Exclusive"}}}});
+  EXPECT_EQ(wanted.attributes.at("priority.factor"), "5");
+  EXPECT_EQ(compare_group(&known, wanted).text,
+            "lite.bind.topic unset instead of chats, lite.sub.model Shared instead of Exclusive");
+  EXPECT_EQ(compare_group(&wanted, wanted).is, Is::kSame);
+}
+
 }  // namespace
 }  // namespace gantry::ops
