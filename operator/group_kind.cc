@@ -30,11 +30,7 @@ SubscriptionGroupConfig wanted_group(const SubscriptionGroupConfig* known, const
   };
   group.retry_max_times = number("/maxRetries", fresh.retry_max_times);
   group.retry_queue_nums = number("/retryQueues", fresh.retry_queue_nums);
-  if (const auto given = spec.find("attributes"); given != spec.end() && given->is_object()) {
-    for (const auto& [key, value] : given->items()) {
-      if (value.is_string()) group.attributes[key] = value.get<std::string>();
-    }
-  }
+  for (const auto& [key, value] : texts_at(spec, "/attributes")) group.attributes[key] = value;
   return group;
 }
 

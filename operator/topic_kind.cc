@@ -49,11 +49,7 @@ TopicConfig wanted_topic(const std::string& name, const Json& spec) {
                : permission == "w" ? protocol::kPermWrite
                                    : protocol::kPermRead | protocol::kPermWrite;
   topic.order = flag_at(spec, "/order").value_or(false);
-  if (const auto given = spec.find("attributes"); given != spec.end() && given->is_object()) {
-    for (const auto& [key, value] : given->items()) {
-      if (value.is_string()) topic.attributes[key] = value.get<std::string>();
-    }
-  }
+  topic.attributes = texts_at(spec, "/attributes");
   const std::string type = text_at(spec, "/type");
   topic.attributes[kMessageType] = type.empty() ? kNormal : type;
   return topic;

@@ -32,4 +32,14 @@ std::optional<bool> flag_at(const Json& json, const char* pointer) {
   return found->get<bool>();
 }
 
+std::map<std::string, std::string, std::less<>> texts_at(const Json& json, const char* pointer) {
+  std::map<std::string, std::string, std::less<>> texts;
+  const Json* found = find(json, pointer);
+  if (found == nullptr || !found->is_object()) return texts;
+  for (const auto& [key, value] : found->items()) {
+    if (value.is_string()) texts[key] = value.get<std::string>();
+  }
+  return texts;
+}
+
 }  // namespace gantry

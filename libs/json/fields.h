@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -13,5 +15,8 @@ namespace gantry {
 std::string text_at(const nlohmann::json& json, const char* pointer);  // "" without it
 std::optional<std::int64_t> number_at(const nlohmann::json& json, const char* pointer);
 std::optional<bool> flag_at(const nlohmann::json& json, const char* pointer);
+// The members of an object whose values are texts.
+std::map<std::string, std::string, std::less<>> texts_at(const nlohmann::json& json,
+                                                         const char* pointer);
 
 }  // namespace gantry
