@@ -21,7 +21,7 @@ class LongWork {
   using Task = std::move_only_function<void()>;
   using Part = std::move_only_function<bool()>;  // true: call it again, in a later turn
   virtual ~LongWork() = default;
-  // On the shard. False: too much is waiting for more work that holds so many bytes.
+  // On the shard. Whether work that holds this many bytes may join the work that waits.
   virtual bool has_room_for(std::size_t bytes) const = 0;
   // On the shard. Runs `work` elsewhere and then `done` on the shard, in the order of the calls.
   // `bytes` is what they hold meanwhile; there must be room for them.

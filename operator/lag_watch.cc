@@ -23,7 +23,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kIdleInterval{300};
 constexpr milliseconds kBusyInterval{2000};
 constexpr milliseconds kFindInterval{10'000};
-// Brokers count lite topics for at most one part in so many of the time.
+// Counting the lite topics of a group may take at most a tenth of the time.
 constexpr std::int64_t kLitePauseFactor = 10;
 
 std::int64_t us(milliseconds time) { return microseconds(time).count(); }
