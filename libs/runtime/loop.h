@@ -14,6 +14,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 namespace gantry::runtime {
 
@@ -70,6 +71,14 @@ class Loop {
 
   // A thread of its own for tasks that wait.
   virtual std::unique_ptr<TaskRunner> make_worker(const std::string& name) = 0;
+
+  // Shard only. Runs `work`, which computes for too long for a turn, and afterwards `done` on the
+  // shard, never inline. A real shard has one more thread for such work. Calls keep their order.
+  // `done` is destroyed after `work`, so it can own what `work` uses. A loop that ends drops both.
+  virtual void offload(Task work, Task done) {
+    work();
+    post(std::move(done));
+  }
 };
 
 }  // namespace gantry::runtime

@@ -11,6 +11,7 @@
 #include <cassert>
 #include <condition_variable>
 #include <cstdlib>
+#include <deque>
 #include <exception>
 #include <mutex>
 #include <thread>
@@ -100,6 +101,10 @@ struct Shard::Impl {
   void post(Task task);
   void run();
   void stop();
+  bool is_stopping() {
+    const std::lock_guard lock(mailbox_mutex);
+    return stopping;
+  }
   void drain();
   void post_turn_end();
   void end_turn();
@@ -124,6 +129,9 @@ struct Shard::Impl {
   boost::asio::io_context io{1};  // one thread: Asio then hands over locally without a wake-up
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
   std::thread thread;
+
+  std::deque<Task> after_offloaded;  // shard only; they may hold sockets and timers of `io`
+  std::unique_ptr<Worker> offloader;
 };
 
 void Shard::Impl::post(Task task) {
@@ -195,6 +203,7 @@ Shard::Shard(std::string name) : impl_(std::make_unique<Impl>(std::move(name))) 
 Shard::~Shard() {
   stop();
   join();
+  impl_->offloader.reset();
   // Tasks of a shard that never ran. They may hold timers, so they go before the loop does.
   std::vector<Task> left;
   {
@@ -266,6 +275,26 @@ void Shard::unschedule(TurnHook& hook) {
 
 std::unique_ptr<TaskRunner> Shard::make_worker(const std::string& name) {
   return std::make_unique<Worker>(name);
+}
+
+void Shard::offload(Task work, Task done) {
+  impl_->check_thread();
+  if (!impl_->offloader) {
+    impl_->offloader = std::make_unique<Worker>("offload");
+    impl_->offloader->post([] {
+      if (t_running_shard == nullptr) lower_priority();  // not if the worker has got no thread
+    });
+  }
+  impl_->after_offloaded.push_back(std::move(done));
+  impl_->offloader->post([impl = impl_.get(), work = std::move(work)]() mutable {
+    if (impl->is_stopping()) return;
+    std::exchange(work, nullptr)();
+    impl->post([impl] {
+      Task next = std::move(impl->after_offloaded.front());
+      impl->after_offloaded.pop_front();
+      next();
+    });
+  });
 }
 
 boost::asio::io_context& Shard::io() { return impl_->io; }

@@ -47,6 +47,7 @@ class Shard final : public Loop {
   void schedule(TurnHook& hook) override;
   void unschedule(TurnHook& hook) override;
   std::unique_ptr<TaskRunner> make_worker(const std::string& name) override;
+  void offload(Task work, Task done) override;
 
   boost::asio::io_context& io();
 

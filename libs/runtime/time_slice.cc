@@ -46,4 +46,9 @@ std::chrono::nanoseconds time_slice() {
   return std::chrono::nanoseconds(attributes.runtime_ns);
 }
 
+void lower_priority() {
+  constexpr int kSteps = 5;
+  [[maybe_unused]] const int now = ::nice(kSteps);  // Linux changes only this thread
+}
+
 }  // namespace gantry::runtime

@@ -15,4 +15,7 @@ void set_time_slice(std::chrono::nanoseconds slice);
 // The calling thread's slice; 0 where the kernel does not tell.
 std::chrono::nanoseconds time_slice();
 
+// When processors are short, the calling thread gets about a third of the time that others get.
+void lower_priority();
+
 }  // namespace gantry::runtime

@@ -6,6 +6,8 @@
 #include <sys/resource.h>
 
 #include <atomic>
+#include <future>
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -18,6 +20,47 @@ namespace gantry::runtime {
 namespace {
 
 using Phase = TurnHook::Phase;
+
+TEST(Shard, GoesOnBesideOffloadedWork) {
+  std::promise<void> went_on;
+  std::string order;
+  Shard shard("t");
+  shard.post([&] {
+    shard.offload([&] { went_on.get_future().wait(); }, [&] { order += "1"; });
+    shard.offload([&] { EXPECT_FALSE(shard.on_shard()); },
+                  [&] {
+                    EXPECT_TRUE(shard.on_shard());
+                    order += "2";
+                    shard.stop();
+                  });
+    shard.post([&] {
+      order += "other ";
+      went_on.set_value();
+    });
+  });
+  shard.run();
+  EXPECT_EQ(order, "other 12");
+}
+
+TEST(Shard, KeepsWhatOffloadedWorkUsesWhenItEnds) {
+  std::promise<void> ended;
+  auto used = std::make_shared<int>();
+  const std::weak_ptr<int> watched = used;
+  {
+    Shard shard("t");
+    shard.offload(
+        [&] {
+          shard.stop();
+          ended.get_future().wait();
+          EXPECT_FALSE(watched.expired());
+        },
+        [used = std::move(used)] { ADD_FAILURE(); });
+    shard.offload([] { ADD_FAILURE(); }, [] { ADD_FAILURE(); });
+    shard.run();
+    ended.set_value();
+  }
+  EXPECT_TRUE(watched.expired());
+}
 
 TEST(Shard, PostedTasksRunInOrderOnTheShard) {
   Shard shard("t");
