@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tls/layers.h"
 
+#include <memory>
 #include <optional>
 #include <utility>
 
 #include "log/log.h"
-#include "tls/handshake_queue.h"
+#include "tls/offloaded_handshake.h"
 #include "tls/session.h"
 
 namespace gantry::tls {
@@ -19,16 +20,22 @@ class TlsStream final : public net::ByteStream {
  public:
   TlsStream(runtime::Loop& loop, std::unique_ptr<ByteStream> inner, Context context, Role role)
       : loop_(loop), inner_(std::move(inner)), context_(std::move(context)), role_(role) {
-    if (role == Role::kClient) session_.emplace(*context_.get(), Session::Side::kClient, *inner_);
+    if (role == Role::kClient)
+      session_ = std::make_unique<Session>(*context_.get(), Session::Side::kClient, *inner_);
   }
 
   Moved read(std::span<char> room) override {
     if (is_settled_) return session_ ? session_->read(room) : inner_->read(room);
-    const Moved moved = session_ ? session_->read(room) : read_first(room);
-    if (session_ ? session_->is_established() : moved.bytes > 0) {
-      is_settled_ = true;
-      release_writer();
+    if (handshake_) {
+      const std::string_view failure = handshake_->advance(room);
+      session_ = handshake_->take_session();
+      if (!session_) return {.failure = failure};
+      handshake_.reset();
+      settle();
+      return session_->read(room);
     }
+    const Moved moved = session_ ? session_->read(room) : read_first(room);
+    if (session_ ? session_->is_established() : moved.bytes > 0) settle();
     return moved;
   }
   Moved write(std::span<const std::string_view> pieces) override {
@@ -36,11 +43,7 @@ class TlsStream final : public net::ByteStream {
     return session_ ? session_->write(pieces) : inner_->write(pieces);
   }
   void when_readable(Ready ready) override {
-    if (session_ && !is_settled_ && is_paced_) {
-      ready = [&loop = loop_, step = std::move(ready)]() mutable {
-        queue_handshake_step(loop, std::move(step));
-      };
-    }
+    if (handshake_) return handshake_->when_ready(std::move(ready));
     session_ ? session_->when_readable(loop_, std::move(ready))
              : inner_->when_readable(std::move(ready));
   }
@@ -51,6 +54,7 @@ class TlsStream final : public net::ByteStream {
   void close() override {
     is_closed_ = true;
     release_writer();
+    if (handshake_) handshake_->cancel();
     if (session_) session_->close();
     inner_->close();
   }
@@ -61,16 +65,24 @@ class TlsStream final : public net::ByteStream {
     const Moved moved = inner_->read(room);
     if (moved.bytes == 0) return moved;
     if (room.front() == kHandshakeByte) {
-      session_.emplace(*context_.get(), Session::Side::kServer, *inner_,
-                       std::string(room.data(), moved.bytes));
+      const std::string_view hello(room.data(), moved.bytes);
       // Members of a broker set, who show certificates, must not wait behind clients.
-      is_paced_ = SSL_CTX_get_verify_mode(context_.get().get()) == SSL_VERIFY_NONE;
-      return is_paced_ ? Moved{} : session_->read(room);
+      if (SSL_CTX_get_verify_mode(context_.get().get()) != SSL_VERIFY_NONE) {
+        session_ = std::make_unique<Session>(*context_.get(), Session::Side::kServer, *inner_,
+                                             std::string(hello));
+        return session_->read(room);
+      }
+      handshake_.emplace(loop_, context_.get(), *inner_, hello);
+      return {};
     }
     if (role_ == Role::kServerOrPlain) return moved;
     static RateLimit limit(1000);
     kLog.warn(limit, "a connection is refused: this port requires TLS");
     return {.failure = "the peer does not speak TLS, as it must"};
+  }
+  void settle() {
+    is_settled_ = true;
+    release_writer();
   }
   void release_writer() {
     if (writer_) inner_->when_writable(std::exchange(writer_, nullptr));
@@ -80,9 +92,9 @@ class TlsStream final : public net::ByteStream {
   const std::unique_ptr<ByteStream> inner_;
   const Context context_;
   const Role role_;
-  std::optional<Session> session_;
+  std::unique_ptr<Session> session_;
+  std::optional<OffloadedHandshake> handshake_;
   bool is_settled_ = false;  // the handshake is over, or there will be none
-  bool is_paced_ = false;    // the steps of the handshake wait for their turn
   bool is_closed_ = false;
   Ready writer_;  // waits until it is settled
 };

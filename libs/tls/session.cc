@@ -68,9 +68,10 @@ int Session::bio_read(BIO* bio, char* room, std::size_t size, std::size_t* got) 
   if (!self.begun_.empty()) {
     *got = self.begun_.copy(room, size);
     self.begun_.erase(0, *got);
+    if (self.begun_.empty()) self.begun_.shrink_to_fit();
     return 1;
   }
-  const Moved moved = self.stream_.read({room, size});
+  const Moved moved = self.answer_ != nullptr ? Moved{} : self.stream_.read({room, size});
   *got = moved.bytes;
   if (moved.bytes > 0) return 1;
   self.stream_failure_ = moved.failure;
@@ -82,6 +83,11 @@ int Session::bio_write(BIO* bio, const char* bytes, std::size_t size, std::size_
   Session& self = *static_cast<Session*>(BIO_get_data(bio));
   BIO_clear_retry_flags(bio);
   const std::string_view piece(bytes, size);
+  if (self.answer_ != nullptr) {
+    self.answer_->append(piece);
+    *taken = size;
+    return 1;
+  }
   const Moved moved = self.stream_.write({&piece, 1});
   *taken = moved.bytes;
   if (moved.bytes > 0) return 1;
@@ -108,6 +114,16 @@ bool Session::goes_on() {
               SSL_is_server(ssl_.get()) != 0 ? "accepted" : "dialled", failure_);
   }
   return false;
+}
+
+std::string Session::handshake_step(std::string_view received) {
+  std::string answer;
+  begun_.append(received);
+  answer_ = &answer;
+  ERR_clear_error();
+  if (SSL_do_handshake(ssl_.get()) != 1) goes_on();
+  answer_ = nullptr;
+  return answer;
 }
 
 Session::Moved Session::read(std::span<char> room) {

@@ -37,6 +37,11 @@ class Session {
   // Says goodbye, if there is room for it.
   void close();
 
+  // A handshake can also be carried out in memory, on any thread, before read() is called. This
+  // step takes what the peer has sent, and returns what to send to it, also after a failure.
+  std::string handshake_step(std::string_view received);
+  std::string_view failure() const { return failure_; }
+
  private:
   static BIO_METHOD* method();
   static int bio_read(BIO* bio, char* room, std::size_t size, std::size_t* got);
@@ -46,6 +51,7 @@ class Session {
 
   net::ByteStream& stream_;
   std::string begun_;
+  std::string* answer_ = nullptr;  // during handshake_step(), which must not touch the stream
   std::string stream_failure_;
   std::string failure_;   // nothing moves any more
   bool has_more_ = true;  // read() has work, whatever the stream says

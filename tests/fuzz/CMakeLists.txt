@@ -40,7 +40,7 @@ gantry_fuzzer(NAME state_fuzz SRCS state_fuzz.cc DEPS state)
 gantry_fuzzer(NAME sql_fuzz SRCS sql_fuzz.cc DEPS filter)
 gantry_fuzzer(NAME access_fuzz SRCS access_fuzz.cc ../../cli/plain_acl.cc ../../cli/stored_acl.cc
               DEPS access json protocol LINK fmt::fmt yaml-cpp)
-gantry_fuzzer(NAME tls_fuzz SRCS tls_fuzz.cc DEPS tls)
+gantry_fuzzer(NAME tls_fuzz SRCS tls_fuzz.cc DEPS sim tls)
 gantry_fuzzer(NAME http_request_fuzz SRCS http_request_fuzz.cc DEPS http)
 gantry_fuzzer(NAME http2_fuzz SRCS http2_fuzz.cc DEPS http2)
 # These need whole servers with sanitizers, so only `./dev test full` builds them.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The edges of a TLS handshake. Two members write at once, and the input decides whose turn it is,
-// how many bytes the wire moves, and where it damages one. Whatever arrives must be what was sent,
-// and over an undamaged wire all of it must arrive.
+// The edges of a TLS handshake. Two members, or a client and a server, write at once. The input
+// decides whose turn it is, how many bytes the wire moves, and where it damages one. Whatever
+// arrives must be what was sent, and over an undamaged wire all of it must arrive, although an end
+// reads only when it is told to.
 #include <fuzzer/FuzzedDataProvider.h>
 
 #include <algorithm>
@@ -9,10 +10,12 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <utility>
 
 #include "log/log.h"
-#include "runtime/shard.h"
 #include "secrets/secret_text.h"
+#include "sim/sim_loop.h"
+#include "sim/world.h"
 #include "tls/authority.h"
 #include "tls/layers.h"
 
@@ -36,56 +39,75 @@ class Wire final : public net::ByteStream {
     allowance_ -= taken.size();
     return {.bytes = taken.size()};
   }
-  // The input gives the turns, so nobody waits.
-  void when_readable(Ready /*ready*/) override { std::abort(); }
-  void when_writable(Ready /*ready*/) override { std::abort(); }
+  void when_readable(Ready ready) override { readable_ = std::move(ready); }
+  void when_writable(Ready ready) override { writable_ = std::move(ready); }
   void close() override {}
   void abandon() override {}
 
+  void tell_reader() {
+    if (readable_ && !in_.empty()) std::exchange(readable_, nullptr)();
+    if (writable_) std::exchange(writable_, nullptr)();
+  }
+
  private:
+  Ready readable_, writable_;
   std::string &in_, &out_;
   std::size_t& allowance_;
 };
 
 struct End {
   void read() {
+    wire->tell_reader();
+    if (!std::exchange(may_read, false)) return;
     std::array<char, 5000> room{};
-    got.append(room.data(), stream->read(room).bytes);
+    const auto [size, failure] = stream->read(room);
+    got.append(room.data(), size);
+    if (failure.empty()) stream->when_readable([this] { may_read = true; });
   }
   void write() {
     const std::array pieces{unsent.substr(0, unsent.size() / 3), unsent.substr(unsent.size() / 3)};
     unsent.remove_prefix(stream->write(pieces).bytes);
   }
 
+  Wire* wire;
   std::unique_ptr<net::ByteStream> stream;
   std::string_view unsent;
   std::string got{};
+  bool may_read = true;
 };
 
-// It outlives its files.
-tls::Context make_context() {
+struct Contexts {
+  tls::Context member, server;
+};
+
+// They outlive their files.
+Contexts make_contexts() {
   log::set_level(log::Level::kOff);
   const tls::KeyPair authority = tls::make_authority(30).value();
   const tls::KeyPair own = tls::issue(authority, {"set"}, 30).value();
   const std::string path = std::filesystem::temp_directory_path() / secrets::random_secret();
   std::ofstream(path) << own.certificate << authority.certificate << own.key;
-  const tls::Context context = tls::mutual_context({path, path}, {path, "set"}).value();
+  Contexts contexts{tls::mutual_context({path, path}, {path, "set"}).value(),
+                    tls::server_context({path, path}).value()};
   std::filesystem::remove(path);
-  return context;
+  return contexts;
 }
 
 void run(FuzzedDataProvider input) {
-  static const tls::Context context = make_context();
-  static runtime::Shard loop("fuzz");
+  static const Contexts contexts = make_contexts();
+  sim::World world(1);
+  sim::SimLoop loop(world, [](const std::string&) { std::abort(); });
   std::string text(input.ConsumeIntegralInRange<std::size_t>(1, 40'000), '\0');
   for (std::size_t i = 0; i < text.size(); i += 97) text[i] = static_cast<char>(i);
   std::array<std::string, 2> inbox;
   std::size_t allowance = 0;
-  const auto wire = [&](std::size_t end) {
-    return std::make_unique<Wire>(inbox[end], inbox[1 - end], allowance);
+  const auto make_end = [&](std::size_t end, const net::StreamLayer& layer) {
+    auto wire = std::make_unique<Wire>(inbox[end], inbox[1 - end], allowance);
+    return End{wire.get(), layer(loop, std::move(wire)), text};
   };
-  std::array ends{End{tls::client_layer(context)(loop, wire(0)), text},
-                  End{tls::server_layer(context, false)(loop, wire(1)), text}};
+  const tls::Context& accepts = text.size() % 2 == 0 ? contexts.member : contexts.server;
+  std::array ends{make_end(0, tls::client_layer(contexts.member)),
+                  make_end(1, tls::server_layer(accepts, false))};
   const bool damages = input.ConsumeBool();
   while (input.remaining_bytes() > 0) {
     const std::size_t end = input.ConsumeBool() ? 1 : 0;
@@ -93,12 +115,14 @@ void run(FuzzedDataProvider input) {
     const int step = input.ConsumeIntegralInRange(0, 8);
     if (step == 0 && damages && allowance < inbox[end].size()) ++inbox[end][allowance];
     step % 2 == 0 ? ends[end].read() : ends[end].write();
+    if (step < 6) world.step();
   }
   allowance = std::string::npos;
-  for (int turn = 0; turn < 20; ++turn) {
+  for (int turn = 0; turn < 30; ++turn) {
     for (End& end : ends) {
       end.read();
       end.write();
+      world.run_until(world.now_us() + 1'000'000);
     }
   }
   for (End& end : ends) {

@@ -64,7 +64,7 @@ run_sanitized() { # LOG
 
 # Whoever runs races under ThreadSanitizer: the tests of all code that several threads run, and a whole
 # broker that is killed, left by its clients, and led by others.
-threaded=(log_test shard_test net_test http_test replog_test store_key_index_test broker_rig_test)
+threaded=(log_test shard_test net_test tls_test http_test replog_test store_key_index_test broker_rig_test)
 build_races() { build tsan "${threaded[@]}" gantry-broker gantry-namesrv; }
 run_races() { # LOG
   local tests

@@ -2,9 +2,11 @@
 // Clients and servers of remoting that speak TLS with each other.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <openssl/ssl.h>
 
 #include <filesystem>
 #include <fstream>
+#include <latch>
 #include <thread>
 
 #include "tests/unit/net/net_test_util.h"
@@ -128,6 +130,40 @@ TEST_F(TlsTest, ManyClientsTalkAtOnce) {
       }
     });
   }
+}
+
+// Keeps the one handshake of a server in the middle of its first step.
+struct HeldHandshake {
+  net::RemotingServerOptions options(const Context& context) {
+    const auto hold = [](SSL*, int*, void* self) {
+      static_cast<HeldHandshake*>(self)->begun.count_down();
+      static_cast<HeldHandshake*>(self)->released.wait();
+      return SSL_CLIENT_HELLO_SUCCESS;
+    };
+    SSL_CTX_set_client_hello_cb(context.get().get(), hold, this);
+    return {.layer = server_layer(context, true)};
+  }
+  std::latch begun{1}, released{1};
+};
+
+TEST_F(TlsTest, OthersAreServedWhileAHandshakeComputes) {
+  HeldHandshake held;
+  TestServer server(held.options(*server_context({file("tls.crt"), file("tls.key")})));
+  const std::jthread newcomer([&] { EXPECT_EQ(echo(server, trusting("ca.crt"), "late"), "late"); });
+  held.begun.wait();
+  EXPECT_EQ(echo(server, {}, "meanwhile"), "meanwhile");
+  held.released.count_down();
+}
+
+TEST_F(TlsTest, AConnectionMayCloseWhileItsHandshakeComputes) {
+  HeldHandshake held;
+  TestServer server(held.options(*server_context({file("tls.crt"), file("tls.key")})));
+  const std::jthread newcomer([&] { EXPECT_FALSE(echo(server, trusting("ca.crt"), "never")); });
+  held.begun.wait();
+  server.run([&] { server.server->close_all("test"); });
+  EXPECT_TRUE(server.handler.closed.wait_for(1));
+  held.released.count_down();
+  EXPECT_EQ(echo(server, {}, "afterwards"), "afterwards");
 }
 
 TEST_F(TlsTest, MistakesInFilesAreNamed) {
