@@ -2,6 +2,7 @@
 """What a server does with what its surroundings give it: signals, a small volume, few threads."""
 import os
 import re
+import resource
 import shutil
 import signal
 from pathlib import Path
@@ -44,6 +45,16 @@ def sighup(context):
     names = NameServer(context)
     line = read_again(names.process, names.log, "the configuration was read again")
     assert "changed nothing;" in line and line.endswith("next start: nothing"), line
+
+
+@test("process.the-table-of-descriptors-grows-at-the-start")
+def descriptor_table(context):
+    """Later, each doubling would stop the event loop."""
+    broker = context.broker()
+    broker.start()
+    for server in (broker, NameServer(context)):
+        size = int(re.search(r"FDSize:\s+(\d+)", Path(f"/proc/{server.process.pid}/status").read_text())[1])
+        assert size >= min(resource.getrlimit(resource.RLIMIT_NOFILE)[1], 100_000), f"there is room for {size} descriptors"
 
 
 @test("process.a-volume-of-one-gibibyte")
