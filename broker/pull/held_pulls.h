@@ -29,11 +29,14 @@ struct PullAnswer {
   bool was_held = false;
 };
 using OnPulled = std::move_only_function<void(const PullAnswer&)>;
+// Whether the client has yet to read much of its earlier answers. Empty: never.
+using Congested = std::function<bool()>;
 
 struct HeldPull {
   PullRequest request;
   MessageFilter filter;
   OnPulled done;
+  Congested congested{};
   std::int64_t deadline_ms = 0;  // by the monotonic clock
   std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
   bool was_held = false;
@@ -43,6 +46,7 @@ struct HeldPull {
   // What `done` keeps beside itself: a request to be answered, and when it came.
   static constexpr std::size_t kDoneBytes = 96;
 
+  bool is_congested() const { return congested && congested(); }
   std::size_t memory() const {
     return sizeof(HeldPull) + kDoneBytes + request.group.capacity() + request.topic.capacity() +
            filter.memory();

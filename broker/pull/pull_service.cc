@@ -15,6 +15,7 @@ constexpr std::chrono::milliseconds kTimeoutSweepPeriod{100};
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
+constexpr std::int64_t kBacklogMessages = 256;  // in one queue
 
 ResponseCode response_code(PullStatus status, QueueOffset requested) {
   switch (status) {
@@ -44,10 +45,13 @@ PullService::PullService(BrokerContext& context)
       reader_(context),
       held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
       stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
-      woken_(context.loop, context.clock, [this](HeldPull pull) {
-        pull.arrived_us = context_.clock.steady_us();
-        execute(std::move(pull), Pass::kWoken);
-      }) {
+      woken_(context.loop, context.clock,
+             [this](HeldPull pull) {
+               pull.arrived_us = context_.clock.steady_us();
+               execute(std::move(pull), Pass::kWoken);
+             }),
+      backlog_(context.loop, context.clock,
+               [this](HeldPull pull) { execute(std::move(pull), Pass::kWoken); }) {
   context_.storage.add_observer(*this);
   timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
   advanced_timer_ = context_.loop.every(kAdvancedSweepPeriod, [this] { sweep_advanced(); });
@@ -55,7 +59,8 @@ PullService::PullService(BrokerContext& context)
 
 PullService::~PullService() { context_.storage.remove_observer(*this); }
 
-std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled done) {
+std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled done,
+                                                   Congested congested) {
   if (const auto allowed = may_pull(context_, request); !allowed) return allowed;
   if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
     // Otherwise the consumer would go on without knowing that its progress is not kept.
@@ -65,12 +70,45 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   }
   auto filter = filter_for(context_, request);
   if (!filter) return std::unexpected(std::move(filter).error());
-  execute({.request = std::move(request),
-           .filter = std::move(*filter),
-           .done = std::move(done),
-           .arrived_us = context_.clock.steady_us()},
-          Pass::kFirst);
+  HeldPull pull{.request = std::move(request),
+                .filter = std::move(*filter),
+                .done = std::move(done),
+                .congested = std::move(congested),
+                .arrived_us = context_.clock.steady_us()};
+  if (has_backlog(pull.request)) {
+    commit_offset(pull.request);  // now, or it could replace a newer one
+    backlog_.add(std::move(pull));
+  } else {
+    execute(std::move(pull), Pass::kFirst);
+  }
   return {};
+}
+
+bool PullService::has_backlog(const PullRequest& request) const {
+  const auto* queue = context_.storage.queues().find(request.topic, request.queue_id);
+  return queue != nullptr && request.offset.v < queue->max().v - kBacklogMessages;
+}
+
+// As a RocketMQ slave does, a follower leaves it: the client commits at the master as well.
+void PullService::commit_offset(const PullRequest& request) {
+  if (request.has(PullRequest::kFlagCommitOffset) && request.commit_offset.v >= 0 &&
+      context_.storage.leading()) {
+    context_.storage.offsets().commit(request.group, request.topic, request.queue_id,
+                                      request.commit_offset);
+  }
+}
+
+void PullService::fetch(HeldPull pull, const PullResult::Missing& missing) {
+  if (!may_stall(pull)) return;
+  context_.storage.log().fetch(missing.position, missing.size,
+                               [this, pull = std::move(pull)]() mutable {
+                                 // At once if possible, because what was fetched may soon leave the
+                                 // cache.
+                                 if (!pull.is_congested())
+                                   return execute(std::move(pull), Pass::kWoken);
+                                 pull.stall = nullptr;
+                                 backlog_.add(std::move(pull));
+                               });
 }
 
 void PullService::execute(HeldPull pull, Pass pass) {
@@ -89,23 +127,14 @@ void PullService::execute(HeldPull pull, Pass pass) {
     result = reader_.read(request.topic, request.queue_id, pull.read_from, request.max_messages,
                           request.max_bytes, pull.filter);
   }
+  if (pass == Pass::kFirst) commit_offset(request);
   if (result.missing) {
-    if (!may_stall(pull)) return;
-    const auto [position, size] = *result.missing;
     pull.read_from = result.next_begin;
-    context_.storage.log().fetch(position, size, [this, pull = std::move(pull), pass]() mutable {
-      execute(std::move(pull), pass);
-    });
-    return;
+    return fetch(std::move(pull), *result.missing);
   }
   // Nothing was wanted up to the end: the next pull begins there.
   if (result.status == PullStatus::kOffsetOverflowOne && pull.read_from > request.offset) {
     result.status = PullStatus::kNoMatchedMessage;
-  }
-  // As a RocketMQ slave does, a follower leaves it: the client commits at the master as well.
-  if (pass == Pass::kFirst && request.has(PullRequest::kFlagCommitOffset) &&
-      request.commit_offset.v >= 0 && context_.storage.leading()) {
-    offsets.commit(request.group, request.topic, request.queue_id, request.commit_offset);
   }
   const ResponseCode code = response_code(result.status, request.offset);
   if (code == ResponseCode::kPullNotFound && pass == Pass::kFirst &&
@@ -162,6 +191,7 @@ void PullService::serve_crowded() {
 
 void PullService::on_session_ended(SessionId session) {
   held_.drop_session(session);
+  backlog_.drop_session(session);
   std::erase_if(crowded_, [&](const HeldPull& pull) { return pull.request.session == session; });
 }
 
@@ -243,6 +273,7 @@ void PullService::sweep_advanced() {
 void PullService::stop() {
   held_.take_all(woken_.added());
   woken_.run_all();
+  backlog_.run_all();
 }
 
 void PullService::send_away() {

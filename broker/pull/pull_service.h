@@ -9,6 +9,7 @@
 
 #include "broker/core/context.h"
 #include "broker/core/woken.h"
+#include "broker/pull/backlog_pulls.h"
 #include "broker/pull/held_pulls.h"
 #include "broker/pull/pull_rules.h"
 #include "broker/pull/queue_reader.h"
@@ -21,7 +22,8 @@ class PullService final : private storage::CommitObserver {
   ~PullService() override;
 
   // `done` runs once, unless the pull is refused or its session ends before.
-  std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done);
+  std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
+                                        Congested congested = {});
   void on_session_ended(SessionId session);
   std::size_t held() const { return held_.size(); }
   // Answers every held pull with what there is now (shutdown, change of leader).
@@ -35,6 +37,9 @@ class PullService final : private storage::CommitObserver {
  private:
   enum class Pass : std::uint8_t { kFirst, kWoken };
 
+  bool has_backlog(const PullRequest& request) const;
+  void commit_offset(const PullRequest& request);
+  void fetch(HeldPull pull, const PullResult::Missing& missing);
   void execute(HeldPull pull, Pass pass);
   void answer(HeldPull& pull, const PullResult& result, protocol::ResponseCode code);
   void count_answer(const HeldPull& pull, const PullResult& result);
@@ -53,6 +58,7 @@ class PullService final : private storage::CommitObserver {
   HeldPulls held_;
   room::Pool stalled_;
   Woken<HeldPull> woken_;
+  BacklogPulls backlog_;
   // Their answers are large, and clients have not taken enough of the earlier ones.
   std::deque<HeldPull> crowded_;
   std::unique_ptr<runtime::Timer> crowded_timer_;

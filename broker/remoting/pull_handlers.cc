@@ -17,6 +17,8 @@ using protocol::ResponseCode;
 
 // Clients above this version know GO_AWAY.
 constexpr std::int32_t kVersionBeforeGoAway = 475;
+// So much output keeps a socket busy until the next answer is there.
+constexpr std::size_t kCongestedBytes = 128U << 10;
 
 PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
@@ -70,7 +72,11 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
     }
     write_pull(late, answer);
   };
-  const auto accepted = context.pulls->pull(pull_request(header, exchange), pulled);
+  const auto congested = [&context, id = exchange.connection().id()] {
+    const net::Connection* const connection = context.connections.find(id);
+    return connection != nullptr && connection->output_pending() > kCongestedBytes;
+  };
+  const auto accepted = context.pulls->pull(pull_request(header, exchange), pulled, congested);
   if (accepted) return;
   const PullRefusal& refusal = accepted.error();
   protocol::Command response = response_of(refusal);

@@ -239,3 +239,24 @@ def unread_answers(context):
     for s in deaf:
         s.close()
     check_acked(broker, "Memory", load.acked)
+
+
+@test("limits.a-backlog-is-read-only-as-fast-as-its-consumer-reads")
+def backlog(context):
+    pulls = 100
+    broker = context.broker()
+    broker.start()
+    broker.create_topic("Behind", 1)
+    with broker.connect() as other, broker.connect() as slow:
+        for _ in range(400):
+            assert other.call(310, send_ext("Behind", 0), bytes(4000)).code == 0
+        queue = {"consumerGroup": "slow", "topic": "Behind", "queueId": "0"}
+        ext = {**pull_ext("Behind", 0, 0), **queue, "sysFlag": "5", "commitOffset": "1"}
+        waiting = [slow.request(11, ext) for _ in range(pulls)]
+        slow.request(15, {**queue, "commitOffset": "2"})
+        # With megabytes of answers in its buffer, the broker would not read this far.
+        until("the commit behind the pulls", lambda: other.call(14, queue).ext.get("offset") == "2")
+        wanted = pull(other, "Behind", 0, 0).body
+        assert len(wanted) * pulls > 10 << 20
+        assert all(slow.answer_to(opaque).body == wanted for opaque in waiting)
+        assert other.call(14, queue).ext["offset"] == "2", "a pull that had waited has moved the offset back"

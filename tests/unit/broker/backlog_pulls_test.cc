@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// In which order the pulls of consumers that are far behind run, and what runs between them.
+#include "broker/pull/backlog_pulls.h"
+
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string>
+
+#include "sim/sim_loop.h"
+#include "sim/world.h"
+
+namespace gantry::broker {
+namespace {
+
+// A session is a letter. Each pull takes as long as the shortest slice.
+class BacklogPullsTest : public ::testing::Test, private Clock {
+ protected:
+  std::int64_t wall_ms() const override { return 0; }
+  std::int64_t steady_us() const override { return worked_us_; }
+
+  void add(std::string_view sessions) {
+    for (const char session : sessions) {
+      HeldPull pull;
+      pull.request.session = static_cast<SessionId>(session);
+      pull.congested = [this, session] { return congested_.contains(session); };
+      backlog_.add(std::move(pull));
+    }
+  }
+  void other_work(int turns, std::int64_t us) {
+    if (turns == 0) return;
+    loop_.post([=, this] {
+      ran_ += '.';
+      worked_us_ += us;
+      other_work(turns - 1, us);
+    });
+  }
+  std::string run() {
+    world_.run_until(world_.now_us() + 100'000);
+    return std::exchange(ran_, {});
+  }
+
+  std::int64_t worked_us_ = 0;
+  std::string ran_;
+  std::set<char> congested_;
+  sim::World world_{1};
+  sim::SimLoop loop_{world_, [](const std::string& why) { ADD_FAILURE() << why; }};
+  BacklogPulls backlog_{loop_, *this, [this](const HeldPull& pull) {
+                          ran_ += static_cast<char>(pull.request.session);
+                          worked_us_ += BacklogPulls::kSliceUsMin;
+                        }};
+};
+
+TEST_F(BacklogPullsTest, SessionsTakeTurnsAndOthersRunInBetween) {
+  add("aaab");
+  other_work(3, 1);
+  EXPECT_EQ(run(), "a.b.a.a");
+}
+
+TEST_F(BacklogPullsTest, TheyGetHalfOfABusyShard) {
+  other_work(3, 3 * BacklogPulls::kSliceUsMin);
+  add("aaaaaaaaa");
+  EXPECT_EQ(run(), ".aaa.aaa.aaa");
+}
+
+TEST_F(BacklogPullsTest, ASessionWaitsUntilItHasReadItsAnswers) {
+  congested_ = {'a'};
+  add("aabb");
+  EXPECT_EQ(run(), "bb");
+  congested_.clear();
+  EXPECT_EQ(run(), "aa");
+}
+
+TEST_F(BacklogPullsTest, WhatFindsNoRoomRunsAtOnce) {
+  add(std::string(BacklogPulls::kPerSessionMax + 2, 'a') + "b");
+  EXPECT_EQ(ran_, "aa");
+}
+
+TEST_F(BacklogPullsTest, PullsEndWithTheirSession) {
+  add("aab");
+  backlog_.drop_session('a');
+  EXPECT_EQ(run(), "b");
+}
+
+TEST_F(BacklogPullsTest, AllAreAnsweredAtAStop) {
+  congested_ = {'a'};
+  add("ab");
+  backlog_.run_all();
+  EXPECT_EQ(run(), "ab");
+}
+
+}  // namespace
+}  // namespace gantry::broker
