@@ -160,8 +160,22 @@ SqlValue SqlExpression::value_of(std::uint32_t index, std::string_view propertie
       return false;
     }
     default:
-      return to_value(compared(node.kind, child(0), child(1)));
+      return comparison(node, properties);
   }
+}
+
+SqlValue SqlExpression::comparison(const Node& node, std::string_view properties) const {
+  const Node& left = nodes_[node.children[0]];
+  const Node& right = nodes_[node.children[1]];
+  // The most common one, name = 'text', needs no conversion.
+  if (node.kind == Kind::kEqual && left.kind == Kind::kProperty && right.kind == Kind::kLiteral) {
+    if (const auto* text = std::get_if<std::string>(&right.literal)) {
+      const auto value = protocol::find_property(properties, std::get<std::string>(left.literal));
+      return value ? SqlValue(*value == *text) : SqlValue();
+    }
+  }
+  return to_value(compared(node.kind, value_of(node.children[0], properties),
+                           value_of(node.children[1], properties)));
 }
 
 std::size_t SqlExpression::memory() const {

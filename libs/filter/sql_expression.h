@@ -58,6 +58,7 @@ class SqlExpression {
  private:
   friend class SqlParser;
   SqlValue value_of(std::uint32_t node, std::string_view properties) const;
+  SqlValue comparison(const Node& node, std::string_view properties) const;
 
   std::vector<Node> nodes_;  // children before their parents; the last one is the root
 };

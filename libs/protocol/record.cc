@@ -29,7 +29,7 @@ const char* load_host(const char* p, bool v6, RecordHost& host) {
 
 char* store_host(char* p, const RecordHost& host) {
   const std::size_t ip_bytes = host.v6 ? 16 : 4;
-  std::memcpy(p, host.ip.data(), ip_bytes);
+  host.v6 ? std::memcpy(p, host.ip.data(), 16) : std::memcpy(p, host.ip.data(), 4);
   store_be<std::int32_t>(p + ip_bytes, host.port);
   return p + ip_bytes + 4;
 }
@@ -40,15 +40,42 @@ char* put(char* p, std::string_view bytes) {
   return p + bytes.size();
 }
 
+// The ten decimal digits of a checksum as characters. The least significant one comes first.
+struct CrcDigits {
+  std::uint64_t low;
+  std::uint16_t high;
+};
+
+CrcDigits digits_of(std::uint32_t crc) {
+  static constexpr auto kPairs = [] {
+    std::array<std::uint16_t, 100> pairs{};
+    for (std::size_t i = 0; i < pairs.size(); ++i) {
+      pairs[i] = static_cast<std::uint16_t>(('0' + i % 10) << 8 | ('0' + i / 10));
+    }
+    return pairs;
+  }();
+  const auto four = [](std::uint32_t n) {
+    return std::uint64_t{kPairs[n % 100]} << 16 | kPairs[n / 100];
+  };
+  return {four(crc % 10'000) << 32 | four(crc / 10'000 % 10'000), kPairs[crc / 100'000'000]};
+}
+
 void store_crc_property(char* p, std::uint32_t crc) {
   std::memcpy(p, kCrcPropertyName.data(), kCrcPropertyName.size());
   p += kCrcPropertyName.size();
   *p++ = '\x01';
-  for (int digit = 0; digit < 10; ++digit) {
-    *p++ = static_cast<char>('0' + crc % 10);
-    crc /= 10;
-  }
-  *p = '\x02';
+  const CrcDigits digits = digits_of(crc);
+  store_be(p, digits.low);
+  store_be(p + 8, digits.high);
+  p[10] = '\x02';
+}
+
+bool is_crc_property(std::string_view text, std::uint32_t crc) {
+  const char* const p = text.data() + kCrcPropertyName.size();
+  const CrcDigits digits = digits_of(crc);
+  return text.starts_with(kCrcPropertyName) && p[0] == '\x01' &&
+         load_be<std::uint64_t>(p + 1) == digits.low &&
+         load_be<std::uint16_t>(p + 9) == digits.high && p[11] == '\x02';
 }
 
 }  // namespace
@@ -161,9 +188,7 @@ Result<void> verify_checksum(const RecordView& record, ChecksumPolicy policy) {
   if (record.properties.size() < kCrcPropertyBytes)
     return corrupt("record has no checksum property");
   const std::string_view covered = record.bytes.substr(0, record.bytes.size() - kCrcPropertyBytes);
-  char expected[kCrcPropertyBytes];
-  store_crc_property(expected, crc32(covered) & kCrcMask);
-  if (record.bytes.substr(covered.size()) != std::string_view(expected, sizeof expected)) {
+  if (!is_crc_property(record.bytes.substr(covered.size()), crc32(covered) & kCrcMask)) {
     return corrupt("record checksum does not match its bytes");
   }
   return {};

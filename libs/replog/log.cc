@@ -359,12 +359,16 @@ Result<protocol::RecordView> Log::read_record(LogPosition position, std::size_t 
     *would_block = true;
     return make_error(ErrorCode::kBusy, "not in memory");
   }
-  auto record = verify_record(*bytes, position, epochs_);
+  return verify_stored(*bytes, position);
+}
+
+Result<protocol::RecordView> Log::verify_stored(std::string_view bytes, LogPosition position) {
+  auto record = verify_record(bytes, position, epochs_);
   if (!record) {
     ++stats_.rotten_reads;
     static RateLimit limit(10000);
     kLog.warn(limit, "a stored record is damaged and is not served position={} size={} reason={}",
-              position.v, size, record.error().message);
+              position.v, bytes.size(), record.error().message);
   }
   return record;
 }

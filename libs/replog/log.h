@@ -274,6 +274,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   bool apply_from_memory(LogPosition to);
   void apply_from_files(LogPosition to);
   void count_commits();
+  Result<protocol::RecordView> verify_stored(std::string_view bytes, LogPosition position);
   void apply_one(const protocol::RecordView& record);
   void on_durable(LogPosition position, std::uint64_t cuts);
   void request_flush();

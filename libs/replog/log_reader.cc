@@ -43,9 +43,10 @@ LogReader::Block* LogReader::cached(std::int64_t number) {
   return &*it->second;
 }
 
-LogReader::Block LogReader::new_block(std::int64_t number) {
+LogReader::Block LogReader::new_block(const BlockPlace& place) {
   Block block;
-  block.number = number;
+  block.number = place.number;
+  block.start = place.start;
   if (!spare_.empty()) {
     block.data = std::move(spare_.back());
     spare_.pop_back();
@@ -75,11 +76,8 @@ LogReader::Block* LogReader::insert(Block block) {
 Result<LogReader::Block*> LogReader::load(const BlockPlace& place, std::size_t valid,
                                           Status* status) {
   Block* block = cached(place.number);
-  if (block != nullptr && block->valid >= valid) {
-    ++stats_.block_hits;
-    return block;
-  }
-  Block fresh = new_block(place.number);
+  if (block != nullptr && block->valid >= valid) return block;
+  Block fresh = new_block(place);
   const auto n = files_.try_read(place.start, {fresh.data.get(), valid});
   if (!n) return std::unexpected(n.error());
   if (!*n) {
@@ -88,13 +86,18 @@ Result<LogReader::Block*> LogReader::load(const BlockPlace& place, std::size_t v
     return nullptr;
   }
   fresh.valid = **n;
-  ++stats_.block_reads;
   return insert(std::move(fresh));
 }
 
 Result<std::string_view> LogReader::read(LogPosition position, std::size_t size,
                                          LogPosition written, Status* status) {
   *status = Status::kOk;
+  // Most records lie in the same block as the one before.
+  if (!lru_.empty() && position >= lru_.front().start) {
+    const Block& last = lru_.front();
+    const auto skip = static_cast<std::size_t>(position - last.start);
+    if (skip + size <= last.valid) return std::string_view(last.data.get() + skip, size);
+  }
   joined_.clear();
   while (size > 0) {
     const BlockPlace place = place_of(position);
@@ -144,7 +147,7 @@ void LogReader::start(Fetch fetch) {
     ColdRead read;
     read.file = std::move(file);
     read.offset = place.start - files_.file_start(place.start);
-    read.block = new_block(place.number);
+    read.block = new_block(place);
     read.block.valid = static_cast<std::size_t>(
         std::max<std::int64_t>(0, std::min(place.end, fetch.written) - place.start));
     reads.push_back(std::move(read));
@@ -152,7 +155,6 @@ void LogReader::start(Fetch fetch) {
   if (reads.empty()) {
     return loop_.post(lifetime_.guard(std::move(fetch.retry)));
   }
-  ++stats_.cold_reads;
   blocks_on_their_way_ += reads.size();
   cold_->post([this, owner = lifetime_.watch(), cuts = cuts_, reads = std::move(reads),
                retry = std::move(fetch.retry)]() mutable {

@@ -21,10 +21,6 @@
 
 namespace gantry::replog {
 
-struct LogReaderStats {
-  std::uint64_t block_hits = 0, block_reads = 0, cold_reads = 0;
-};
-
 class LogReader {
  public:
   static constexpr std::int64_t kBlockBytes = 32 << 10;
@@ -47,11 +43,10 @@ class LogReader {
   void forget_below(LogPosition position);
   void forget_from(LogPosition position);
 
-  const LogReaderStats& stats() const { return stats_; }
-
  private:
   struct Block {
     std::int64_t number = 0;
+    LogPosition start;
     std::size_t valid = 0;  // bytes that were below the written position when read
     std::unique_ptr<char[]> data;
   };
@@ -78,7 +73,7 @@ class LogReader {
   BlockPlace place_of(LogPosition position) const;
   Block* cached(std::int64_t number);
   Block* insert(Block block);
-  Block new_block(std::int64_t number);
+  Block new_block(const BlockPlace& place);
   Result<Block*> load(const BlockPlace& place, std::size_t valid, Status* status);
   void start_fetches();
   void start(Fetch fetch);
@@ -90,8 +85,7 @@ class LogReader {
   Lru lru_;  // newest first
   std::unordered_map<std::int64_t, Lru::iterator> blocks_;
   std::vector<std::unique_ptr<char[]>> spare_;
-  std::string joined_;  // for ranges over several blocks
-  LogReaderStats stats_;
+  std::string joined_;         // for ranges over several blocks
   std::deque<Fetch> fetches_;  // that have not started
   std::size_t blocks_on_their_way_ = 0;
 

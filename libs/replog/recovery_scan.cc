@@ -273,14 +273,16 @@ Result<protocol::RecordView> verify_record(std::string_view bytes, LogPosition p
                                            const EpochTable& epochs) {
   auto record = protocol::decode_record(bytes);
   if (!record) return record;
-  if (record->position != position) {
-    return make_error(ErrorCode::kCorrupt, fmt::format("record says position {}, it is at {}",
-                                                       record->position.v, position.v));
-  }
+  // Every path returns `record`, so that the view is not copied.
   const bool apache = epochs.apache_at(position) && record->topic != kLogTopic;
-  GANTRY_TRY(protocol::verify_checksum(*record, apache
-                                                    ? protocol::ChecksumPolicy::kBodyCrc
-                                                    : protocol::ChecksumPolicy::kRecordChecksum));
+  const auto policy =
+      apache ? protocol::ChecksumPolicy::kBodyCrc : protocol::ChecksumPolicy::kRecordChecksum;
+  if (record->position != position) {
+    record = make_error(ErrorCode::kCorrupt, fmt::format("record says position {}, it is at {}",
+                                                         record->position.v, position.v));
+  } else if (auto verified = protocol::verify_checksum(*record, policy); !verified) {
+    record = std::unexpected(std::move(verified).error());
+  }
   return record;
 }
 
