@@ -14,25 +14,11 @@ constexpr std::string_view kReservedPrefix = "__GANTRY";
 
 // What a client may not say, or what the broker says itself.
 bool dropped(std::string_view name) {
-  switch (name.size()) {
-    case 6:
-      return name == property::kPopCk;
-    case 7:
-      return name == property::kCluster;
-    case 8:
-      return name == protocol::kCrcPropertyName || name == property::kTraceOn ||
-             name.starts_with(kReservedPrefix);
-    case 10:
-      return name == property::kMsgRegion;
-    case 20:
-      return name == property::kLiteQueue;
-    case 23:
-      return name == property::kTimerPostponedMs || name.starts_with(kReservedPrefix);
-    case 24:
-      return name == property::kLiteOffset;
-    default:
-      return name.starts_with(kReservedPrefix);
-  }
+  return name == property::kPopCk || name == property::kCluster ||
+         name == protocol::kCrcPropertyName || name == property::kTraceOn ||
+         name == property::kMsgRegion || name == property::kLiteQueue ||
+         name == property::kLiteOffset || name == property::kTimerPostponedMs ||
+         name.starts_with(kReservedPrefix);
 }
 
 struct Seen {
@@ -100,10 +86,8 @@ Seen copy_allowed(std::string_view text, std::string& out) {
   protocol::for_each_property(text, [&](std::string_view name, std::string_view value) {
     // RocketMQ drops entries with an empty value when it writes the text anew.
     if (name.empty() || value.empty() || dropped(name)) return;
-    out.append(name);
-    out.push_back('\x01');
-    note(seen, name, value, out.size());
-    out.append(value);
+    note(seen, name, value, out.size() + name.size() + 1);
+    out.append(name.data(), name.size() + 1 + value.size());  // the whole entry
     out.push_back('\x02');
   });
   return seen;

@@ -57,6 +57,13 @@ TEST_F(ClientPropertiesTest, ClientsCannotSayWhatIsOurs) {
   EXPECT_EQ(protocol::find_property(out_, "CLUSTER"), "Cluster");
 }
 
+TEST_F(ClientPropertiesTest, ReservedNamesOfAnyLengthAreDropped) {
+  for (std::string name = "__GANTRY"; name.size() < 32; name += 'X') {
+    rewrite(name + "\x01x\x02");
+    EXPECT_FALSE(protocol::find_property(out_, name)) << name;
+  }
+}
+
 TEST_F(ClientPropertiesTest, MakesAUniqueKeyAndReadsTheRest) {
   const auto p = rewrite(
       "DELAY\x01"
