@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <functional>
 #include <mutex>
 #include <stop_token>
 #include <utility>
@@ -20,22 +21,27 @@ class Watched {
     {
       const std::lock_guard lock(mutex_);
       edit(value_);
+      // A wake-up for each change would cost a load more than its requests do.
+      if (!awaited_ || !awaited_(value_)) return;
     }
     changed_.notify_all();
   }
 
-  // Waits until `is_so(value)`; false at `until` or when stopped.
+  // Waits until `is_so(value)`; false at `until` or when stopped. One thread at a time.
   template <class Condition>
   bool wait(const std::stop_token& stop, std::chrono::steady_clock::time_point until,
             Condition&& is_so) {
     std::unique_lock lock(mutex_);
+    awaited_ = std::ref(is_so);
     changed_.wait_until(lock, stop, until, [&] { return is_so(value_); });
+    awaited_ = nullptr;
     return is_so(value_);
   }
 
  private:
   std::mutex mutex_;
   std::condition_variable_any changed_;
+  std::function<bool(const Value&)> awaited_;
   Value value_;
 };
 
