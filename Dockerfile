@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Images of the servers and tools, from source: docker build --target broker|namesrv|sidecar|operator|cli .
 # `./dev image` builds them all and checks their sizes. Build arguments http_proxy and https_proxy are
-# Docker's own; APT_MIRROR names a Debian mirror instead of the one in the base image.
+# Docker's own; tools/image/apt-sources explains APT_MIRROR and APT_SNAPSHOT.
 ARG BASE=debian:bookworm-slim
 # What the images begin with: another one than BASE if they are for another architecture.
 ARG RUNTIME=${BASE}
@@ -14,12 +14,11 @@ ARG REBUILD=
 # What the programs are for: amd64 (x86-64, level v2), or arm64, for which Debian's cross compiler builds.
 ARG ARCH=amd64
 ARG APT_MIRROR=
+ARG APT_SNAPSHOT=false
 SHELL ["/bin/bash", "-euo", "pipefail", "-c"]
 RUN dpkg-query -W -f '${Package} ${Version}\n' > /base-packages
-COPY tools/dev/packages.sh /packages.sh
-RUN if [ -n "$APT_MIRROR" ]; then \
-      find /etc/apt -name '*.list' -o -name '*.sources' | xargs sed -i -E "s|https?://[^ ]*/debian |$APT_MIRROR |"; \
-    fi; \
+COPY tools/dev/packages.sh tools/image/apt-sources /
+RUN /apt-sources; \
     . /packages.sh; \
     if [ "$ARCH" = arm64 ]; then \
       dpkg --add-architecture arm64; \

@@ -45,9 +45,8 @@ fi
 
 args=(--build-arg "VERSION=$tag" --build-arg "REVISION=$(git rev-parse HEAD)")
 [ -z "${GANTRY_IMAGE_JOBS:-}" ] || args+=(--build-arg "JOBS=$GANTRY_IMAGE_JOBS")
-[ -z "${APT_MIRROR:-}" ] || args+=(--build-arg "APT_MIRROR=$APT_MIRROR")
-for proxy in http_proxy https_proxy no_proxy; do
-  [ -z "${!proxy:-}" ] || args+=(--build-arg "$proxy=${!proxy}")
+for variable in APT_MIRROR APT_SNAPSHOT http_proxy https_proxy no_proxy; do
+  [ -z "${!variable:-}" ] || args+=(--build-arg "$variable=${!variable}")
 done
 
 if [ "$arch" = arm64 ]; then

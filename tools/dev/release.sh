@@ -23,7 +23,7 @@ expect_version() { # FILE PATTERN
 notes() { awk -v heading="## $version" '/^## / { inside = $0 == heading; next } inside' CHANGELOG.md; }
 
 save_images() { # ARCH IMAGE_TAG
-  "$here/image.sh" --arch "$1" "$2"
+  APT_SNAPSHOT=${APT_SNAPSHOT:-true} "$here/image.sh" --arch "$1" "$2"
   docker save gantry/{broker,namesrv,sidecar,operator,cli}:"$2" | gzip -n > "$out/gantry-images-$version-$1.tar.gz"
 }
 
@@ -48,6 +48,7 @@ cp cli/kubectl-gantry "$out"
 cp build/package/gantry* "$out"
 save_images amd64 "$version" # the tag that the chart asks for
 save_images arm64 "$version-arm64"
+docker image inspect --format '{{.RepoTags}} {{.RepoDigests}} {{.Id}}' {,arm64v8/}debian:bookworm-slim > "$out/BASE-IMAGES"
 # Last, so that a run that has failed leaves nothing that looks complete.
 sums=$(cd "$out" && sha256sum -- *)
 echo "$sums" > "$out/SHA256SUMS"
