@@ -2,13 +2,14 @@
 """The NetworkPolicies of the chart with a plugin that enforces them, and Services of the type LoadBalancer."""
 import contextlib
 import json
+import time
 
 from bad_input_tests import NAMESPACE, RELEASE, installed
 from external_tests import mqadmin_at
 from fault_tests import leader, namespaced, scene
-from harness import client_image, outside, policies, release
+from harness import client_image, load, outside, policies, release
 from harness.load import delete_pods, until
-from harness.shell import ROOT, kubectl, kubectl_json, run
+from harness.shell import ROOT, kubectl, kubectl_json, run, say
 from suite import expect, test
 
 PORTS = {"broker": (10911, 10909, 8081, 10912, 5557, 5559), "namesrv": (9876, 5558), "operator": (5560, 5561, 5580)}
@@ -52,10 +53,26 @@ def network_policies():
             delete_pods(leader())
 
 
+def fail_over(inside, names, topic):
+    """The Java client keeps its addresses, and receives every message that was acknowledged."""
+    client = load.Client("Java client outside", [*inside, *client_image.java_command()], topic, load.PAUSE_MS, names=names)
+    try:
+        client.wait_for_more(200)
+        began = time.monotonic()
+        leading, = kubectl_json("--namespace", NAMESPACE, "get", "pods", "-l", f"{release.LEADER_LABEL}=true")["items"]
+        kubectl("--namespace", NAMESPACE, "delete", "pod", leading["metadata"]["name"], "--wait=false")
+        until("the leader's pod to go", lambda: leading["metadata"]["uid"] not in kubectl("--namespace", NAMESPACE, "get", "pods", "-o", "jsonpath={..uid}"))
+        client.wait_for_more(200)
+        say(f"leader deleted behind a load balancer: gaps: {client.gap_text(began)}")
+        load.wait_until_received(dict(client.acked), [client])
+    finally:
+        client.end()
+
+
 @test("network.clients-outside-use-the-load-balancers")
 def load_balancer():
     """The test gives out the addresses, as a cloud's controller would; kube-proxy then serves them."""
-    with outside.place() as inside, installed("external.type=LoadBalancer"):
+    with outside.place() as inside, installed("external.type=LoadBalancer", "broker.replicas=3"):
         services = [service["metadata"]["name"] for service in kubectl_json("--namespace", NAMESPACE, "get", "services")["items"]
                     if service["spec"]["type"] == "LoadBalancer"]
         given = dict(zip(services, outside.further_addresses(inside, len(services))))
@@ -74,3 +91,4 @@ def load_balancer():
             run(*inside, "env", f"NAMESRV_ADDR={names}", ROOT / "build/release/bin/gantry", *arguments)
         said = mqadmin_at(inside, names, "printMsg", "-t", "balanced", vip_channel=True)
         expect("through-the-balancer" in said, f"the message is not in: {said}")
+        fail_over(inside, names, "balanced")
