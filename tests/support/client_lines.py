@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a client program says of its messages: MS ACK queue offset body, MS GOT body, MS REFUSED reason. MS are
-milliseconds of the client's own clock, as its lines may be late."""
+milliseconds of the client's own clock, as its lines may be late. MS PAUSED milliseconds says that the client itself
+has just stood still for so long."""
 import datetime
 import re
 import time
 
 from acknowledged import Acknowledged
-from machine_pauses import MachinePauses
+from machine_pauses import covered_ms, disk, processors
 
-LINE = re.compile(r"(\d+) (ACK|GOT|REFUSED) (.*)")
-machine = MachinePauses()
+LINE = re.compile(r"(\d+) (ACK|GOT|REFUSED|PAUSED) (.*)")
 
 
 class Moments:
@@ -35,10 +35,10 @@ class ClientLines:
     def __init__(self, here=False):
         self.here = here
         if here:
-            machine.start()
+            processors.start()
         self.acked = Acknowledged()
         self.sent, self.received = Moments(), Moments()
-        self.got, self.refusals = set(), []
+        self.got, self.refusals, self.pauses = set(), [], []
 
     def read(self, stream):
         """To its end. Other lines are those of a JVM."""
@@ -50,6 +50,8 @@ class ClientLines:
             elif word == "GOT":
                 self.got.add(rest)
                 self.received.add(said_ms)
+            elif word == "PAUSED":
+                self.pauses.append((int(said_ms) - int(rest), int(said_ms)))
             else:
                 self.refusals.append(rest)
 
@@ -59,15 +61,20 @@ class ClientLines:
         return lambda: len(self.sent) >= goal and (not consumes or len(self.received) > got)
 
     def gap_text(self, since):
-        """The longest silences. If the machine stood still meanwhile, also the longest that are left without that. `here`:
+        """The longest silences. If the machine or the client stood still, also the longest that are left without that. `here`:
         also when they began, as the logs of brokers say it."""
-        return ", ".join(f"{what} {_longest_ms(moments.silences(since), self.here)}" for what, moments in
+        pauses = {"processors": processors.pauses, "disk": disk.pauses, "client": self.pauses}
+        return ", ".join(f"{what} {_longest_ms(moments.silences(since), pauses, self.here)}" for what, moments in
                          (("sending", self.sent), ("receiving", self.received)) if moments.silences(since))
 
 
-def _longest_ms(silences, here):
+def _longest_ms(silences, pauses, here):
     longest, began = max((end - begin, begin) for begin, end in silences)
-    without_pauses = max(end - begin - machine.within_ms(begin, end) for begin, end in silences)
+    every_pause, without_pauses = sum(pauses.values(), []), 0
+    for begin, end in silences:
+        if end - begin > without_pauses:
+            without_pauses = max(without_pauses, end - begin - covered_ms(every_pause, begin, end))
+    causes = ", ".join(f"{name} {ms}" for name, own in pauses.items() if (ms := covered_ms(own, began, began + longest)))
     at = datetime.datetime.fromtimestamp(time.time() - time.monotonic() + began / 1000, datetime.timezone.utc)
     return (f"{longest} ms" + (f" at {at:%H:%M:%S}.{at.microsecond // 1000:03}" if here else "") +
-            (f" ({without_pauses} without pauses of the machine)" if without_pauses < longest else ""))
+            (f" (pauses: {causes}; at most {without_pauses} without pauses)" if without_pauses < longest else ""))

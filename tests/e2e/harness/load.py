@@ -6,6 +6,7 @@ import tempfile
 import threading
 import time
 
+import machine_pauses
 from acknowledged import Acknowledged
 from client_lines import ClientLines
 from harness import client_image, cluster, release
@@ -25,6 +26,8 @@ class Client(ClientLines):
 
     def __init__(self, name, command, topic, *more, consumes=True, names=None, of=None):
         super().__init__(here=cluster.is_local())
+        if self.here:
+            machine_pauses.disk.start()  # the chart has SYNC_FLUSH
         self.name, self.topic, self.consumes = name, topic, consumes
         self.errors = tempfile.TemporaryFile("w+")
         in_pod = ["kubectl", "--namespace", release.NAMESPACE, "exec", "--stdin", client_image.POD, "--"]

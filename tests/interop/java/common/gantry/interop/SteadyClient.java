@@ -24,10 +24,12 @@ import org.apache.rocketmq.common.message.Message;
  * GOT body, REFUSED reason, each after the milliseconds of a clock of its own. At the end of its
  * standard input it stops sending, waits until what was acknowledged has come, and ends. With
  * "consume" and a number instead of the pause it sends nothing, and works for that many
- * milliseconds on each message; the name of its group may follow.
+ * milliseconds on each message; the name of its group may follow. While it sends, it also prints
+ * PAUSED and a number of milliseconds when the JVM has stood still.
  */
 final class SteadyClient {
     private static final long DRAIN_MILLIS = 60_000;
+    private static final long LOOK_MILLIS = 10;
 
     private final PrintStream out;
     private final Set<String> acked = new HashSet<>();
@@ -65,6 +67,9 @@ final class SteadyClient {
             }
         });
         sender.start();
+        if (sends) {
+            new Thread(() -> client.tellPauses(ending)).start();
+        }
         while (System.in.read() >= 0) {
             // only the end counts
         }
@@ -88,6 +93,16 @@ final class SteadyClient {
             return ending.await(waitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             return true;
+        }
+    }
+
+    /** This thread is late when garbage is collected, or when the JVM gets no processor. */
+    private void tellPauses(CountDownLatch ending) {
+        for (long last = System.nanoTime(); !ended(ending, LOOK_MILLIS); last = System.nanoTime()) {
+            long lateMillis = (System.nanoTime() - last) / 1_000_000 - LOOK_MILLIS;
+            if (lateMillis > LOOK_MILLIS) {
+                say("PAUSED " + lateMillis);
+            }
         }
     }
 
