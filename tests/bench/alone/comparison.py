@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, NamedTuple
 
 import load
-from servers import Apache, Gantry, Limit, resident_mb, started
+from servers import Apache, Gantry, Limit, alone, resident_mb, started
 
 GROUPS = itertools.count()
 
@@ -93,13 +93,15 @@ SYNCED = (Case("sends of 128 B, SYNC_FLUSH both", "messages/s", sends(), has_lim
 
 
 def _compare(case, servers, options):
-    """The median of each server's runs."""
+    """The median of each server's runs. The first rounds do not count, because a JVM is still compiling."""
+    _, *brokers = servers
     runs = {server.name: [] for server in servers if case.has_limit or server.name != Limit.name}
-    for _ in range(options.rounds):
+    for _ in range(options.warm_rounds + options.rounds):
         for server in servers:
             if server.name in runs:
-                runs[server.name].append(case.run(server, options.seconds))
-    medians = {name: statistics.median(figures) for name, figures in runs.items()}
+                with alone(server, brokers):
+                    runs[server.name].append(case.run(server, options.seconds))
+    medians = {name: statistics.median(figures[options.warm_rounds:]) for name, figures in runs.items()}
     print(f"  {case.name}, {case.figure}: " + ", ".join(f"{name} {figure:,.0f}" for name, figure in medians.items()), flush=True)
     return medians
 

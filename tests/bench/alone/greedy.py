@@ -33,15 +33,15 @@ def _old_data(server):
         reader.kill()
 
 
-@contextlib.contextmanager
 def _deaf(server):
+    """New ones keep coming, because the broker works for them only when they ask."""
     pull = {"consumerGroup": "deaf", "topic": "Old", "queueId": "0", "maxMsgNums": "32", "sysFlag": "4", "commitOffset": "0",
             "suspendTimeoutMillis": "0", "subscription": "*", "subVersion": "0", "expressionType": "TAG"}
+    pulls = b"".join(remoting.encode_json(11, {**pull, "queueOffset": str(32 * n)}, b"", opaque=n) for n in range(100))
     with contextlib.ExitStack() as clients:
-        for _ in range(20):
-            client = clients.enter_context(remoting.Connection(server.broker))
-            client.send_bytes(b"".join(remoting.encode_json(11, {**pull, "queueOffset": str(32 * n)}, b"", opaque=n) for n in range(100)))
-        yield
+        while True:
+            clients.enter_context(remoting.Connection(server.broker)).send_bytes(pulls)
+            yield 4
 
 
 def _handshakes(server):
@@ -65,7 +65,7 @@ def _handshakes(server):
 BESIDE = {
     "nobody": contextlib.nullcontext,
     "a group that reads old data from the disk": _old_data,
-    "20 consumers that ask for 13 MB each and read nothing": _deaf,
+    "four new consumers per second that ask for 13 MB each and read nothing": lambda server: BusyClients(_deaf(server)),
     "2,000 TLS handshakes at once, every two seconds": lambda server: BusyClients(_handshakes(server)),
 }
 
@@ -75,17 +75,22 @@ def _broker(work):
 
 
 def measure(options):
-    runs = {beside: [] for beside in BESIDE}
-    with started(_broker) as (server,):
-        for topic in ("Quiet", "Old"):
-            load.create_topic(server, topic)
-        load.bench(server, "produce", "Old", "--size", MESSAGE_BYTES, "--count", int(options.stored_gb * 1e9 / MESSAGE_BYTES), may_refuse=True)
+    runs = {beside: ([], []) for beside in BESIDE}
+    with started(_broker, _broker) as servers:
+        busy, _ = servers
+        for server in servers:
+            load.create_topic(server, "Quiet")
+        load.create_topic(busy, "Old")
+        load.bench(busy, "produce", "Old", "--size", MESSAGE_BYTES, "--count", int(options.stored_gb * 1e9 / MESSAGE_BYTES), may_refuse=True)
         os.sync()
         for _ in range(options.rounds):
             for beside, clients in BESIDE.items():
-                with clients(server):
-                    runs[beside].append(quiet_p99(server, options.seconds))
-    medians = {beside: statistics.median(p99s) for beside, p99s in runs.items()}
-    lines = [f"The p99 of a quiet producer beside greedy clients, with {options.stored_gb} GB stored (`shards=3`):", "",
-             "| beside | µs | × nobody |", "|---|---:|---:|"]
-    return "\n".join(lines + [f"| {beside} | {p99:,.0f} | {p99 / medians['nobody']:.2f} |" for beside, p99 in medians.items()])
+                for server, p99s in zip(servers, runs[beside]):
+                    with clients(busy):
+                        p99s.append(quiet_p99(server, options.seconds))
+    medians = {beside: [statistics.median(p99s) for p99s in both] for beside, both in runs.items()}
+    lines = [f"The p99 of a quiet producer beside greedy clients, with {options.stored_gb} GB stored (`shards=3`). The bystander is a "
+             "second broker on the same machine, which serves only the producer. It shows what sharing the processors costs:", "",
+             "| beside | µs | × nobody | µs at the bystander | × the bystander |", "|---|---:|---:|---:|---:|"]
+    return "\n".join(lines + [f"| {beside} | {p99:,.0f} | {p99 / medians['nobody'][0]:.2f} | {bystander:,.0f} | {p99 / bystander:.2f} |"
+                              for beside, (p99, bystander) in medians.items()])
