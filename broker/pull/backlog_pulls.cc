@@ -15,21 +15,16 @@ constexpr std::chrono::milliseconds kCongestedPeriod{5};
 
 void BacklogPulls::add(HeldPull pull) {
   const SessionId session = pull.request.session;
-  const auto found = lines_.find(session);
-  const bool is_full = found != lines_.end() && found->second.pulls.size() >= kPerSessionMax;
-  room::Pool::Claim claim = is_full ? nullptr : pool_.claim(pull.memory());
+  room::Pool::Claim claim = pool_.claim(pull.memory());
+  if (has(session) && (!claim || lines_.at(session).pulls.size() >= kPerSessionMax)) {
+    run_oldest(session);
+    if (!claim) claim = pool_.claim(pull.memory());
+  }
   if (!claim) return run_(std::move(pull));
   Line& line = lines_[session];
   line.pulls.push_back({std::move(pull), std::move(claim)});
   give_turn(session, line);
   post_slice();
-}
-
-void BacklogPulls::run_all() {
-  turns_.clear();
-  for (auto& [session, line] : std::exchange(lines_, {})) {
-    for (Waiting& waiting : line.pulls) run_(std::move(waiting.pull));
-  }
 }
 
 void BacklogPulls::give_turn(SessionId session, Line& line) {
@@ -65,13 +60,15 @@ void BacklogPulls::run_one(SessionId session) {
     congested_timer_ = loop_.after(kCongestedPeriod, [this] { look_at_congested(); });
     return;
   }
-  HeldPull pull = std::move(line.pulls.front().pull);
-  line.pulls.pop_front();
-  if (line.pulls.empty()) {
-    lines_.erase(found);
-  } else {
-    give_turn(session, line);
-  }
+  if (line.pulls.size() > 1) give_turn(session, line);
+  run_oldest(session);
+}
+
+void BacklogPulls::run_oldest(SessionId session) {
+  std::list<Waiting>& pulls = lines_.at(session).pulls;
+  HeldPull pull = std::move(pulls.front().pull);
+  pulls.pop_front();
+  if (pulls.empty()) lines_.erase(session);
   run_(std::move(pull));
 }
 

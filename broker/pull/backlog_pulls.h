@@ -31,10 +31,10 @@ class BacklogPulls {
   BacklogPulls(runtime::Loop& loop, const Clock& clock, std::function<void(HeldPull)> run)
       : loop_(loop), clock_(clock), run_(std::move(run)) {}
 
-  // If there is no room for it, the pull runs at once.
+  // If there is no room, the session's oldest pull runs at once, which may be this one.
   void add(HeldPull pull);
   void drop_session(SessionId session) { lines_.erase(session); }
-  void run_all();
+  bool has(SessionId session) const { return lines_.contains(session); }
 
  private:
   struct Waiting {
@@ -50,6 +50,7 @@ class BacklogPulls {
   void post_slice();
   void run_slice();
   void run_one(SessionId session);
+  void run_oldest(SessionId session);
   void look_at_congested();
 
   runtime::Loop& loop_;

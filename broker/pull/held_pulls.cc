@@ -8,9 +8,6 @@ namespace gantry::broker {
 void HeldPulls::hold(HeldPull pull) {
   Topic& topic = topics_[pull.request.topic];
   const auto index = static_cast<std::size_t>(pull.request.queue_id);
-  // The filter has been made of them.
-  std::string().swap(pull.request.subscription);
-  std::string().swap(pull.request.expression_type);
   bytes_ += pull.memory();
   if (topic.queues.size() <= index) topic.queues.resize(index + 1);
   topic.queues[index].pulls.push_back(std::move(pull));

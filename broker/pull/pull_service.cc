@@ -51,7 +51,7 @@ PullService::PullService(BrokerContext& context)
                execute(std::move(pull), Pass::kWoken);
              }),
       backlog_(context.loop, context.clock,
-               [this](HeldPull pull) { execute(std::move(pull), Pass::kWoken); }) {
+               [this](HeldPull pull) { execute(std::move(pull), Pass::kFirst); }) {
   context_.storage.add_observer(*this);
   timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
   advanced_timer_ = context_.loop.every(kAdvancedSweepPeriod, [this] { sweep_advanced(); });
@@ -70,13 +70,17 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   }
   auto filter = filter_for(context_, request);
   if (!filter) return std::unexpected(std::move(filter).error());
+  // The filter has all that is needed of these, and they may be large.
+  std::string().swap(request.subscription);
+  std::string().swap(request.expression_type);
+  commit_offset(request);  // now: after a wait, it could replace a newer one
   HeldPull pull{.request = std::move(request),
                 .filter = std::move(*filter),
                 .done = std::move(done),
                 .congested = std::move(congested),
                 .arrived_us = context_.clock.steady_us()};
-  if (has_backlog(pull.request)) {
-    commit_offset(pull.request);  // now, or it could replace a newer one
+  // No pull overtakes those of its session, or it could keep the connection congested for ever.
+  if (backlog_.has(pull.request.session) || has_backlog(pull.request)) {
     backlog_.add(std::move(pull));
   } else {
     execute(std::move(pull), Pass::kFirst);
@@ -127,7 +131,6 @@ void PullService::execute(HeldPull pull, Pass pass) {
     result = reader_.read(request.topic, request.queue_id, pull.read_from, request.max_messages,
                           request.max_bytes, pull.filter);
   }
-  if (pass == Pass::kFirst) commit_offset(request);
   if (result.missing) {
     pull.read_from = result.next_begin;
     return fetch(std::move(pull), *result.missing);
@@ -273,7 +276,6 @@ void PullService::sweep_advanced() {
 void PullService::stop() {
   held_.take_all(woken_.added());
   woken_.run_all();
-  backlog_.run_all();
 }
 
 void PullService::send_away() {

@@ -17,7 +17,7 @@ using protocol::ResponseCode;
 
 // Clients above this version know GO_AWAY.
 constexpr std::int32_t kVersionBeforeGoAway = 475;
-// So much output keeps a socket busy until the next answer is there.
+// This much output keeps a socket busy until the next answer is there.
 constexpr std::size_t kCongestedBytes = 128U << 10;
 
 PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exchange) {

@@ -260,3 +260,19 @@ def backlog(context):
         assert len(wanted) * pulls > 10 << 20
         assert all(slow.answer_to(opaque).body == wanted for opaque in waiting)
         assert other.call(14, queue).ext["offset"] == "2", "a pull that had waited has moved the offset back"
+
+
+@test("limits.pulls-of-a-backlog-with-large-filters")
+def backlog_filters(context):
+    broker = context.broker(inside=little(context))
+    broker.start()
+    broker.create_topic("Behind", 1)
+    with contextlib.ExitStack() as stack:
+        other, *deaf = (stack.enter_context(broker.connect()) for _ in range(5))
+        for _ in range(400):
+            assert other.call(310, send_ext("Behind", 0), bytes(4000)).code == 0
+        for client in deaf:
+            for subscription in ["*"] * 80 + ["x" * 900_000] * 170:
+                client.request(11, {**pull_ext("Behind", 0, 0), "subscription": subscription})
+        assert pull(other, "Behind", 0, 0).code == 0
+        assert_within_memory(broker)

@@ -23,6 +23,7 @@ class BacklogPullsTest : public ::testing::Test, private Clock {
     for (const char session : sessions) {
       HeldPull pull;
       pull.request.session = static_cast<SessionId>(session);
+      pull.request.offset = QueueOffset(added_++);
       pull.congested = [this, session] { return congested_.contains(session); };
       backlog_.add(std::move(pull));
     }
@@ -40,13 +41,15 @@ class BacklogPullsTest : public ::testing::Test, private Clock {
     return std::exchange(ran_, {});
   }
 
-  std::int64_t worked_us_ = 0;
+  std::int64_t worked_us_ = 0, added_ = 0;
+  QueueOffset last_;  // the number of the pull that ran last
   std::string ran_;
   std::set<char> congested_;
   sim::World world_{1};
   sim::SimLoop loop_{world_, [](const std::string& why) { ADD_FAILURE() << why; }};
   BacklogPulls backlog_{loop_, *this, [this](const HeldPull& pull) {
                           ran_ += static_cast<char>(pull.request.session);
+                          last_ = pull.request.offset;
                           worked_us_ += BacklogPulls::kSliceUsMin;
                         }};
 };
@@ -71,22 +74,16 @@ TEST_F(BacklogPullsTest, ASessionWaitsUntilItHasReadItsAnswers) {
   EXPECT_EQ(run(), "aa");
 }
 
-TEST_F(BacklogPullsTest, WhatFindsNoRoomRunsAtOnce) {
+TEST_F(BacklogPullsTest, TheOldestMakeRoom) {
   add(std::string(BacklogPulls::kPerSessionMax + 2, 'a') + "b");
   EXPECT_EQ(ran_, "aa");
+  EXPECT_EQ(last_, QueueOffset(1));
 }
 
 TEST_F(BacklogPullsTest, PullsEndWithTheirSession) {
   add("aab");
   backlog_.drop_session('a');
   EXPECT_EQ(run(), "b");
-}
-
-TEST_F(BacklogPullsTest, AllAreAnsweredAtAStop) {
-  congested_ = {'a'};
-  add("ab");
-  backlog_.run_all();
-  EXPECT_EQ(run(), "ab");
 }
 
 }  // namespace
