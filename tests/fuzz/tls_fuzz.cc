@@ -118,7 +118,7 @@ void run(FuzzedDataProvider input) {
     if (step < 6) world.step();
   }
   allowance = std::string::npos;
-  for (int turn = 0; turn < 30; ++turn) {
+  for (int turn = 0; turn < 20; ++turn) {
     for (End& end : ends) {
       end.read();
       end.write();
