@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/tls. A step of a handshake computes for up to several milliseconds, and the
 // client chooses how long. So the loop only moves the bytes, and another thread computes
-// (Loop::offload). Established connections do not wait, however many clients arrive at once.
+// (Loop::offload). Established connections are served meanwhile.
 #pragma once
 
 #include <atomic>
