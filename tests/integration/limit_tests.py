@@ -241,7 +241,7 @@ def unread_answers(context):
     check_acked(broker, "Memory", load.acked)
 
 
-@test("limits.a-backlog-is-read-only-as-fast-as-its-consumer-reads")
+@test("limits.pulls-of-a-backlog-do-not-hold-up-their-connection")
 def backlog(context):
     pulls = 100
     broker = context.broker()
