@@ -64,7 +64,8 @@ std::size_t FrameInput::read_large_frame(FrameSource& source) {
   const std::size_t wanted = partial_frame_bytes() - partial_.size();
   // Memory follows what has arrived, not what the length says; doubling keeps the copying linear.
   const std::size_t step = std::min(wanted, std::max(large_frame_step_, partial_.size()));
-  const std::span<char> free = partial_.prepare(step);
+  const bool is_full = partial_.size() == partial_.capacity();
+  const std::span<char> free = partial_.prepare(is_full ? step : 1);
   const std::span<char> room = free.first(std::min(free.size(), wanted));
   const std::size_t got = source.receive(room);
   partial_.grow_by(got);
