@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "log/log.h"
+#include "net/command_reader.h"
+#include "net/far_commands.h"
 #include "net/socket_lane.h"
 #include "net/socket_stream.h"
 #include "net/socket_threads.h"
@@ -16,6 +18,8 @@ namespace {
 
 constexpr Logger kLog("net");
 
+// What one connection may read before others have their turn.
+constexpr std::size_t kCommandBytesPerTurn = 1U << 20;
 constexpr unsigned kSlotBits = 20;
 constexpr std::size_t kSlotsMax = std::size_t{1} << kSlotBits;
 
@@ -77,7 +81,7 @@ TcpConnection* ConnectionSet::adopt(TcpSocket socket) {
   const ConnectionId id =
       (g_connection_counter.fetch_add(1, std::memory_order_relaxed) + 1) << kSlotBits | slot;
   auto connection = std::make_shared<TcpConnection>(
-      *this, id, stream_of(std::move(socket)), std::move(names->peer), std::move(names->local));
+      *this, id, transport_of(std::move(socket)), std::move(names->peer), std::move(names->local));
   slots_[slot] = connection;
   ++stats_.connections;
   ++stats_.accepted;
@@ -108,9 +112,15 @@ bool ConnectionSet::has_place_for(TcpSocket& socket) {
   return false;
 }
 
-std::unique_ptr<ByteStream> ConnectionSet::stream_of(TcpSocket socket) {
-  if (limits_.threads == nullptr) return make_stream(shard_, std::move(socket), limits_.layer);
-  return limits_.threads->next().take(std::move(socket), limits_.layer);
+Transport ConnectionSet::transport_of(TcpSocket socket) {
+  if (limits_.threads == nullptr) {
+    auto stream = make_stream(shard_, std::move(socket), limits_.layer);
+    auto input = std::make_unique<CommandReader>(*stream, kCommandBytesPerTurn);
+    return {std::move(stream), std::move(input)};
+  }
+  auto stream = limits_.threads->next().take(std::move(socket), limits_.layer, Delivers::kCommands);
+  auto input = std::make_unique<FarCommands>(*stream);
+  return {std::move(stream), std::move(input)};
 }
 
 TcpConnection* ConnectionSet::find(ConnectionId id) const {
@@ -141,11 +151,11 @@ void ConnectionSet::shut_down(std::string_view reason) {
   dirty_.clear();
 }
 
-std::span<char> ConnectionSet::read_buffer() {
+ReadScratch ConnectionSet::read_scratch() {
   if (read_buffer_ == nullptr) {
     read_buffer_ = std::make_unique_for_overwrite<char[]>(limits_.read_buffer_bytes);
   }
-  return {read_buffer_.get(), limits_.read_buffer_bytes};
+  return {{read_buffer_.get(), limits_.read_buffer_bytes}, view_};
 }
 
 void ConnectionSet::mark_dirty(std::shared_ptr<TcpConnection> connection) {

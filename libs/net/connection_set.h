@@ -17,6 +17,7 @@
 #include "log/log.h"
 #include "net/buffer_budget.h"
 #include "net/byte_stream.h"
+#include "net/command_input.h"
 #include "net/connection.h"
 #include "net/remoting_server.h"
 #include "net/socket.h"
@@ -28,6 +29,12 @@
 namespace gantry::net {
 
 class TcpConnection;
+
+// How a connection reaches its socket.
+struct Transport {
+  std::unique_ptr<ByteStream> stream;
+  std::unique_ptr<CommandInput> input;  // reads the stream
+};
 
 struct ConnectionLimits {
   std::chrono::milliseconds idle_max{0};          // 0: never
@@ -75,8 +82,7 @@ class ConnectionSet final : public runtime::TurnHook,
   RemotingServerStats& stats() { return stats_; }
   // For lines that a peer can cause at will.
   RateLimit& warn_rate() { return warn_rate_; }
-  std::span<char> read_buffer();
-  protocol::CommandView& view() { return view_; }
+  ReadScratch read_scratch();
   // Counts rounds of the sweep timer. A difference of n says that at least n-1 periods have passed.
   std::uint64_t tick() const { return tick_; }
   std::uint64_t idle_ticks() const { return idle_ticks_; }
@@ -90,7 +96,7 @@ class ConnectionSet final : public runtime::TurnHook,
 
  private:
   bool has_place_for(TcpSocket& socket);
-  std::unique_ptr<ByteStream> stream_of(TcpSocket socket);
+  Transport transport_of(TcpSocket socket);
   void sweep();
   void arm_deadline_timer();
   void expire_calls();

@@ -18,6 +18,12 @@ ByteStream::Moved FarStream::read(std::span<char> room) {
   return {.bytes = size};
 }
 
+FarStream::Commands FarStream::take_commands() {
+  const Commands commands{std::exchange(unread_, {}), decoding_, read_failure_};
+  decoding_.received = 0;
+  return commands;
+}
+
 ByteStream::Moved FarStream::write(std::span<const std::string_view> pieces) {
   if (!write_failure_.empty()) return {.failure = write_failure_};
   assert(handed_ - written_ <= kUnsentBytesMax);
@@ -62,6 +68,7 @@ void FarStream::on_answer(const SocketNews::Answer& answer, std::string_view arr
   written_ = answer.written;
   if (answer.to == SocketOrders::Kind::kRead) {
     read_failure_ = answer.failure;
+    decoding_ = answer.decoding;
     return on_arrived(arrived);
   }
   write_failure_ = answer.failure;

@@ -29,6 +29,15 @@ class FarStream final : public ByteStream {
   void close() override;
   void abandon() override;
 
+  // Takes the place of read() with Delivers::kCommands. It is called by what when_readable() runs,
+  // and the views are valid until that returns.
+  struct Commands {
+    std::string_view packed;
+    Decoding decoding;
+    std::string_view failure;
+  };
+  Commands take_commands();
+
   // For its lane. `arrived` is valid during the call.
   void on_answer(const SocketNews::Answer& answer, std::string_view arrived);
 
@@ -40,6 +49,7 @@ class FarStream final : public ByteStream {
 
   std::string_view unread_;  // in the batch that has just come, or in kept_
   std::string kept_;
+  Decoding decoding_;
   std::uint64_t handed_ = 0;   // to the thread
   std::uint64_t written_ = 0;  // to the socket, as far as is known here
   std::string read_failure_, write_failure_;

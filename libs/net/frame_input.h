@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: the reading side of a connection whose frames begin with their length (u32,
-// big-endian, of the rest). One large read at a time into a buffer that all connections of a shard
-// share; only the start of a frame that is not complete is kept. Shard only.
+// big-endian, of the rest). One large read at a time into a buffer that all connections of a thread
+// share; only the start of a frame that is not complete is kept.
 #pragma once
 
 #include <cstddef>

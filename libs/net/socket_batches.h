@@ -15,6 +15,19 @@ namespace gantry::net {
 
 using StreamId = std::uint64_t;  // never used again
 
+// What the shard gets from a socket.
+enum class Delivers : std::uint8_t {
+  kBytes,
+  kCommands,  // of the remoting protocol, packed
+};
+
+// What one read with Delivers::kCommands has found, besides commands.
+struct Decoding {
+  std::size_t received = 0;   // bytes from the stream
+  std::size_t held = 0;       // memory for a frame that is not complete
+  bool is_malformed = false;  // the failure is about a frame
+};
+
 // From the shard.
 struct SocketOrders {
   enum class Kind : std::uint8_t {
@@ -32,7 +45,7 @@ struct SocketOrders {
 
   std::vector<Order> orders;
   std::string bytes;
-  std::size_t taken = 0;  // bytes of news that the shard has taken since its last batch
+  std::size_t taken = 0;  // the weight of news that the shard has taken since its last batch
 };
 
 // From the thread.
@@ -43,10 +56,12 @@ struct SocketNews {
     std::size_t size = 0;                               // arrived: the next bytes of the batch
     std::uint64_t written = 0;                          // the socket has taken so much in all
     std::string failure;                                // no more will go this way
+    Decoding decoding{};
   };
 
   std::vector<Answer> answers;
   std::string bytes;
+  std::size_t weight = 0;  // memory that the shard has not counted: `bytes`, and growing frames
 };
 
 // Batches that were read, so that their memory is used again. Any thread.

@@ -27,14 +27,16 @@ SocketLane::~SocketLane() {
   thread_.join();
 }
 
-std::unique_ptr<ByteStream> SocketLane::take(TcpSocket socket, const StreamLayer& layer) {
+std::unique_ptr<FarStream> SocketLane::take(TcpSocket socket, const StreamLayer& layer,
+                                            Delivers delivers) {
   const StreamId id = ++last_id_;
   SystemError error;
   const Tcp protocol = socket.local_endpoint(error).protocol();
   const int descriptor = socket.release(error);
   // At once: the first order for it follows at the end of the turn.
-  thread_.post(
-      [this, id, protocol, descriptor, layer] { worker_.take(id, protocol, descriptor, layer); });
+  thread_.post([this, id, protocol, descriptor, layer, delivers] {
+    worker_.take(id, protocol, descriptor, layer, delivers);
+  });
   auto stream = std::make_unique<FarStream>(*this, id);
   streams_.emplace(id, stream.get());
   return stream;
@@ -72,7 +74,7 @@ void SocketLane::read_news(const SocketNews& news) {
     const auto found = streams_.find(answer.stream);
     if (found != streams_.end()) found->second->on_answer(answer, arrived);
   }
-  if (!news.bytes.empty()) next_orders().taken += news.bytes.size();
+  if (news.weight > 0) next_orders().taken += news.weight;
 }
 
 }  // namespace gantry::net

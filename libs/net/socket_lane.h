@@ -23,7 +23,7 @@ class SocketLane final : private runtime::TurnHook {
   ~SocketLane() override;  // ends the thread
 
   // `layer` is called on the thread.
-  std::unique_ptr<ByteStream> take(TcpSocket socket, const StreamLayer& layer);
+  std::unique_ptr<FarStream> take(TcpSocket socket, const StreamLayer& layer, Delivers delivers);
   std::size_t streams() const { return streams_.size(); }
 
   // For its streams.

@@ -3,17 +3,47 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cassert>
 #include <span>
 #include <utility>
 
+#include "net/command_reader.h"
+#include "net/packed_command.h"
 #include "net/socket_stream.h"
 
 namespace gantry::net {
 namespace {
 
 constexpr std::size_t kReadBytesMax = 64U << 10;  // at a time from one socket
+// For commands. A frame that arrives whole is copied once less.
+constexpr std::size_t kScratchBytes = 256U << 10;
 constexpr std::size_t kUntakenBytesMax = 4U << 20;
+
+// Packs what one read has decoded, and describes it in the answer.
+class Packer final : public CommandSink {
+ public:
+  Packer(std::string& packed, SocketNews::Answer& answer) : packed_(packed), answer_(answer) {}
+
+  void on_received(std::size_t bytes) override { answer_.decoding.received += bytes; }
+  bool takes_command() override { return is_open(); }
+  void on_command(protocol::CommandView& command) override {
+    const std::size_t before = packed_.size();
+    pack(command, packed_);
+    answer_.size += packed_.size() - before;
+  }
+  void on_malformed(std::string_view why) override {
+    answer_.decoding.is_malformed = true;
+    on_ended(why);
+  }
+  void on_ended(std::string_view why) override { answer_.failure = why; }
+  bool reading() const override { return is_open(); }
+  bool is_open() const override { return answer_.failure.empty(); }
+
+ private:
+  std::string& packed_;
+  SocketNews::Answer& answer_;
+};
 
 }  // namespace
 
@@ -24,7 +54,8 @@ struct SocketWorker::Socket {
 
   const StreamId id;
   const std::unique_ptr<ByteStream> stream;
-  std::string unsent;  // what the socket has not taken, from `sent` on
+  std::unique_ptr<CommandReader> commands;  // with Delivers::kCommands
+  std::string unsent;                       // what the socket has not taken, from `sent` on
   std::size_t sent = 0;
   std::uint64_t written = 0;
   std::string write_failure;
@@ -38,12 +69,13 @@ SocketWorker::SocketWorker(runtime::Shard& thread, SpareBatches<SocketNews>& spa
       thread_(thread),
       spare_(spare),
       tell_(std::move(tell)),
-      buffer_(std::make_unique_for_overwrite<char[]>(kReadBytesMax)) {}
+      buffer_(std::make_unique_for_overwrite<char[]>(kScratchBytes)),
+      news_(spare_.take()) {}
 
 SocketWorker::~SocketWorker() { thread_.unschedule(*this); }
 
-void SocketWorker::take(StreamId id, const Tcp& protocol, int descriptor,
-                        const StreamLayer& layer) {
+void SocketWorker::take(StreamId id, const Tcp& protocol, int descriptor, const StreamLayer& layer,
+                        Delivers delivers) {
   TcpSocket socket(thread_.io());
   SystemError error;
   socket.assign(protocol, descriptor, error);
@@ -52,8 +84,11 @@ void SocketWorker::take(StreamId id, const Tcp& protocol, int descriptor,
     if (!socket.is_open()) ::close(descriptor);
     return answer({.stream = id, .failure = error.message()});
   }
-  sockets_.emplace(id,
-                   std::make_shared<Socket>(id, make_stream(thread_, std::move(socket), layer)));
+  auto taken = std::make_shared<Socket>(id, make_stream(thread_, std::move(socket), layer));
+  if (delivers == Delivers::kCommands) {
+    taken->commands = std::make_unique<CommandReader>(*taken->stream, kReadBytesMax);
+  }
+  sockets_.emplace(id, std::move(taken));
 }
 
 void SocketWorker::follow(const SocketOrders& batch) {
@@ -90,6 +125,7 @@ void SocketWorker::follow(const SocketPtr& socket, SocketOrders::Kind order,
     case SocketOrders::Kind::kClose:
       if (socket->pending() > 0) offer_unsent(*socket);
       socket->open = false;
+      socket->commands.reset();
       socket->stream->close();
       sockets_.erase(socket->id);
       return;
@@ -102,12 +138,32 @@ void SocketWorker::read(const SocketPtr& socket) {
     crowded_.push_back(socket);
     return;
   }
-  const auto [got, failure] = socket->stream->read({buffer_.get(), kReadBytesMax});
-  if (got == 0 && failure.empty()) {
-    return socket->stream->when_readable([this, socket] { read(socket); });
-  }
-  answer({.stream = socket->id, .written = socket->written, .failure = std::string(failure)},
-         {buffer_.get(), got});
+  const bool answered = socket->commands ? read_commands(*socket) : read_bytes(*socket);
+  if (!answered) socket->stream->when_readable([this, socket] { read(socket); });
+}
+
+bool SocketWorker::read_bytes(Socket& socket) {
+  const auto [got, failure] = socket.stream->read({buffer_.get(), kReadBytesMax});
+  if (got == 0 && failure.empty()) return false;
+  news_->bytes.append(buffer_.get(), got);
+  answer({.stream = socket.id,
+          .size = got,
+          .written = socket.written,
+          .failure = std::string(failure)});
+  return true;
+}
+
+// The shard also hears of a part of a frame, because it keeps the idle time and the memory budget.
+bool SocketWorker::read_commands(Socket& socket) {
+  SocketNews::Answer found{.stream = socket.id, .written = socket.written, .failure = {}};
+  Packer packer(news_->bytes, found);
+  const std::size_t held_before = socket.commands->memory();
+  socket.commands->read(packer, {{buffer_.get(), kScratchBytes}, view_});
+  found.decoding.held = socket.commands->memory();
+  const std::size_t grown = std::max(found.decoding.held, held_before) - held_before;
+  if (found.decoding.received == 0 && grown == 0 && found.failure.empty()) return false;
+  answer(std::move(found), grown);
+  return true;
 }
 
 void SocketWorker::write(const SocketPtr& socket, std::string_view bytes) {
@@ -163,17 +219,14 @@ void SocketWorker::tell_room(Socket& socket) {
           .failure = socket.write_failure});
 }
 
-void SocketWorker::answer(SocketNews::Answer answer, std::string_view arrived) {
-  if (news_ == nullptr) {
-    news_ = spare_.take();
-    thread_.schedule(*this);
-  }
-  answer.size = arrived.size();
-  news_->bytes.append(arrived);
-  untaken_ += arrived.size();
+// The bytes of the answer are in the news already. `grown`: by how much the socket's memory has.
+void SocketWorker::answer(SocketNews::Answer answer, std::size_t grown) {
+  if (news_->answers.empty()) thread_.schedule(*this);
+  news_->weight += answer.size + grown;
+  untaken_ += answer.size + grown;
   news_->answers.push_back(std::move(answer));
 }
 
-void SocketWorker::on_turn_end() { tell_(std::exchange(news_, nullptr)); }
+void SocketWorker::on_turn_end() { tell_(std::exchange(news_, spare_.take())); }
 
 }  // namespace gantry::net

@@ -14,6 +14,7 @@
 #include "net/byte_stream.h"
 #include "net/socket.h"
 #include "net/socket_batches.h"
+#include "protocol/command.h"
 #include "runtime/shard.h"
 
 namespace gantry::net {
@@ -27,7 +28,8 @@ class SocketWorker final : private runtime::TurnHook {
   ~SocketWorker() override;
 
   // The socket does not block. It is told like a failed read if that does not work.
-  void take(StreamId id, const Tcp& protocol, int descriptor, const StreamLayer& layer);
+  void take(StreamId id, const Tcp& protocol, int descriptor, const StreamLayer& layer,
+            Delivers delivers);
   void follow(const SocketOrders& batch);
 
  private:
@@ -36,12 +38,16 @@ class SocketWorker final : private runtime::TurnHook {
 
   void follow(const SocketPtr& socket, SocketOrders::Kind order, std::string_view bytes);
   void read(const SocketPtr& socket);
+  // These return whether the shard has been answered.
+  bool read_bytes(Socket& socket);
+  bool read_commands(Socket& socket);
+
   void write(const SocketPtr& socket, std::string_view bytes);
   std::size_t offer(Socket& socket, std::string_view bytes);
   void offer_unsent(Socket& socket);
   void write_on(const SocketPtr& socket);
   void tell_room(Socket& socket);
-  void answer(SocketNews::Answer answer, std::string_view arrived = {});
+  void answer(SocketNews::Answer answer, std::size_t grown = 0);
   void on_turn_end() override;
 
   runtime::Shard& thread_;
@@ -49,8 +55,9 @@ class SocketWorker final : private runtime::TurnHook {
   const Tell tell_;
   std::unordered_map<StreamId, SocketPtr> sockets_;
   std::unique_ptr<char[]> buffer_;
-  std::unique_ptr<SocketNews> news_;  // of this turn; null: none yet
-  std::size_t untaken_ = 0;           // bytes of news that the shard has not taken yet
+  protocol::CommandView view_;
+  std::unique_ptr<SocketNews> news_;  // of this turn
+  std::size_t untaken_ = 0;           // the weight of news that the shard has not taken yet
   std::deque<SocketPtr> crowded_;     // to be read when it has
 };
 

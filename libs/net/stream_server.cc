@@ -32,7 +32,7 @@ StreamServer::StreamServer(runtime::Shard& shard, StreamServerOptions options, A
     if (!names || !bound_unsent(socket)) return;  // the peer has gone already
     accepted(options.threads == nullptr
                  ? make_stream(shard, std::move(socket), options.layer)
-                 : options.threads->next().take(std::move(socket), options.layer),
+                 : options.threads->next().take(std::move(socket), options.layer, Delivers::kBytes),
              std::move(names->peer));
   };
   listener_ = std::make_shared<Listener>(shard, std::move(adopt));

@@ -4,11 +4,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cstring>
 #include <limits>
 #include <utility>
 
-#include "base/bytes.h"
 #include "log/log.h"
 #include "net/socket.h"
 
@@ -17,12 +15,8 @@ namespace {
 
 constexpr Logger kLog("net");
 
-constexpr std::size_t kHeaderLengthBytes = 4;
-// Bytes one connection may read before others have their turn.
-constexpr std::size_t kReadBytesPerTurn = 1U << 20;
-// ... and the answers that its requests may cause; fewer while the peer has not taken earlier ones.
+// What the requests of one turn may cause; less while the peer has not taken earlier answers.
 constexpr std::size_t kAnswerBytesPerTurn = 1U << 20, kAnswerBytesPerTurnIfFull = 64U << 10;
-constexpr std::size_t kLargeFrameStep = 64U << 10;
 // A drained output buffer larger than this is given back at once, a smaller one by the sweep.
 constexpr std::size_t kKeepOutputMax = 1U << 20;
 
@@ -31,14 +25,14 @@ void give_back(std::string& buffer) { std::string().swap(buffer); }
 
 }  // namespace
 
-TcpConnection::TcpConnection(ConnectionSet& set, ConnectionId id,
-                             std::unique_ptr<ByteStream> stream, HostPort peer, HostPort local)
+TcpConnection::TcpConnection(ConnectionSet& set, ConnectionId id, Transport transport,
+                             HostPort peer, HostPort local)
     : set_(&set),
       id_(id),
-      stream_(std::move(stream)),
+      stream_(std::move(transport.stream)),
+      input_(std::move(transport.input)),
       peer_(std::move(peer)),
       local_(std::move(local)),
-      input_(kLargeFrameStep),
       active_tick_(set.tick()),
       write_tick_(set.tick()) {}
 
@@ -82,7 +76,7 @@ void TcpConnection::finish_close() {
     call.reply(make_error(ErrorCode::kUnavailable,
                           fmt::format("connection to {} closed: {}", peer_.text(), close_reason_)));
   }
-  input_.reset();
+  input_->reset();
   give_back(output_);
   sent_ = 0;
   note_buffers();
@@ -117,13 +111,13 @@ std::size_t TcpConnection::output_memory() const {
 
 void TcpConnection::note_buffers() {
   if (BufferBudget* const buffers = set_->limits().buffers) {
-    buffers->note(*this, input_.memory() + output_memory());
+    buffers->note(*this, input_->memory() + output_memory());
   }
 }
 
 BufferHolder::Stuck TcpConnection::stuck(Time now) const {
-  Stuck result{.bytes = input_.memory() + output_memory()};
-  if (input_.memory() > 0) result.time = now - input_moved_;
+  Stuck result{.bytes = input_->memory() + output_memory()};
+  if (input_->memory() > 0) result.time = now - input_moved_;
   if (write_waiting_) result.time = std::max(result.time, now - output_moved_);
   return result;
 }
@@ -134,7 +128,7 @@ void TcpConnection::shrink() {
 }
 
 void TcpConnection::drop() {
-  input_.reset();
+  input_->reset();
   give_back(output_);
   sent_ = 0;
   write_failed_ = true;  // the peer gets no part of what there was
@@ -151,90 +145,46 @@ void TcpConnection::arm_read() {
   read_armed_ = true;
   stream_->when_readable([self = shared_from_this()] {
     self->read_armed_ = false;
-    if (self->open_) self->on_readable();
+    self->handle_commands(&CommandInput::read);
   });
 }
 
-void TcpConnection::on_readable() {
+void TcpConnection::handle_commands(void (CommandInput::*from)(CommandSink&, ReadScratch)) {
+  if (!reading()) return;
   const auto keep = set_->shared_from_this();
   turn_end_ = keep->turn_time().begin();
-  input_.read(*this, set_->read_buffer(), kReadBytesPerTurn);
+  turn_output_ =
+      output_pending() + (write_waiting_ ? kAnswerBytesPerTurnIfFull : kAnswerBytesPerTurn);
+  (*input_.*from)(*this, keep->read_scratch());
   keep->turn_time().end();
   if (set_ == nullptr) return;  // a callback destroyed the server
-  if (input_.memory() > 0) input_moved_ = Time::clock::now();
+  if (input_->memory() > 0) input_moved_ = Time::clock::now();
   note_buffers();
   arm_read();  // after a full read the socket is still readable: that only ends this turn's share
 }
 
-// Bytes received; 0 when there are none now or the connection has failed.
-std::size_t TcpConnection::receive(std::span<char> room) {
-  const auto [got, failure] = stream_->read(room);
-  if (!failure.empty()) fail(Severity::kRoutine, failure);
-  if (got == 0) return 0;
-  received_ += got;
-  set_->stats().bytes_in += got;
+void TcpConnection::on_received(std::size_t bytes) {
+  received_ += bytes;
+  set_->stats().bytes_in += bytes;
   active_tick_ = set_->tick();
-  return got;
 }
 
-// Handles all complete frames; returns how many bytes they had. Stops early when the connection is
-// closed or paused.
-std::size_t TcpConnection::consume(std::span<char> bytes) {
-  const std::size_t pause_at = set_->limits().output_pause_bytes;
-  const std::size_t yield_at =
-      output_pending() + (write_waiting_ ? kAnswerBytesPerTurnIfFull : kAnswerBytesPerTurn);
-  std::size_t used = 0;
-  while (open_ && bytes.size() - used >= kFrameLengthBytes) {
-    const std::span<char> rest = bytes.subspan(used);
-    if (output_pending() > pause_at) {
-      pause_reading();
-      break;
-    }
-    if (!valid_frame_start(rest)) break;
-    const std::size_t size = frame_bytes(rest.data());
-    if (rest.size() < size) break;
-    used += size;
-    dispatch(rest.subspan(kFrameLengthBytes, size - kFrameLengthBytes));
-    is_over_time_ = Time::clock::now() >= turn_end_;
-    if (open_ && (output_pending() >= yield_at || is_over_time_)) {
-      read_paused_ = true;
-      touch();  // the end of the turn lets it go on in a later one
-      break;
-    }
-  }
-  return used;
+bool TcpConnection::takes_command() {
+  if (reading() && output_pending() > set_->limits().output_pause_bytes) pause_reading();
+  return reading();
 }
 
-// Checks the two lengths as soon as they are there. At least the length field is.
-bool TcpConnection::valid_frame_start(std::span<const char> bytes) {
-  const std::size_t size = frame_bytes(bytes.data());
-  if (size > protocol::kFrameBytesMax) {
-    fail(Severity::kProtocol,
-         fmt::format("frame of {} bytes, at most {} are allowed", size, protocol::kFrameBytesMax));
-    return false;
-  }
-  if (size < kFrameLengthBytes + kHeaderLengthBytes) {
-    fail(Severity::kProtocol, fmt::format("frame of {} bytes has no header length", size));
-    return false;
-  }
-  if (bytes.size() < kFrameLengthBytes + kHeaderLengthBytes) return true;
-  const std::size_t header = load_be<std::uint32_t>(bytes.data() + kFrameLengthBytes) & 0xFFFFFFU;
-  if (header <= size - kFrameLengthBytes - kHeaderLengthBytes) return true;
-  fail(Severity::kProtocol, fmt::format("header of {} bytes in a frame of {} bytes", header, size));
-  return false;
-}
-
-void TcpConnection::dispatch(std::span<char> frame) {
-  protocol::CommandView& view = set_->view();
+void TcpConnection::on_command(protocol::CommandView& command) {
   ++set_->stats().frames_in;
-  if (const auto decoded = protocol::decode(frame, view); !decoded) {
-    fail(Severity::kProtocol, decoded.error().message);
-    return;
-  }
-  if (view.is_response()) {
-    deliver_response(view);
+  if (command.is_response()) {
+    deliver_response(command);
   } else {
-    set_->handler().on_request(*this, view);
+    set_->handler().on_request(*this, command);
+  }
+  is_over_time_ = Time::clock::now() >= turn_end_;
+  if (open_ && (output_pending() >= turn_output_ || is_over_time_)) {
+    read_paused_ = true;
+    touch();  // the end of the turn lets it go on in a later one
   }
 }
 
@@ -242,18 +192,6 @@ void TcpConnection::pause_reading() {
   read_paused_ = true;
   kLog.debug("reading paused, the peer does not take its answers peer={} id={} output_bytes={}",
              peer_.text(), id_, output_pending());
-}
-
-void TcpConnection::resume_reading() {
-  if (!open_ || read_paused_) return;
-  const auto keep = set_->shared_from_this();
-  turn_end_ = keep->turn_time().begin();
-  input_.again(*this);
-  keep->turn_time().end();
-  if (set_ == nullptr) return;
-  if (input_.memory() > 0) input_moved_ = Time::clock::now();
-  note_buffers();
-  arm_read();
 }
 
 // ---- calls
@@ -357,7 +295,7 @@ void TcpConnection::flush() {
   }
   if (read_paused_ && output_pending() <= limits.output_pause_bytes / 2) {
     read_paused_ = false;
-    auto go_on = [self = shared_from_this()] { self->resume_reading(); };
+    auto go_on = [self = shared_from_this()] { self->handle_commands(&CommandInput::again); };
     is_over_time_ ? set_->overtime().add(std::move(go_on)) : set_->shard().post(std::move(go_on));
   }
 }

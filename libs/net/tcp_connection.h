@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: a connection over one TCP socket, whose bytes come through a ByteStream.
 //
-// Reading: an idle connection owns no buffer. When the socket is readable, bytes go into the set's
-// shared buffer, all complete frames are handled, and only a partial rest is kept here. A large
-// frame is received straight into its own memory, which grows as bytes arrive.
+// Reading: a CommandInput brings decoded commands. The connection decides how many of them are
+// handled in one turn, and pauses while its peer does not take the answers.
 // Writing: touch() puts the connection on the set's list; end_turn() does one send for everything
 // the turn has appended. What the kernel does not take waits until the socket is writable.
 // Closing: close() only marks; the socket is closed and callbacks run in finish_close(), at the
@@ -13,26 +12,25 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
-#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
 #include "net/buffer_budget.h"
 #include "net/byte_stream.h"
+#include "net/command_input.h"
 #include "net/connection.h"
 #include "net/connection_set.h"
-#include "net/frame_input.h"
 
 namespace gantry::net {
 
 class TcpConnection final : public Connection,
-                            private FrameSource,
+                            private CommandSink,
                             private BufferHolder,
                             public std::enable_shared_from_this<TcpConnection> {
  public:
-  TcpConnection(ConnectionSet& set, ConnectionId id, std::unique_ptr<ByteStream> stream,
-                HostPort peer, HostPort local);
+  TcpConnection(ConnectionSet& set, ConnectionId id, Transport transport, HostPort peer,
+                HostPort local);
 
   ConnectionId id() const override { return id_; }
   const HostPort& peer() const override { return peer_; }
@@ -71,17 +69,18 @@ class TcpConnection final : public Connection,
   void note_buffers();
 
   void arm_read();
-  void on_readable();
-  // FrameSource
-  std::size_t receive(std::span<char> room) override;
-  std::size_t consume(std::span<char> bytes) override;
+  void handle_commands(void (CommandInput::*from)(CommandSink&, ReadScratch));
+  // CommandSink
+  void on_received(std::size_t bytes) override;
+  bool takes_command() override;
+  void on_command(protocol::CommandView& command) override;
+  void on_malformed(std::string_view why) override { fail(Severity::kProtocol, why); }
+  void on_ended(std::string_view why) override { fail(Severity::kRoutine, why); }
   bool reading() const override { return open_ && !read_paused_; }
   bool is_open() const override { return open_; }
-  bool valid_frame_start(std::span<const char> bytes);
-  void dispatch(std::span<char> frame);
+
   void deliver_response(const protocol::CommandView& view);
   void pause_reading();
-  void resume_reading();
 
   std::int32_t take_opaque();
   void flush();
@@ -91,6 +90,7 @@ class TcpConnection final : public Connection,
   ConnectionSet* set_;  // null once closed
   const ConnectionId id_;
   const std::unique_ptr<ByteStream> stream_;
+  const std::unique_ptr<CommandInput> input_;
   const HostPort peer_;
   const HostPort local_;
 
@@ -103,13 +103,13 @@ class TcpConnection final : public Connection,
   bool write_failed_ = false;
   std::string close_reason_;
 
-  FrameInput input_;
   std::string output_;
   std::size_t sent_ = 0;  // bytes of output_ the kernel has taken
   std::uint64_t received_ = 0;
-  Time turn_end_{};      // of its requests
-  Time input_moved_{};   // while a frame is incomplete
-  Time output_moved_{};  // while output waits for the peer
+  Time turn_end_{};              // of its requests
+  std::size_t turn_output_ = 0;  // its turn also ends when this much output is pending
+  Time input_moved_{};           // while a frame is incomplete
+  Time output_moved_{};          // while output waits for the peer
   std::uint64_t active_tick_;
   std::uint64_t write_tick_;
 

@@ -6,5 +6,5 @@ gantry_test(NAME net_test LABEL unit
                  frame_input_test.cc frame_test.cc name_lookup_test.cc name_resolver_test.cc
             DEPS net log protocol runtime LINK ${CMAKE_DL_LIBS})
 # The same servers, with sockets that other threads read and write.
-add_test(NAME net_test_with_socket_threads COMMAND net_test --gtest_filter=RemotingServer.*:Server*:*BadFrames*:ByteStream.*)
+add_test(NAME net_test_with_socket_threads COMMAND net_test --gtest_filter=RemotingServer.*:Server*:*BadFrames*:ByteStream.*:BufferBudget.*)
 set_tests_properties(net_test_with_socket_threads PROPERTIES LABELS "unit;library" TIMEOUT 300 ENVIRONMENT GANTRY_SOCKET_THREADS=2)

@@ -82,6 +82,51 @@ TEST(ServerFrames, TheLargestFrameIsServed) {
   EXPECT_EQ(body_size.wait(), body.size());
 }
 
+TEST(ServerFrames, EveryPartOfACommandReachesTheHandler) {
+  TestServer server;
+  server.handler.on_request_do = [](Connection& connection, protocol::CommandView& view) {
+    protocol::Command seen = protocol::to_command(view);
+    seen.with("type", static_cast<std::int64_t>(view.serialize_type));
+    connection.send(seen.with("present", view.ext.present() ? "yes" : "no"));
+  };
+  RawPeer peer(server.port());
+  protocol::Command sent = request(310, -7, std::string("bo\0dy", 5));
+  sent.language = protocol::Language::kGo;
+  sent.version = 123;
+  sent.flag = protocol::kFlagOneway;
+  sent.remark = "a \"remark\"";
+  for (std::size_t i = 0; i < 40; ++i)
+    sent.with("key" + std::to_string(i), std::string(i + 1, '\1'));
+  std::string bytes = encoded(sent);
+  protocol::encode_rocketmq(sent, bytes);
+  const std::string bare = R"({"code":9})";
+  const auto bare_bytes = static_cast<std::uint32_t>(bare.size());
+  ASSERT_TRUE(peer.send(bytes + raw_frame(4 + bare_bytes, bare_bytes, bare)));
+  for (const char* type : {"0", "1"}) {
+    EXPECT_EQ(peer.receive_frame(),
+              encoded(protocol::Command(sent).with("type", type).with("present", "yes")));
+  }
+  const protocol::Command last = peer.receive();
+  EXPECT_EQ(last.remark, std::nullopt);
+  EXPECT_EQ(last.ext.size(), 2U);
+  EXPECT_EQ(last.find("present"), "no");
+}
+
+TEST(ServerFrames, RequestsBeforeABadFrameAreHandledEvenAfterAPause) {
+  constexpr int kRequests = 20;
+  RemotingServerOptions options;
+  options.output_pause_bytes = 1;  // a pause after each answer
+  TestServer server(options);
+  RawPeer peer(server.port());
+  std::string bytes;
+  for (int i = 0; i < kRequests; ++i) bytes += encoded(request(10, i));
+  ASSERT_TRUE(peer.send(bytes + raw_frame(8, 4, "nope") + encoded(request(10, 99))));
+  for (int i = 0; i < kRequests; ++i) ASSERT_EQ(peer.receive().opaque, i);
+  ASSERT_TRUE(server.handler.closed.wait_for(1));
+  EXPECT_EQ(server.handler.requests.value(), kRequests);
+  EXPECT_EQ(server.stats().protocol_errors, 1U);
+}
+
 struct BadFrame {
   const char* name;
   std::string bytes;

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "net/command_reader.h"
+
+#include <fmt/core.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "base/bytes.h"
+
+namespace gantry::net {
+namespace {
+
+constexpr std::size_t kBothLengthsBytes = kFrameLengthBytes + 4;  // of the frame and of its header
+
+// Checks each length as soon as it has arrived. That of the frame has.
+std::optional<std::string> wrong_length(std::span<const char> bytes) {
+  const std::size_t size = frame_bytes(bytes.data());
+  if (size > protocol::kFrameBytesMax) {
+    return fmt::format("frame of {} bytes, at most {} are allowed", size, protocol::kFrameBytesMax);
+  }
+  if (size < kBothLengthsBytes) return fmt::format("frame of {} bytes has no header length", size);
+  if (bytes.size() < kBothLengthsBytes) return std::nullopt;
+  const std::size_t header = load_be<std::uint32_t>(bytes.data() + kFrameLengthBytes) & 0xFFFFFFU;
+  if (header <= size - kBothLengthsBytes) return std::nullopt;
+  return fmt::format("header of {} bytes in a frame of {} bytes", header, size);
+}
+
+class Decoder final : public FrameSource {
+ public:
+  Decoder(ByteStream& stream, CommandSink& sink, protocol::CommandView& view)
+      : stream_(stream), sink_(sink), view_(view) {}
+
+  std::size_t receive(std::span<char> room) override {
+    const auto [got, failure] = stream_.read(room);
+    if (!failure.empty()) sink_.on_ended(failure);
+    if (got > 0) sink_.on_received(got);
+    return got;
+  }
+
+  std::size_t consume(std::span<char> bytes) override {
+    std::span<char> rest = bytes;
+    while (rest.size() >= kFrameLengthBytes && sink_.takes_command()) {
+      if (const auto why = wrong_length(rest)) {
+        sink_.on_malformed(*why);
+        break;
+      }
+      const std::size_t size = frame_bytes(rest.data());
+      if (rest.size() < size) break;
+      const auto decoded = protocol::decode(rest.first(size).subspan(kFrameLengthBytes), view_);
+      decoded ? sink_.on_command(view_) : sink_.on_malformed(decoded.error().message);
+      rest = rest.subspan(size);
+    }
+    return bytes.size() - rest.size();
+  }
+
+  bool reading() const override { return sink_.reading(); }
+  bool is_open() const override { return sink_.is_open(); }
+
+ private:
+  ByteStream& stream_;
+  CommandSink& sink_;
+  protocol::CommandView& view_;
+};
+
+}  // namespace
+
+void CommandReader::read(CommandSink& sink, ReadScratch scratch) {
+  Decoder decoder(stream_, sink, scratch.view);
+  frames_.read(decoder, scratch.buffer, bytes_per_read_);
+}
+
+void CommandReader::again(CommandSink& sink, ReadScratch scratch) {
+  Decoder decoder(stream_, sink, scratch.view);
+  frames_.again(decoder);
+}
+
+}  // namespace gantry::net
