@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/shared_bytes.h"
 #include "base/types.h"
 
 namespace gantry::broker {
@@ -29,6 +30,7 @@ struct PullResult {
   PullStatus status = PullStatus::kNoMatchedLogicQueue;
   QueueOffset next_begin, min, max;
   std::string_view records;  // concatenated; valid until the next read
+  SharedBytes block;         // holds exactly the records, if they are worth sharing
   std::uint32_t messages = 0;
   bool lagging = false;              // reads from what is not in memory any more
   std::int64_t oldest_store_ms = 0;  // of the first message

@@ -161,6 +161,7 @@ void PullService::execute(HeldPull pull, Pass pass) {
   }
   offsets.commit_pull_offset(request.group, request.topic, request.queue_id, result.next_begin);
   count_answer(pull, result);
+  reader_.share(result);
   answer(pull, result, code);
 }
 

@@ -2,6 +2,7 @@
 #include "broker/pull/queue_reader.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/core/memory_shares.h"
 #include "log/log.h"
@@ -16,6 +17,7 @@ constexpr Logger kLog("pull");
 constexpr std::size_t kEntriesPerRead = 64;
 constexpr std::size_t kEntriesAhead = 4;  // the records of a queue lie far apart
 constexpr std::size_t kPrefetchBytes = 256 << 10;
+constexpr std::size_t kSharedBytesMin = 16 << 10;
 
 }  // namespace
 
@@ -88,6 +90,15 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
            result);
   }
   return result;
+}
+
+void QueueReader::share(PullResult& result) {
+  const std::size_t size = result.records.size();
+  if (size < kSharedBytesMin || result.records.data() != records_.data()) return;
+  if (records_.capacity() > 2 * size) records_.shrink_to_fit();
+  result.block = std::make_shared<const std::string>(std::exchange(records_, {}));
+  result.records = *result.block;
+  records_.reserve(size + size / 8);  // the next answer is probably like this one
 }
 
 void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,

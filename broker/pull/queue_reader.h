@@ -20,6 +20,8 @@ class QueueReader {
   explicit QueueReader(BrokerContext& context);
   PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                   std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter);
+  // Moves the records of the last read into `result.block`, unless a copy of them costs less.
+  void share(PullResult& result);
 
  private:
   struct Limits {

@@ -52,7 +52,11 @@ void write_pull(const LateReply& late, const PullAnswer& answer) {
   writer.ext("topicSysFlag", std::int64_t{answer.topic_sys_flag});
   writer.remark(pull_status_name(answer.result.status));
   writer.finish(answer.result.records.size());
-  out.append(answer.result.records);
+  if (answer.result.block) {
+    connection->append_shared(answer.result.block);
+  } else {
+    out.append(answer.result.records);
+  }
   connection->touch();
 }
 

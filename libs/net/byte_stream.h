@@ -9,6 +9,8 @@
 #include <span>
 #include <string_view>
 
+#include "base/shared_bytes.h"
+
 namespace gantry::runtime {
 class Loop;
 }
@@ -27,6 +29,11 @@ class ByteStream {
 
   virtual Moved read(std::span<char> room) = 0;
   virtual Moved write(std::span<const std::string_view> pieces) = 0;
+  // The same, with an owner or null for each piece. The stream may keep an owner instead of a copy.
+  virtual Moved write_shared(std::span<const std::string_view> pieces,
+                             std::span<const SharedBytes* const> /*owners*/) {
+    return write(pieces);
+  }
 
   // Runs `ready` once, never inside the call, when a read or write may move something or fail. What
   // a layer has taken from the socket already counts: the socket alone would stay silent. `ready`

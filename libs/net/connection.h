@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/shared_bytes.h"
 #include "protocol/command.h"
 
 namespace gantry::net {
@@ -40,6 +41,8 @@ class Connection {
   // The buffer answers are appended to as whole frames. Call touch() after appending; the bytes
   // leave at the end of the turn in one write.
   virtual std::string& output() = 0;
+  // Like output().append(), but it can keep the block instead of a copy.
+  virtual void append_shared(const SharedBytes& block) { output().append(*block); }
   virtual void touch() = 0;
   // Bytes appended and not yet taken by the kernel.
   virtual std::size_t output_pending() const = 0;

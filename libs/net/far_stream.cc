@@ -25,14 +25,19 @@ FarStream::Commands FarStream::take_commands() {
 }
 
 ByteStream::Moved FarStream::write(std::span<const std::string_view> pieces) {
+  return write_shared(pieces, {});
+}
+
+ByteStream::Moved FarStream::write_shared(std::span<const std::string_view> pieces,
+                                          std::span<const SharedBytes* const> owners) {
   if (!write_failure_.empty()) return {.failure = write_failure_};
   assert(handed_ - written_ <= kUnsentBytesMax);
   const std::size_t room = kUnsentBytesMax - static_cast<std::size_t>(handed_ - written_);
   std::size_t taken = 0;
-  for (const std::string_view piece : pieces) {
-    const std::string_view part = piece.substr(0, room - taken);
+  for (std::size_t i = 0; i < pieces.size(); ++i) {
+    const std::string_view part = pieces[i].substr(0, room - taken);
     if (part.empty()) continue;
-    lane_->write(id_, part);
+    lane_->write(id_, part, owners.empty() ? nullptr : owners[i]);
     taken += part.size();
   }
   handed_ += taken;

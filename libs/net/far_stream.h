@@ -24,6 +24,8 @@ class FarStream final : public ByteStream {
 
   Moved read(std::span<char> room) override;
   Moved write(std::span<const std::string_view> pieces) override;
+  Moved write_shared(std::span<const std::string_view> pieces,
+                     std::span<const SharedBytes* const> owners) override;
   void when_readable(Ready ready) override;
   void when_writable(Ready ready) override;
   void close() override;

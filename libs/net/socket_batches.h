@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/shared_bytes.h"
+
 namespace gantry::net {
 
 using StreamId = std::uint64_t;  // never used again
@@ -32,7 +34,7 @@ struct Decoding {
 struct SocketOrders {
   enum class Kind : std::uint8_t {
     kRead,   // to be answered once, with what arrives
-    kWrite,  // the next bytes of the batch
+    kWrite,  // the next bytes of the batch, or shared ones
     kRoom,   // to be answered once, as soon as there is room for more bytes
     kAbandon,
     kClose,
@@ -40,11 +42,13 @@ struct SocketOrders {
   struct Order {
     StreamId stream = 0;
     Kind kind = Kind::kRead;
-    std::size_t size = 0;  // of a kWrite
+    std::size_t size = 0;          // of a kWrite
+    const char* shared = nullptr;  // into one of `owners`
   };
 
   std::vector<Order> orders;
   std::string bytes;
+  std::vector<SharedBytes> owners;
   std::size_t taken = 0;  // the weight of news that the shard has taken since its last batch
 };
 

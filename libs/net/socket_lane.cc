@@ -52,10 +52,15 @@ SocketOrders& SocketLane::next_orders() {
 
 void SocketLane::order(const SocketOrders::Order& order) { next_orders().orders.push_back(order); }
 
-void SocketLane::write(StreamId stream, std::string_view bytes) {
+void SocketLane::write(StreamId stream, std::string_view bytes, const SharedBytes* owner) {
   SocketOrders& batch = next_orders();
   batch.orders.push_back({stream, SocketOrders::Kind::kWrite, bytes.size()});
-  batch.bytes.append(bytes);
+  if (owner == nullptr) {
+    batch.bytes.append(bytes);
+  } else {
+    batch.orders.back().shared = bytes.data();
+    batch.owners.push_back(*owner);
+  }
 }
 
 void SocketLane::send_orders() {

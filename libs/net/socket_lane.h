@@ -29,7 +29,8 @@ class SocketLane final : private runtime::TurnHook {
   // For its streams.
   runtime::Loop& shard() { return shard_; }
   void order(const SocketOrders::Order& order);
-  void write(StreamId stream, std::string_view bytes);
+  // Bytes without an owner are copied.
+  void write(StreamId stream, std::string_view bytes, const SharedBytes* owner);
   void forget(StreamId stream) { streams_.erase(stream); }
 
  private:

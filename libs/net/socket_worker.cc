@@ -94,12 +94,18 @@ void SocketWorker::take(StreamId id, const Tcp& protocol, int descriptor, const 
 void SocketWorker::follow(const SocketOrders& batch) {
   untaken_ -= batch.taken;
   std::string_view bytes = batch.bytes;
-  for (const SocketOrders::Order& order : batch.orders) {
-    const std::string_view own = bytes.substr(0, order.size);
-    bytes.remove_prefix(order.size);
-    const auto found = sockets_.find(order.stream);
-    if (found == sockets_.end()) continue;  // it could not be taken
-    follow(SocketPtr(found->second), order.kind, own);
+  for (auto order = batch.orders.begin(); order != batch.orders.end(); ++order) {
+    if (order->kind == SocketOrders::Kind::kWrite) {
+      pieces_.emplace_back(order->shared != nullptr ? order->shared : bytes.data(), order->size);
+      if (order->shared == nullptr) bytes.remove_prefix(order->size);
+      // Consecutive pieces for one socket go into one system call.
+      const auto next = std::next(order);
+      if (next != batch.orders.end() && next->stream == order->stream && next->kind == order->kind)
+        continue;
+    }
+    const auto found = sockets_.find(order->stream);  // missing if it could not be taken
+    if (found != sockets_.end()) follow(SocketPtr(found->second), order->kind);
+    pieces_.clear();
   }
   while (!crowded_.empty() && untaken_ < kUntakenBytesMax) {
     const SocketPtr next = std::move(crowded_.front());
@@ -108,13 +114,12 @@ void SocketWorker::follow(const SocketOrders& batch) {
   }
 }
 
-void SocketWorker::follow(const SocketPtr& socket, SocketOrders::Kind order,
-                          std::string_view bytes) {
+void SocketWorker::follow(const SocketPtr& socket, SocketOrders::Kind order) {
   switch (order) {
     case SocketOrders::Kind::kRead:
       return read(socket);
     case SocketOrders::Kind::kWrite:
-      return write(socket, bytes);
+      return write(socket, pieces_);
     case SocketOrders::Kind::kRoom:
       socket->room_wanted = true;
       return tell_room(*socket);
@@ -166,19 +171,25 @@ bool SocketWorker::read_commands(Socket& socket) {
   return true;
 }
 
-void SocketWorker::write(const SocketPtr& socket, std::string_view bytes) {
-  if (socket->pending() == 0) bytes.remove_prefix(offer(*socket, bytes));
-  if (bytes.empty() || !socket->write_failure.empty()) return;
+void SocketWorker::write(const SocketPtr& socket, std::span<const std::string_view> pieces) {
+  std::size_t taken = socket->pending() == 0 ? offer(*socket, pieces) : 0;
+  if (!socket->write_failure.empty()) return;
   // What was sent goes first: a peer that is always a little behind would make it grow for ever.
-  socket->unsent.erase(0, std::exchange(socket->sent, 0)).append(bytes);
+  socket->unsent.erase(0, std::exchange(socket->sent, 0));
+  // The rest is copied, because it must not keep a large block alive that nobody counts.
+  for (const std::string_view piece : pieces) {
+    const std::size_t skipped = std::min(taken, piece.size());
+    taken -= skipped;
+    socket->unsent.append(piece.substr(skipped));
+  }
   assert(socket->unsent.size() <= kUnsentBytesMax);
-  write_on(socket);
+  if (socket->pending() > 0) write_on(socket);
 }
 
 // Returns how much the socket has taken.
-std::size_t SocketWorker::offer(Socket& socket, std::string_view bytes) {
+std::size_t SocketWorker::offer(Socket& socket, std::span<const std::string_view> pieces) {
   if (!socket.write_failure.empty()) return 0;
-  const auto [taken, failure] = socket.stream->write({&bytes, 1});
+  const auto [taken, failure] = socket.stream->write(pieces);
   socket.written += taken;
   if (!failure.empty()) {
     socket.write_failure = failure;
@@ -189,7 +200,8 @@ std::size_t SocketWorker::offer(Socket& socket, std::string_view bytes) {
 }
 
 void SocketWorker::offer_unsent(Socket& socket) {
-  socket.sent += offer(socket, std::string_view(socket.unsent).substr(socket.sent));
+  const std::string_view rest = std::string_view(socket.unsent).substr(socket.sent);
+  socket.sent += offer(socket, {&rest, 1});
 }
 
 // As soon as the socket takes more.

@@ -7,9 +7,11 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "net/byte_stream.h"
 #include "net/socket.h"
@@ -36,14 +38,14 @@ class SocketWorker final : private runtime::TurnHook {
   struct Socket;
   using SocketPtr = std::shared_ptr<Socket>;  // what it waits for holds it
 
-  void follow(const SocketPtr& socket, SocketOrders::Kind order, std::string_view bytes);
+  void follow(const SocketPtr& socket, SocketOrders::Kind order);
   void read(const SocketPtr& socket);
   // These return whether the shard has been answered.
   bool read_bytes(Socket& socket);
   bool read_commands(Socket& socket);
 
-  void write(const SocketPtr& socket, std::string_view bytes);
-  std::size_t offer(Socket& socket, std::string_view bytes);
+  void write(const SocketPtr& socket, std::span<const std::string_view> pieces);
+  std::size_t offer(Socket& socket, std::span<const std::string_view> pieces);
   void offer_unsent(Socket& socket);
   void write_on(const SocketPtr& socket);
   void tell_room(Socket& socket);
@@ -56,9 +58,10 @@ class SocketWorker final : private runtime::TurnHook {
   std::unordered_map<StreamId, SocketPtr> sockets_;
   std::unique_ptr<char[]> buffer_;
   protocol::CommandView view_;
-  std::unique_ptr<SocketNews> news_;  // of this turn
-  std::size_t untaken_ = 0;           // the weight of news that the shard has not taken yet
-  std::deque<SocketPtr> crowded_;     // to be read when it has
+  std::vector<std::string_view> pieces_;  // of the next write
+  std::unique_ptr<SocketNews> news_;      // of this turn
+  std::size_t untaken_ = 0;               // the weight of news that the shard has not taken yet
+  std::deque<SocketPtr> crowded_;         // to be read when it has
 };
 
 }  // namespace gantry::net

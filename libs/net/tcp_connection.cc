@@ -17,11 +17,6 @@ constexpr Logger kLog("net");
 
 // What the requests of one turn may cause; less while the peer has not taken earlier answers.
 constexpr std::size_t kAnswerBytesPerTurn = 1U << 20, kAnswerBytesPerTurnIfFull = 64U << 10;
-// A drained output buffer larger than this is given back at once, a smaller one by the sweep.
-constexpr std::size_t kKeepOutputMax = 1U << 20;
-
-// Assigning an empty string would keep the memory.
-void give_back(std::string& buffer) { std::string().swap(buffer); }
 
 }  // namespace
 
@@ -77,8 +72,7 @@ void TcpConnection::finish_close() {
                           fmt::format("connection to {} closed: {}", peer_.text(), close_reason_)));
   }
   input_->reset();
-  give_back(output_);
-  sent_ = 0;
+  output_.reset();
   note_buffers();
   set_ = nullptr;
 }
@@ -96,14 +90,13 @@ void TcpConnection::sweep() {
                                        limits.output_stall_max.count(), output_pending()));
     return;
   }
-  if (output_.empty() && now - active_tick_ > 1) give_back(output_);
+  if (output_pending() == 0 && now - active_tick_ > 1) output_.reset();
 }
 
 // ---- memory
 
 std::size_t TcpConnection::output_memory() const {
-  static const std::size_t kInside = std::string().capacity();
-  const std::size_t own = output_.capacity() > kInside ? output_.capacity() : 0;
+  const std::size_t own = output_.memory();
   if (!write_waiting_ || output_pending() == 0) return own;
   // The kernel takes nothing more: it has its part, and so has a thread that works the socket.
   return own + (set_->limits().threads == nullptr ? 1 : 2) * kUnsentBytesMax;
@@ -123,14 +116,13 @@ BufferHolder::Stuck TcpConnection::stuck(Time now) const {
 }
 
 void TcpConnection::shrink() {
-  if (output_.empty()) give_back(output_);
+  if (output_pending() == 0) output_.reset();
   note_buffers();
 }
 
 void TcpConnection::drop() {
   input_->reset();
-  give_back(output_);
-  sent_ = 0;
+  output_.reset();
   write_failed_ = true;  // the peer gets no part of what there was
   // Nor what the kernel has, which would go on offering it for minutes.
   stream_->abandon();
@@ -258,7 +250,7 @@ void TcpConnection::send_oneway(protocol::Command request) {
 
 void TcpConnection::send(const protocol::Command& command) {
   if (!open_) return;
-  protocol::encode(command, output_);
+  protocol::encode(command, output_.text());
   touch();
 }
 
@@ -300,10 +292,8 @@ void TcpConnection::flush() {
   }
 }
 
-// One send. Drops what the kernel has taken.
 void TcpConnection::offer_output() {
-  const std::string_view rest = std::string_view(output_).substr(sent_);
-  const auto [taken, failure] = stream_->write({&rest, 1});
+  const auto [taken, failure] = output_.write_to(*stream_);
   if (!failure.empty()) {
     write_failed_ = true;
     fail(Severity::kRoutine, failure);
@@ -312,18 +302,6 @@ void TcpConnection::offer_output() {
   if (taken > 0) {
     set_->stats().bytes_out += taken;
     active_tick_ = write_tick_ = set_->tick();
-    sent_ += taken;
-  }
-  if (sent_ == output_.size()) {
-    sent_ = 0;
-    if (output_.capacity() > kKeepOutputMax) {
-      give_back(output_);
-    } else {
-      output_.clear();
-    }
-  } else if (sent_ > kKeepOutputMax && sent_ > output_.size() / 2) {
-    output_.erase(0, sent_);  // moves less than was sent since the last time
-    sent_ = 0;
   }
 }
 

@@ -21,6 +21,7 @@
 #include "net/command_input.h"
 #include "net/connection.h"
 #include "net/connection_set.h"
+#include "net/output_queue.h"
 
 namespace gantry::net {
 
@@ -36,9 +37,10 @@ class TcpConnection final : public Connection,
   const HostPort& peer() const override { return peer_; }
   const HostPort& local() const override { return local_; }
   bool open() const override { return open_; }
-  std::string& output() override { return output_; }
+  std::string& output() override { return output_.text(); }
+  void append_shared(const SharedBytes& block) override { output_.append(block); }
   void touch() override;
-  std::size_t output_pending() const override { return output_.size() - sent_; }
+  std::size_t output_pending() const override { return output_.pending(); }
   void send(const protocol::Command& command) override;
   void call(protocol::Command request, std::chrono::milliseconds timeout, Reply reply) override;
   void send_oneway(protocol::Command request) override;
@@ -103,8 +105,7 @@ class TcpConnection final : public Connection,
   bool write_failed_ = false;
   std::string close_reason_;
 
-  std::string output_;
-  std::size_t sent_ = 0;  // bytes of output_ the kernel has taken
+  OutputQueue output_;
   std::uint64_t received_ = 0;
   Time turn_end_{};              // of its requests
   std::size_t turn_output_ = 0;  // its turn also ends when this much output is pending
