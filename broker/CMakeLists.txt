@@ -105,7 +105,6 @@ gantry_library(NAME broker_app
     pop/pop_queues.cc
     pop/pop_reader.cc
     pop/pop_service.cc
-    pull/backlog_pulls.cc
     pull/held_pulls.cc
     pull/pull_result.cc
     pull/pull_rules.cc

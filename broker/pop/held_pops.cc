@@ -12,10 +12,6 @@ bool wants(const HeldPop& pop, std::int32_t queue_id) {
   return pop.request.queue_id < 0 || queue_id < 0 || pop.request.queue_id == queue_id;
 }
 
-bool is_cancelled(const HeldPop& pop) {
-  return pop.request.is_cancelled && pop.request.is_cancelled();
-}
-
 }  // namespace
 
 void HeldPops::hold(HeldPop pop) {
@@ -37,7 +33,7 @@ template <class Pred>
 void HeldPops::take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out) {
   bool taken = false;
   for (auto it = consumers.begin(); it != consumers.end();) {
-    if (!taken && is_cancelled(*it)) {
+    if (!taken && it->is_cancelled()) {
       std::vector<HeldPop> dropped;
       it = take(consumers, it, dropped);
       continue;
@@ -101,7 +97,7 @@ void HeldPops::take_one_for_retry(std::string_view retry_topic, std::vector<Held
 
 void HeldPops::take_expired(std::int64_t now_ms, std::vector<HeldPop>& out) {
   std::vector<HeldPop> dropped;
-  take_if(is_cancelled, dropped);
+  take_if([](const HeldPop& pop) { return pop.is_cancelled(); }, dropped);
   take_if([&](const HeldPop& pop) { return pop.deadline_ms <= now_ms; }, out);
 }
 

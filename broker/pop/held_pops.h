@@ -37,9 +37,11 @@ struct HeldPop {
     return request.lite_consumer.empty() ? request.topic : lite_news_for(request.lite_consumer);
   }
 
+  bool is_cancelled() const { return request.is_cancelled && request.is_cancelled(); }
+  bool is_congested() const { return request.congested && request.congested(); }
   std::size_t memory() const {
     return sizeof(HeldPop) + request.group.capacity() + request.topic.capacity() +
-           request.attempt.capacity() + filter.memory();
+           request.attempt.capacity() + request.lite_consumer.capacity() + filter.memory();
   }
 };
 

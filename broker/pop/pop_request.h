@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/client/client_session.h"
+#include "broker/core/backlog.h"
 #include "protocol/codes.h"
 #include "state/pop_steps.h"
 
@@ -32,6 +33,7 @@ struct PopRequest {
   std::string lite_consumer{};
   // For protocols in which a consumer can cancel one request. Empty: it cannot.
   std::function<bool()> is_cancelled{};
+  Congested congested{};
 };
 
 // Which topic a queue belongs to, seen from the one that was asked for.

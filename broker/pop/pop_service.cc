@@ -54,10 +54,12 @@ PopService::PopService(BrokerContext& context, Scheduler& scheduler)
       alarms_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
       held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
       stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
-      woken_(context.loop, context.clock, [this](HeldPop pop) {
-        pop.arrived_us = context_.clock.steady_us();
-        execute(std::move(pop));
-      }) {
+      woken_(context.loop, context.clock,
+             [this](HeldPop pop) {
+               pop.arrived_us = context_.clock.steady_us();
+               execute(std::move(pop));
+             }),
+      backlog_(context.loop, context.clock, [this](HeldPop pop) { take_turn(std::move(pop)); }) {
   context_.storage.add_observer(*this);
   timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
 }
@@ -79,12 +81,36 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
   if (!filter) return std::unexpected<Refusal>(std::move(filter).error());
   const std::int64_t now_us = context_.clock.steady_us();
   const std::int64_t deadline_ms = now_us / 1000 + request.poll_ms;
-  execute({.request = std::move(request),
-           .filter = *std::move(filter),
-           .done = std::move(done),
-           .deadline_ms = deadline_ms,
-           .arrived_us = now_us});
+  HeldPop pop{.request = std::move(request),
+              .filter = *std::move(filter),
+              .done = std::move(done),
+              .deadline_ms = deadline_ms,
+              .arrived_us = now_us};
+  if (uncommitted_bytes_ > kSmallAnswerBytes || backlog_.has(pop.request.session) ||
+      pop.is_congested()) {
+    backlog_.add(std::move(pop));
+  } else {
+    execute(std::move(pop));
+  }
   return {};
+}
+
+void PopService::on_session_ended(SessionId session) {
+  held_.drop_session(session);
+  backlog_.drop_session(session);
+}
+
+void PopService::take_turn(HeldPop pop) {
+  if (pop.is_cancelled()) return;
+  if (context_.clock.steady_us() / 1000 > pop.deadline_ms + kLookOnMs) {
+    return answer(pop, ResponseCode::kPollingTimeout);
+  }
+  execute(std::move(pop));
+}
+
+// Answers that wait for their commit will need the buffers of connections too.
+bool PopService::has_room_for(std::size_t bytes) const {
+  return context_.buffers == nullptr || context_.buffers->make_room(uncommitted_bytes_ + bytes);
 }
 
 void PopService::execute(HeldPop pop) {
@@ -112,11 +138,11 @@ void PopService::execute(HeldPop pop) {
     return;
   }
   // Consumers have not taken enough of their earlier answers.
-  if (batch.records.size() > kSmallAnswerBytes && context_.buffers != nullptr &&
-      !context_.buffers->make_room(batch.records.size())) {
+  if (batch.records.size() > kSmallAnswerBytes && !has_room_for(batch.records.size())) {
     return hold(std::move(pop), true);
   }
   if (batch.messages > 0) {
+    uncommitted_bytes_ += batch.records.size();
     std::vector<state::PopStep> steps = begin_takes(std::move(found.gone), batch);
     return log_.add(std::move(steps),
                     lifetime_.guard([this, pop = std::move(pop), batch = std::move(batch)](
@@ -191,7 +217,7 @@ bool PopService::may_stall(HeldPop& pop) {
 }
 
 void PopService::run_soon() {
-  if (context_.buffers != nullptr && !context_.buffers->make_room(kSmallAnswerBytes)) {
+  if (!has_room_for(kSmallAnswerBytes)) {
     soon_timer_ = context_.loop.after(kCrowdedPeriod, [this] { run_soon(); });
     return;
   }
@@ -205,6 +231,7 @@ void PopService::land(const PopBatch& batch) {
 }
 
 void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied) {
+  uncommitted_bytes_ -= batch.records.size();
   bool whole = true;
   for (const PoppedQueue& queue : batch.queues) {
     whole = queues_.landed(queue.of, queue.take, batch.term) && whole;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/lifetime.h"
+#include "broker/core/backlog.h"
 #include "broker/core/context.h"
 #include "broker/core/refusal.h"
 #include "broker/core/woken.h"
@@ -35,7 +36,7 @@ class PopService final : private storage::CommitObserver {
   // empty expression wants everything.
   std::expected<void, Refusal> pop(PopRequest request, std::string_view expression_type,
                                    std::string_view expression, OnPopped done);
-  void on_session_ended(SessionId session) { held_.drop_session(session); }
+  void on_session_ended(SessionId session);
   // Lets one pop for lite topics look again. False: none waits.
   bool wake(const LiteConsumer& consumer);
   // Those of a group that wait for messages of a queue, or of any if it is below 0.
@@ -81,7 +82,9 @@ class PopService final : private storage::CommitObserver {
   void stop();
 
  private:
+  void take_turn(HeldPop pop);
   void execute(HeldPop pop);
+  bool has_room_for(std::size_t bytes) const;
   // Adds a step for each queue of the batch.
   std::vector<state::PopStep> begin_takes(std::vector<state::PopStep> steps, const PopBatch& batch);
   void note_progress(std::vector<state::PopStep> gone, PopBatch batch,
@@ -111,7 +114,9 @@ class PopService final : private storage::CommitObserver {
   HeldPops held_;
   room::Pool stalled_;
   Woken<HeldPop> woken_;
-  std::vector<HeldPop> soon_;  // to look again
+  Backlog<HeldPop> backlog_;
+  std::size_t uncommitted_bytes_ = 0;  // of answers that wait for their steps
+  std::vector<HeldPop> soon_;          // to look again
   std::unique_ptr<runtime::Timer> soon_timer_, timeout_timer_;
   Lifetime lifetime_;
 };

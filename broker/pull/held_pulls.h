@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/string_hash.h"
+#include "broker/core/backlog.h"
 #include "broker/pull/message_filter.h"
 #include "broker/pull/pull_request.h"
 #include "broker/pull/queue_reader.h"
@@ -29,8 +30,6 @@ struct PullAnswer {
   bool was_held = false;
 };
 using OnPulled = std::move_only_function<void(const PullAnswer&)>;
-// Whether the client has yet to read much of its earlier answers. Empty: never.
-using Congested = std::function<bool()>;
 
 struct HeldPull {
   PullRequest request;

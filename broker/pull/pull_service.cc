@@ -104,15 +104,13 @@ void PullService::commit_offset(const PullRequest& request) {
 
 void PullService::fetch(HeldPull pull, const PullResult::Missing& missing) {
   if (!may_stall(pull)) return;
-  context_.storage.log().fetch(missing.position, missing.size,
-                               [this, pull = std::move(pull)]() mutable {
-                                 // At once if possible, because what was fetched may soon leave the
-                                 // cache.
-                                 if (!pull.is_congested())
-                                   return execute(std::move(pull), Pass::kWoken);
-                                 pull.stall = nullptr;
-                                 backlog_.add(std::move(pull));
-                               });
+  auto fetched = [this, pull = std::move(pull)]() mutable {
+    // At once if possible, because what was fetched may soon leave the cache.
+    if (!pull.is_congested()) return execute(std::move(pull), Pass::kWoken);
+    pull.stall = nullptr;
+    backlog_.add(std::move(pull));
+  };
+  context_.storage.log().fetch(missing.position, missing.size, std::move(fetched));
 }
 
 void PullService::execute(HeldPull pull, Pass pass) {

@@ -7,9 +7,9 @@
 #include <expected>
 #include <memory>
 
+#include "broker/core/backlog.h"
 #include "broker/core/context.h"
 #include "broker/core/woken.h"
-#include "broker/pull/backlog_pulls.h"
 #include "broker/pull/held_pulls.h"
 #include "broker/pull/pull_rules.h"
 #include "broker/pull/queue_reader.h"
@@ -58,7 +58,7 @@ class PullService final : private storage::CommitObserver {
   HeldPulls held_;
   room::Pool stalled_;
   Woken<HeldPull> woken_;
-  BacklogPulls backlog_;
+  Backlog<HeldPull> backlog_;
   // Their answers are large, and clients have not taken enough of the earlier ones.
   std::deque<HeldPull> crowded_;
   std::unique_ptr<runtime::Timer> crowded_timer_;

@@ -16,6 +16,7 @@
 #include "broker/lite/lites.h"
 #include "broker/pop/pop_service.h"
 #include "broker/remoting/answers.h"
+#include "broker/remoting/congestion.h"
 #include "broker/remoting/pop_limits.h"
 #include "broker/remoting/remoting_session.h"
 
@@ -91,7 +92,8 @@ void on_lite_pop(BrokerContext& context, Exchange& exchange,
       .in_order = true,
       .attempt = std::string(header.attempt),
       .session = exchange.connection().id(),
-      .lite_consumer = std::string(has_all_lites(*group) ? kEveryLite : header.client_id)};
+      .lite_consumer = std::string(has_all_lites(*group) ? kEveryLite : header.client_id),
+      .congested = congestion_of(context, exchange)};
   const auto popped = [&context, late = exchange.late(), invisible_ms = header.invisible_ms,
                        began_us = context.clock.steady_us()](const PopAnswer& answer) {
     context.stats.rpc.record(

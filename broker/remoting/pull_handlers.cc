@@ -7,6 +7,7 @@
 #include "broker/core/stats.h"
 #include "broker/pull/pull_service.h"
 #include "broker/remoting/answers.h"
+#include "broker/remoting/congestion.h"
 #include "protocol/request_headers.h"
 
 namespace gantry::broker {
@@ -17,8 +18,6 @@ using protocol::ResponseCode;
 
 // Clients above this version know GO_AWAY.
 constexpr std::int32_t kVersionBeforeGoAway = 475;
-// This much output keeps a socket busy until the next answer is there.
-constexpr std::size_t kCongestedBytes = 128U << 10;
 
 PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
@@ -76,11 +75,8 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
     }
     write_pull(late, answer);
   };
-  const auto congested = [&context, id = exchange.connection().id()] {
-    const net::Connection* const connection = context.connections.find(id);
-    return connection != nullptr && connection->output_pending() > kCongestedBytes;
-  };
-  const auto accepted = context.pulls->pull(pull_request(header, exchange), pulled, congested);
+  const auto accepted =
+      context.pulls->pull(pull_request(header, exchange), pulled, congestion_of(context, exchange));
   if (accepted) return;
   const PullRefusal& refusal = accepted.error();
   protocol::Command response = response_of(refusal);

@@ -10,6 +10,7 @@ from harness.group import Group
 from harness.limited import FILES, Innocent, Little, assert_within_memory, little, produce_and_consume
 from harness.runner import test
 from harness.wait import until
+from request_limit_tests import pop
 from stranger_tests import greet
 from wire import remoting
 
@@ -276,3 +277,25 @@ def backlog_filters(context):
                 client.request(11, {**pull_ext("Behind", 0, 0), "subscription": subscription})
         assert pull(other, "Behind", 0, 0).code == 0
         assert_within_memory(broker)
+
+
+@test("limits.a-consumer-that-reads-nothing-leaves-the-messages-to-its-group")
+def deaf_popper(context):
+    pops, each = 100, 32
+    broker = context.broker()
+    broker.start()
+    broker.create_topic("Behind", 1)
+    with broker.connect() as other, broker.connect() as deaf:
+        for _ in range(pops * each):
+            assert other.call(310, send_ext("Behind", 0), bytes(4000)).code == 0
+        marker = {"consumerGroup": "marker", "topic": "Behind", "queueId": "0"}
+        assert other.call(11, {**pull_ext("Behind", 0, 0), **marker}).code == 0
+        waiting = []
+        for number in map(str, range(1, pops + 1)):
+            waiting.append(deaf.request(200050, {**pop("shared", "Behind"), "pollTime": "600000"}))
+            deaf.request(15, {**marker, "commitOffset": number})
+            until(f"the commit behind pop {number}", lambda wanted=number: other.call(14, marker).ext.get("offset") == wanted)
+        answers = [other.call(200050, {**pop("shared", "Behind"), "pollTime": "5000"}) for _ in range(pops // 2)]
+        answers += [deaf.answer_to(opaque) for opaque in waiting[:pops // 2]]
+        offsets = [record["queueOffset"] for answer in answers for record in remoting.decode_records(answer.body)]
+        assert sorted(offsets) == list(range(pops * each))

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // In which order the pulls of consumers that are far behind run, and what runs between them.
-#include "broker/pull/backlog_pulls.h"
+#include "broker/core/backlog.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 #include <string>
 
+#include "broker/pull/held_pulls.h"
 #include "sim/sim_loop.h"
 #include "sim/world.h"
 
@@ -14,7 +15,7 @@ namespace gantry::broker {
 namespace {
 
 // A session is a letter. Each pull takes as long as the shortest slice.
-class BacklogPullsTest : public ::testing::Test, private Clock {
+class BacklogTest : public ::testing::Test, private Clock {
  protected:
   std::int64_t wall_ms() const override { return 0; }
   std::int64_t steady_us() const override { return worked_us_; }
@@ -47,26 +48,26 @@ class BacklogPullsTest : public ::testing::Test, private Clock {
   std::set<char> congested_;
   sim::World world_{1};
   sim::SimLoop loop_{world_, [](const std::string& why) { ADD_FAILURE() << why; }};
-  BacklogPulls backlog_{loop_, *this, [this](const HeldPull& pull) {
-                          ran_ += static_cast<char>(pull.request.session);
-                          last_ = pull.request.offset;
-                          worked_us_ += BacklogPulls::kSliceUsMin;
-                        }};
+  Backlog<HeldPull> backlog_{loop_, *this, [this](const HeldPull& pull) {
+                               ran_ += static_cast<char>(pull.request.session);
+                               last_ = pull.request.offset;
+                               worked_us_ += Backlog<HeldPull>::kSliceUsMin;
+                             }};
 };
 
-TEST_F(BacklogPullsTest, SessionsTakeTurnsAndOthersRunInBetween) {
+TEST_F(BacklogTest, SessionsTakeTurnsAndOthersRunInBetween) {
   add("aaab");
   other_work(3, 1);
   EXPECT_EQ(run(), "a.b.a.a");
 }
 
-TEST_F(BacklogPullsTest, TheyGetHalfOfABusyShard) {
-  other_work(3, 3 * BacklogPulls::kSliceUsMin);
+TEST_F(BacklogTest, TheyGetHalfOfABusyShard) {
+  other_work(3, 3 * Backlog<HeldPull>::kSliceUsMin);
   add("aaaaaaaaa");
   EXPECT_EQ(run(), ".aaa.aaa.aaa");
 }
 
-TEST_F(BacklogPullsTest, ASessionWaitsUntilItHasReadItsAnswers) {
+TEST_F(BacklogTest, ASessionWaitsUntilItHasReadItsAnswers) {
   congested_ = {'a'};
   add("aabb");
   EXPECT_EQ(run(), "bb");
@@ -74,13 +75,13 @@ TEST_F(BacklogPullsTest, ASessionWaitsUntilItHasReadItsAnswers) {
   EXPECT_EQ(run(), "aa");
 }
 
-TEST_F(BacklogPullsTest, TheOldestMakeRoom) {
-  add(std::string(BacklogPulls::kPerSessionMax + 2, 'a') + "b");
+TEST_F(BacklogTest, TheOldestMakeRoom) {
+  add(std::string(Backlog<HeldPull>::kPerSessionMax + 2, 'a') + "b");
   EXPECT_EQ(ran_, "aa");
   EXPECT_EQ(last_, QueueOffset(1));
 }
 
-TEST_F(BacklogPullsTest, PullsEndWithTheirSession) {
+TEST_F(BacklogTest, PullsEndWithTheirSession) {
   add("aab");
   backlog_.drop_session('a');
   EXPECT_EQ(run(), "b");
