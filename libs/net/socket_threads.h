@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Threads that read and write sockets for a shard, and decode the remoting commands that arrive.
 // The connections stay on the shard. What the threads and the shard tell each other goes in
-// batches, with at most one wake-up per turn and thread.
+// batches, with one wake-up for each.
 #pragma once
 
 #include <cstddef>

@@ -18,6 +18,8 @@ namespace {
 constexpr std::size_t kReadBytesMax = 64U << 10;  // at a time from one socket
 // For commands. A frame that arrives whole is copied once less.
 constexpr std::size_t kScratchBytes = 256U << 10;
+// So much goes to the shard at once, which works on it while the next sockets are read.
+constexpr std::size_t kFullNewsBytes = 128U << 10;
 constexpr std::size_t kUntakenBytesMax = 4U << 20;
 
 // Packs what one read has decoded, and describes it in the answer.
@@ -237,6 +239,9 @@ void SocketWorker::answer(SocketNews::Answer answer, std::size_t grown) {
   news_->weight += answer.size + grown;
   untaken_ += answer.size + grown;
   news_->answers.push_back(std::move(answer));
+  if (news_->bytes.size() < kFullNewsBytes) return;
+  thread_.unschedule(*this);
+  on_turn_end();
 }
 
 void SocketWorker::on_turn_end() { tell_(std::exchange(news_, spare_.take())); }

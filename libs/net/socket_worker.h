@@ -23,7 +23,7 @@ namespace gantry::net {
 
 class SocketWorker final : private runtime::TurnHook {
  public:
-  // Called at the end of a turn that has news.
+  // Called at the end of a turn that has news, or earlier if there is much.
   using Tell = std::function<void(std::unique_ptr<SocketNews>)>;
 
   SocketWorker(runtime::Shard& thread, SpareBatches<SocketNews>& spare, Tell tell);
