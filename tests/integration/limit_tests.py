@@ -263,6 +263,23 @@ def backlog(context):
         assert other.call(14, queue).ext["offset"] == "2", "a pull that had waited has moved the offset back"
 
 
+@test("limits.a-late-pull-does-not-undo-a-reset")
+def pull_after_reset(context):
+    broker = context.broker()
+    broker.start()
+    broker.create_topic("Behind", 1)
+    with broker.connect() as c:
+        for _ in range(4):
+            assert c.call(310, send_ext("Behind", 0), b"again").code == 0
+        queue = {"consumerGroup": "slow", "topic": "Behind", "queueId": "0"}
+        committing = {**pull_ext("Behind", 0, 3), **queue, "sysFlag": "5", "commitOffset": "3"}
+        assert c.call(11, committing).code == 0
+        assert c.call(14, queue).ext["offset"] == "3"
+        assert c.call(222, {"topic": "Behind", "group": "slow", "queueId": "-1", "timestamp": "0", "isForce": "true"}).code == 0
+        assert c.call(11, committing).remark == "OFFSET_RESET"
+        assert c.call(14, queue).ext["offset"] == "0"
+
+
 @test("limits.pulls-of-a-backlog-with-large-filters")
 def backlog_filters(context):
     broker = context.broker(inside=little(context))

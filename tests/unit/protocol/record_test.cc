@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "base/bytes.h"
+#include "base/crc32.h"
 #include "protocol/batch.h"
 #include "protocol/message_id.h"
 #include "protocol/properties.h"
@@ -51,6 +54,18 @@ TEST(Record, LayoutIsRocketMqs) {
   EXPECT_EQ(load_be<std::int64_t>(bytes.data() + kPhysicalOffsetAt), 162);
   EXPECT_EQ(load_be<std::int32_t>(bytes.data() + 84), 5);
   EXPECT_EQ(bytes.substr(88, 5), "hello");
+}
+
+TEST(Record, TheChecksumIsTenDecimalDigitsWithTheLeastSignificantFirst) {
+  RecordFields fields = sample();
+  for (fields.flag = 0; fields.flag < 1000; ++fields.flag) {
+    const std::string bytes = encoded(fields);
+    const std::size_t covered = bytes.size() - 20;
+    std::string digits = std::to_string(crc32(bytes.substr(0, covered)) & 0x7FFFFFFFU);
+    std::ranges::reverse(digits);
+    digits.resize(10, '0');
+    ASSERT_EQ(bytes.substr(covered), "__CRC32#\x01" + digits + "\x02");
+  }
 }
 
 TEST(Record, DecodesWhatItEncodes) {
