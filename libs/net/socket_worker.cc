@@ -95,6 +95,12 @@ void SocketWorker::take(StreamId id, const Tcp& protocol, int descriptor, const 
 
 void SocketWorker::follow(const SocketOrders& batch) {
   untaken_ -= batch.taken;
+  // These go first, or the sockets that were just served would take all the room again.
+  while (!crowded_.empty() && untaken_ < kUntakenBytesMax) {
+    const SocketPtr next = std::move(crowded_.front());
+    crowded_.pop_front();
+    read(next);
+  }
   std::string_view bytes = batch.bytes;
   for (auto order = batch.orders.begin(); order != batch.orders.end(); ++order) {
     if (order->kind == SocketOrders::Kind::kWrite) {
@@ -108,11 +114,6 @@ void SocketWorker::follow(const SocketOrders& batch) {
     const auto found = sockets_.find(order->stream);  // missing if it could not be taken
     if (found != sockets_.end()) follow(SocketPtr(found->second), order->kind);
     pieces_.clear();
-  }
-  while (!crowded_.empty() && untaken_ < kUntakenBytesMax) {
-    const SocketPtr next = std::move(crowded_.front());
-    crowded_.pop_front();
-    read(next);
   }
 }
 

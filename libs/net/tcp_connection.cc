@@ -144,6 +144,7 @@ void TcpConnection::arm_read() {
 void TcpConnection::handle_commands(void (CommandInput::*from)(CommandSink&, ReadScratch)) {
   if (!reading()) return;
   const auto keep = set_->shared_from_this();
+  input_moved_ = Time::clock::now();  // a handler may make the budget look for stuck connections
   turn_end_ = keep->turn_time().begin();
   turn_output_ =
       output_pending() + (write_waiting_ ? kAnswerBytesPerTurnIfFull : kAnswerBytesPerTurn);
