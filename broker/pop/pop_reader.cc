@@ -123,6 +123,13 @@ std::vector<PopReader::Source> PopReader::sources_of(const PopRequest& request) 
   return sources;
 }
 
+void PopReader::put_back(const PopRequest& request, const PopBatch& batch) {
+  if (request.lite_consumer.empty()) return;
+  for (const PoppedQueue& queue : batch.queues) {
+    context_.lites->news.put_back(consumer_of(request), queue.of.topic);
+  }
+}
+
 PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilter& filter,
                                    PopBatch& batch) {
   Pass pass{.request = request,

@@ -34,6 +34,8 @@ class PopReader {
   };
   // Queues without messages are in the batch, too, if the group has got further in them.
   Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
+  // The batch is not handed out, so the next read has to find its messages again.
+  void put_back(const PopRequest& request, const PopBatch& batch);
 
  private:
   struct Source {

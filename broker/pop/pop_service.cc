@@ -139,6 +139,7 @@ void PopService::execute(HeldPop pop) {
   }
   // Consumers have not taken enough of their earlier answers.
   if (batch.records.size() > kSmallAnswerBytes && !has_room_for(batch.records.size())) {
+    reader_.put_back(pop.request, batch);
     return hold(std::move(pop), true);
   }
   if (batch.messages > 0) {

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The tables that clients can fill, each up to its share of the memory: "What stays" in docs/operations/limits.md."""
+import contextlib
 import itertools
 import json
+import struct
 from collections import Counter
 
 from harness.broker import create_topic, pull_ext, send_ext
@@ -371,6 +373,24 @@ def lites(context):
         until_refused(c, "subscriptions", 2018, most - few, lambda n: subscribe({n // 1000: range(few + n, few + n + 1000)}), each=1000)
     print(f"    {peak_bytes(broker) >> 20} MiB at the peak", flush=True)
     assert_within_memory(broker)
+
+
+@test("limits.a-message-of-a-lite-topic-waits-for-room")
+def lite_without_room(context):
+    broker = context.broker("mappedFileSizeCommitLog=16777216", inside=little(context))
+    broker.start()
+    frame, body = 1 << 20, bytes(4_000_000)
+    unfinished = struct.pack(">II", frame - 4, 8) + bytes(frame - 9)
+    with broker.connect() as c, contextlib.ExitStack() as others:
+        make_chats(c)
+        serve_all(c, subscribe({0: [0]}))
+        assert c.call(310, send_ext("Chats", 0, "__LITE_TOPIC\x01chat0000000\x02"), body).code == 0
+        # They take nearly all memory of connections, until the broker closes them for not moving.
+        for _ in range(MEMORY // 4 // frame - 1):
+            others.enter_context(broker.connect()).send_bytes(unfinished)
+            c.call(9999)
+        answer = c.call(200070, {**pop("agents", "Chats"), "clientId": "client0", "maxMsgNum": "32", "pollTime": "5000"})
+    assert answer.code == 0 and body in answer.body, (answer.code, answer.remark)
 
 
 @test("limits.the-lag-of-many-lite-topics")
