@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/lifetime.h"
@@ -36,11 +37,13 @@ class Backlog {
   static constexpr std::size_t kPerSessionMax = 256;
   static constexpr std::size_t kBytesMax = 2U << 20;
 
-  Backlog(runtime::Loop& loop, const Clock& clock, std::function<void(Held)> run)
-      : loop_(loop), clock_(clock), run_(std::move(run)) {}
+  Backlog(runtime::Loop& loop, const Clock& clock, std::function<bool(const Held&)> must_wait,
+          std::function<void(Held)> run)
+      : loop_(loop), clock_(clock), must_wait_(std::move(must_wait)), run_(std::move(run)) {}
 
   // If there is no room, the session's oldest request runs at once, which may be this one.
   void add(Held held);
+  void take_all(std::vector<Held>& out);
   void drop_session(SessionId session) { lines_.erase(session); }
   bool has(SessionId session) const { return lines_.contains(session); }
 
@@ -66,6 +69,7 @@ class Backlog {
 
   runtime::Loop& loop_;
   const Clock& clock_;
+  const std::function<bool(const Held&)> must_wait_;
   const std::function<void(Held)> run_;
   room::Pool pool_{kBytesMax};
   std::map<SessionId, Line> lines_;
@@ -89,6 +93,14 @@ void Backlog<Held>::add(Held held) {
   line.waiting.push_back({std::move(held), std::move(claim)});
   give_turn(session, line);
   post_slice();
+}
+
+template <class Held>
+void Backlog<Held>::take_all(std::vector<Held>& out) {
+  for (auto& [session, line] : std::exchange(lines_, {})) {
+    for (Waiting& waiting : line.waiting) out.push_back(std::move(waiting.held));
+  }
+  turns_.clear();
 }
 
 template <class Held>
@@ -123,7 +135,7 @@ void Backlog<Held>::run_one(SessionId session) {
   if (found == lines_.end()) return;
   Line& line = found->second;
   line.has_turn = false;
-  if (line.waiting.front().held.is_congested()) {
+  if (must_wait_(line.waiting.front().held)) {
     if (congested_timer_) return;
     congested_timer_ = loop_.after(kCongestedPeriod, [this] { look_at_congested(); });
     return;

@@ -22,6 +22,7 @@ constexpr std::chrono::milliseconds kTimeoutSweepPeriod{100};
 constexpr std::chrono::milliseconds kSoon{1};
 constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
+constexpr std::size_t kUncommittedBytesPerSession = 4U << 20;
 // A client that has given up must not get messages: nobody else would, for a while.
 constexpr std::int64_t kLookOnMs = 1000;
 constexpr std::int64_t kFetchOnMs = 10'000;  // as long as clients wait beyond their poll time
@@ -59,7 +60,9 @@ PopService::PopService(BrokerContext& context, Scheduler& scheduler)
                pop.arrived_us = context_.clock.steady_us();
                execute(std::move(pop));
              }),
-      backlog_(context.loop, context.clock, [this](HeldPop pop) { take_turn(std::move(pop)); }) {
+      backlog_(
+          context.loop, context.clock, [this](const HeldPop& pop) { return must_wait(pop); },
+          [this](HeldPop pop) { take_turn(std::move(pop)); }) {
   context_.storage.add_observer(*this);
   timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
 }
@@ -86,7 +89,7 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
               .done = std::move(done),
               .deadline_ms = deadline_ms,
               .arrived_us = now_us};
-  if (uncommitted_bytes_ > kSmallAnswerBytes || backlog_.has(pop.request.session) ||
+  if (uncommitted_.bytes() > kSmallAnswerBytes || backlog_.has(pop.request.session) ||
       pop.is_congested()) {
     backlog_.add(std::move(pop));
   } else {
@@ -100,17 +103,27 @@ void PopService::on_session_ended(SessionId session) {
   backlog_.drop_session(session);
 }
 
+bool PopService::is_overdue(const HeldPop& pop) const {
+  return context_.clock.steady_us() / 1000 >= pop.deadline_ms + kLookOnMs;
+}
+
+bool PopService::must_wait(const HeldPop& pop) const {
+  const bool has_enough = uncommitted_.bytes_of(pop.request.session) > kUncommittedBytesPerSession;
+  return (has_enough || pop.is_congested()) && !is_overdue(pop);
+}
+
 void PopService::take_turn(HeldPop pop) {
   if (pop.is_cancelled()) return;
-  if (context_.clock.steady_us() / 1000 > pop.deadline_ms + kLookOnMs) {
-    return answer(pop, ResponseCode::kPollingTimeout);
-  }
+  if (is_overdue(pop)) return answer(pop, ResponseCode::kPollingTimeout);
   execute(std::move(pop));
 }
 
-// Answers that wait for their commit will need the buffers of connections too.
+// Answers that wait for their commit will need the buffers of connections too. They get a quarter,
+// so that a slow disk does not make the broker close connections.
 bool PopService::has_room_for(std::size_t bytes) const {
-  return context_.buffers == nullptr || context_.buffers->make_room(uncommitted_bytes_ + bytes);
+  if (context_.buffers == nullptr) return true;
+  return uncommitted_.bytes() < context_.buffers->bytes_max() / 4 &&
+         context_.buffers->make_room(uncommitted_.bytes() + bytes);
 }
 
 void PopService::execute(HeldPop pop) {
@@ -143,7 +156,7 @@ void PopService::execute(HeldPop pop) {
     return hold(std::move(pop), true);
   }
   if (batch.messages > 0) {
-    uncommitted_bytes_ += batch.records.size();
+    uncommitted_.add(pop.request.session, batch.records.size());
     std::vector<state::PopStep> steps = begin_takes(std::move(found.gone), batch);
     return log_.add(std::move(steps),
                     lifetime_.guard([this, pop = std::move(pop), batch = std::move(batch)](
@@ -188,7 +201,7 @@ void PopService::fetch(HeldPop pop, const PullResult::Missing& missing) {
 
 void PopService::hold(HeldPop pop, bool more) {
   const std::int64_t now_ms = context_.clock.steady_us() / 1000;
-  if (more && now_ms < pop.deadline_ms + kLookOnMs) {
+  if (more && !is_overdue(pop)) {
     if (!may_stall(pop)) return;
     soon_.push_back(std::move(pop));
     if (!soon_timer_) soon_timer_ = context_.loop.after(kSoon, [this] { run_soon(); });
@@ -232,7 +245,7 @@ void PopService::land(const PopBatch& batch) {
 }
 
 void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied) {
-  uncommitted_bytes_ -= batch.records.size();
+  uncommitted_.remove(pop.request.session, batch.records.size());
   bool whole = true;
   for (const PoppedQueue& queue : batch.queues) {
     whole = queues_.landed(queue.of, queue.take, batch.term) && whole;
@@ -419,6 +432,7 @@ void PopService::sweep_timeouts() {
 void PopService::stop() {
   std::vector<HeldPop> waiting = std::exchange(soon_, {});
   held_.take_all(waiting);
+  backlog_.take_all(waiting);
   for (HeldPop& pop : waiting) answer(pop, ResponseCode::kPollingTimeout);
 }
 

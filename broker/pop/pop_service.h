@@ -24,6 +24,7 @@
 #include "broker/pop/pop_queues.h"
 #include "broker/pop/pop_reader.h"
 #include "broker/pop/pop_request.h"
+#include "broker/pop/uncommitted_answers.h"
 
 namespace gantry::broker {
 
@@ -82,6 +83,8 @@ class PopService final : private storage::CommitObserver {
   void stop();
 
  private:
+  bool is_overdue(const HeldPop& pop) const;
+  bool must_wait(const HeldPop& pop) const;
   void take_turn(HeldPop pop);
   void execute(HeldPop pop);
   bool has_room_for(std::size_t bytes) const;
@@ -115,8 +118,8 @@ class PopService final : private storage::CommitObserver {
   room::Pool stalled_;
   Woken<HeldPop> woken_;
   Backlog<HeldPop> backlog_;
-  std::size_t uncommitted_bytes_ = 0;  // of answers that wait for their steps
-  std::vector<HeldPop> soon_;          // to look again
+  UncommittedAnswers uncommitted_;
+  std::vector<HeldPop> soon_;  // to look again
   std::unique_ptr<runtime::Timer> soon_timer_, timeout_timer_;
   Lifetime lifetime_;
 };

@@ -50,7 +50,7 @@ PullService::PullService(BrokerContext& context)
                pull.arrived_us = context_.clock.steady_us();
                execute(std::move(pull), Pass::kWoken);
              }),
-      backlog_(context.loop, context.clock,
+      backlog_(context.loop, context.clock, &HeldPull::is_congested,
                [this](HeldPull pull) { execute(std::move(pull), Pass::kFirst); }) {
   context_.storage.add_observer(*this);
   timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });

@@ -9,12 +9,16 @@
 
 namespace gantry::broker {
 
-inline Congested congestion_of(BrokerContext& context, const Exchange& exchange) {
+// This much output keeps a socket busy until the next answer is there.
+inline constexpr std::size_t kOutputForPulls = 128U << 10;
+// Pops expire, so the pulls of the same connection must not keep them waiting.
+inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;
+
+template <std::size_t kOutputMax>
+Congested congestion_of(BrokerContext& context, const Exchange& exchange) {
   return [&context, id = exchange.connection().id()] {
-    // This much output keeps a socket busy until the next answer is there.
-    constexpr std::size_t kCongestedBytes = 128U << 10;
     const net::Connection* const connection = context.connections.find(id);
-    return connection != nullptr && connection->output_pending() > kCongestedBytes;
+    return connection != nullptr && connection->output_pending() > kOutputMax;
   };
 }
 

@@ -93,7 +93,7 @@ void on_lite_pop(BrokerContext& context, Exchange& exchange,
       .attempt = std::string(header.attempt),
       .session = exchange.connection().id(),
       .lite_consumer = std::string(has_all_lites(*group) ? kEveryLite : header.client_id),
-      .congested = congestion_of(context, exchange)};
+      .congested = congestion_of<kOutputForPops>(context, exchange)};
   const auto popped = [&context, late = exchange.late(), invisible_ms = header.invisible_ms,
                        began_us = context.clock.steady_us()](const PopAnswer& answer) {
     context.stats.rpc.record(

@@ -130,7 +130,7 @@ void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeade
   request.messages_max = static_cast<std::uint32_t>(header.messages_max);
   request.invisible_ms = std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs);
   request.begins_at_end = header.init_mode == 1;
-  request.congested = congestion_of(context, exchange);
+  request.congested = congestion_of<kOutputForPops>(context, exchange);
   const auto popped = [&context, late = exchange.late(), code = exchange.request().code,
                        asked = Asked{header.invisible_ms, wanted.in_order},
                        began_us = context.clock.steady_us()](const PopAnswer& answer) {

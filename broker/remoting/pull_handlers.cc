@@ -75,8 +75,8 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
     }
     write_pull(late, answer);
   };
-  const auto accepted =
-      context.pulls->pull(pull_request(header, exchange), pulled, congestion_of(context, exchange));
+  const auto accepted = context.pulls->pull(pull_request(header, exchange), pulled,
+                                            congestion_of<kOutputForPulls>(context, exchange));
   if (accepted) return;
   const PullRefusal& refusal = accepted.error();
   protocol::Command response = response_of(refusal);

@@ -48,7 +48,7 @@ class BacklogTest : public ::testing::Test, private Clock {
   std::set<char> congested_;
   sim::World world_{1};
   sim::SimLoop loop_{world_, [](const std::string& why) { ADD_FAILURE() << why; }};
-  Backlog<HeldPull> backlog_{loop_, *this, [this](const HeldPull& pull) {
+  Backlog<HeldPull> backlog_{loop_, *this, &HeldPull::is_congested, [this](const HeldPull& pull) {
                                ran_ += static_cast<char>(pull.request.session);
                                last_ = pull.request.offset;
                                worked_us_ += Backlog<HeldPull>::kSliceUsMin;
@@ -79,6 +79,15 @@ TEST_F(BacklogTest, TheOldestMakeRoom) {
   add(std::string(Backlog<HeldPull>::kPerSessionMax + 2, 'a') + "b");
   EXPECT_EQ(ran_, "aa");
   EXPECT_EQ(last_, QueueOffset(1));
+}
+
+TEST_F(BacklogTest, ThoseThatWereTakenOutDoNotRun) {
+  add("aab");
+  std::vector<HeldPull> taken;
+  backlog_.take_all(taken);
+  EXPECT_EQ(taken.size(), 3U);
+  add("b");
+  EXPECT_EQ(run(), "b");
 }
 
 TEST_F(BacklogTest, PullsEndWithTheirSession) {
