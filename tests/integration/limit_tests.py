@@ -221,6 +221,7 @@ def unread_answers(context):
         assert c.call(310, send_ext("Large", 0), bytes(4_000_000)).code == 0
     load = Load(broker, "Memory")
     request = remoting.encode_json(11, pull_ext("Large", 0, 0))
+    reader = broker.connect()  # now, because the others will use up the broker's files
     deaf = []
     with Innocent(produce_and_consume(broker)):
         for _ in range(1150):
@@ -234,8 +235,8 @@ def unread_answers(context):
         load.drain()
     assert len(load.acked) >= 2000, f"{len(load.acked)} acknowledged, refused: {load.refused}"
     # Who reads gets a large message, too.
-    with broker.connect() as c:
-        assert len(pull(c, "Large", 0, 0).body) > 4_000_000
+    with reader:
+        assert len(pull(reader, "Large", 0, 0).body) > 4_000_000
     assert_within_memory(broker)
     for s in deaf:
         s.close()
