@@ -21,6 +21,16 @@ void HeldPops::hold(HeldPop pop) {
   consumers.push_back(std::move(pop));
 }
 
+bool HeldPops::is_unwanted(const HeldPop& pop) const {
+  return ended_.contains(pop.request.session) || pop.is_cancelled();
+}
+
+HeldPops::Consumers::iterator HeldPops::drop(Consumers& from, Consumers::iterator at) {
+  bytes_ -= at->memory();
+  --size_;
+  return from.erase(at);
+}
+
 HeldPops::Consumers::iterator HeldPops::take(Consumers& from, Consumers::iterator at,
                                              std::vector<HeldPop>& out) {
   bytes_ -= at->memory();
@@ -33,12 +43,12 @@ template <class Pred>
 void HeldPops::take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out) {
   bool taken = false;
   for (auto it = consumers.begin(); it != consumers.end();) {
-    if (!taken && it->is_cancelled()) {
-      std::vector<HeldPop> dropped;
-      it = take(consumers, it, dropped);
+    const bool is_candidate = !taken || it->request.only_asks;
+    if (is_candidate && is_unwanted(*it)) {
+      it = drop(consumers, it);
       continue;
     }
-    if ((taken && !it->request.only_asks) || !pred(*it)) {
+    if (!is_candidate || !pred(*it)) {
       ++it;
       continue;
     }
@@ -52,12 +62,17 @@ void HeldPops::take_if(Pred&& pred, std::vector<HeldPop>& out) {
   for (auto topic = topics_.begin(); topic != topics_.end();) {
     for (auto& [group, consumers] : topic->second) {
       for (auto it = consumers.begin(); it != consumers.end();) {
-        it = pred(*it) ? take(consumers, it, out) : std::next(it);
+        if (is_unwanted(*it)) {
+          it = drop(consumers, it);
+        } else {
+          it = pred(*it) ? take(consumers, it, out) : std::next(it);
+        }
       }
     }
     std::erase_if(topic->second, [](const auto& group) { return group.second.empty(); });
     topic = topic->second.empty() ? topics_.erase(topic) : std::next(topic);
   }
+  ended_.clear();
 }
 
 void HeldPops::take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
@@ -96,8 +111,6 @@ void HeldPops::take_one_for_retry(std::string_view retry_topic, std::vector<Held
 }
 
 void HeldPops::take_expired(std::int64_t now_ms, std::vector<HeldPop>& out) {
-  std::vector<HeldPop> dropped;
-  take_if([](const HeldPop& pop) { return pop.is_cancelled(); }, dropped);
   take_if([&](const HeldPop& pop) { return pop.deadline_ms <= now_ms; }, out);
 }
 
@@ -106,8 +119,7 @@ void HeldPops::take_all(std::vector<HeldPop>& out) {
 }
 
 void HeldPops::drop_session(SessionId session) {
-  std::vector<HeldPop> dropped;
-  take_if([&](const HeldPop& pop) { return pop.request.session == session; }, dropped);
+  if (size_ > 0) ended_.insert(session);
 }
 
 std::size_t HeldPops::count(std::string_view group, std::string_view topic,
@@ -116,8 +128,9 @@ std::size_t HeldPops::count(std::string_view group, std::string_view topic,
   if (of_topic == topics_.end()) return 0;
   const auto of_group = of_topic->second.find(group);
   if (of_group == of_topic->second.end()) return 0;
-  return static_cast<std::size_t>(std::ranges::count_if(
-      of_group->second, [&](const HeldPop& pop) { return wants(pop, queue_id); }));
+  return static_cast<std::size_t>(std::ranges::count_if(of_group->second, [&](const HeldPop& pop) {
+    return wants(pop, queue_id) && !is_unwanted(pop);
+  }));
 }
 
 }  // namespace gantry::broker

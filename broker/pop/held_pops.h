@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <unordered_set>
 #include <vector>
 
 #include "base/string_hash.h"
@@ -64,6 +65,8 @@ class HeldPops {
   // Takes out those whose time is up.
   void take_expired(std::int64_t now_ms, std::vector<HeldPop>& out);
   void take_all(std::vector<HeldPop>& out);
+  // Its pops are never taken out. Finding them needs a walk over all, so they count in size()
+  // until take_expired() makes that walk anyway.
   void drop_session(SessionId session);
   std::size_t size() const { return size_; }
   // Those that wait for that queue, or for any if it is below 0.
@@ -72,6 +75,8 @@ class HeldPops {
  private:
   using Consumers = std::list<HeldPop>;  // the first one has waited longest
   using Groups = std::map<std::string, Consumers, std::less<>>;
+  bool is_unwanted(const HeldPop& pop) const;
+  Consumers::iterator drop(Consumers& from, Consumers::iterator at);
   Consumers::iterator take(Consumers& from, Consumers::iterator at, std::vector<HeldPop>& out);
   template <class Pred>
   void take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out);
@@ -82,6 +87,7 @@ class HeldPops {
   room::Ceiling ceiling_{room::Holds::kOfConnections};
   std::size_t bytes_ = 0;
   std::size_t size_ = 0;
+  std::unordered_set<SessionId> ended_;  // since the last walk over all
   StringMap<Groups> topics_;
 };
 

@@ -19,10 +19,11 @@ template <class Pred>
 void HeldPulls::take_from(Queue& queue, Pred&& pred, std::vector<HeldPull>& out) {
   auto kept = queue.pulls.begin();
   for (HeldPull& pull : queue.pulls) {
-    if (pred(pull)) {
+    const bool has_ended = ended_.contains(pull.request.session);
+    if (has_ended || pred(pull)) {
       --size_;
       bytes_ -= pull.memory();
-      out.push_back(std::move(pull));
+      if (!has_ended) out.push_back(std::move(pull));
     } else {
       if (&pull != &*kept) *kept = std::move(pull);
       ++kept;
@@ -41,6 +42,7 @@ void HeldPulls::take_if(Pred&& pred, std::vector<HeldPull>& out) {
     }
     it = any ? std::next(it) : topics_.erase(it);
   }
+  ended_.clear();
 }
 
 void HeldPulls::take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
@@ -83,8 +85,7 @@ void HeldPulls::take_movable(std::vector<HeldPull>& out) {
 }
 
 void HeldPulls::drop_session(SessionId session) {
-  std::vector<HeldPull> dropped;
-  take_if([&](const HeldPull& pull) { return pull.request.session == session; }, dropped);
+  if (size_ > 0) ended_.insert(session);
 }
 
 }  // namespace gantry::broker

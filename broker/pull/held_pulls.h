@@ -9,6 +9,7 @@
 #include <list>
 #include <string>
 #include <string_view>
+#include <unordered_set>
 #include <vector>
 
 #include "base/string_hash.h"
@@ -74,6 +75,8 @@ class HeldPulls {
   void take_all(std::vector<HeldPull>& out);
   // Takes out those whose client can be sent away.
   void take_movable(std::vector<HeldPull>& out);
+  // Its pulls are never taken out. Finding them needs a walk over all, so they count in size()
+  // until take_expired() makes that walk anyway.
   void drop_session(SessionId session);
   std::size_t size() const { return size_; }
 
@@ -94,6 +97,7 @@ class HeldPulls {
   std::size_t bytes_ = 0;
   StringMap<Topic> topics_;
   std::size_t size_ = 0;
+  std::unordered_set<SessionId> ended_;  // since the last walk over all
 };
 
 }  // namespace gantry::broker

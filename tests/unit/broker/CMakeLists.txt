@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-gantry_test(NAME broker_parts_test LABEL unit SRCS assignment_test.cc backlog_test.cc leadership_board_test.cc parts_test.cc
+gantry_test(NAME broker_parts_test LABEL unit SRCS assignment_test.cc backlog_test.cc held_requests_test.cc leadership_board_test.cc parts_test.cc
             scheduler_test.cc stats_test.cc subscription_keeper_test.cc timer_window_test.cc transaction_test.cc DEPS broker_app sim)
 
 gantry_test(NAME request_codes_test LABEL unit SRCS request_codes_test.cc
