@@ -7,6 +7,7 @@ import socket
 import ssl
 import statistics
 import subprocess
+import time
 
 import load
 from authority import Authority, served
@@ -33,14 +34,23 @@ def _old_data(server):
         reader.kill()
 
 
-def _deaf(server):
+def _pull(number):
+    return 11, {"consumerGroup": "deaf", "topic": "Old", "queueId": "0", "maxMsgNums": "32", "sysFlag": "4", "commitOffset": "0",
+                "suspendTimeoutMillis": "0", "subscription": "*", "subVersion": "0", "expressionType": "TAG", "queueOffset": str(32 * number)}
+
+
+def _pop(_):
+    """The messages come back soon, so the group never reaches its limit."""
+    return 200050, {"consumerGroup": "deaf-pop", "topic": "Old", "queueId": "0", "maxMsgNums": "32", "invisibleTime": "200",
+                    "pollTime": "30000", "bornTime": str(int(time.time() * 1000)), "initMode": "0"}
+
+
+def _deaf(server, request):
     """New ones keep coming, because the broker works for them only when they ask."""
-    pull = {"consumerGroup": "deaf", "topic": "Old", "queueId": "0", "maxMsgNums": "32", "sysFlag": "4", "commitOffset": "0",
-            "suspendTimeoutMillis": "0", "subscription": "*", "subVersion": "0", "expressionType": "TAG"}
-    pulls = b"".join(remoting.encode_json(11, {**pull, "queueOffset": str(32 * n)}, b"", opaque=n) for n in range(100))
+    requests = b"".join(remoting.encode_json(*request(n), b"", opaque=n) for n in range(100))
     with contextlib.ExitStack() as clients:
         while True:
-            clients.enter_context(remoting.Connection(server.broker)).send_bytes(pulls)
+            clients.enter_context(remoting.Connection(server.broker)).send_bytes(requests)
             yield 4
 
 
@@ -65,7 +75,8 @@ def _handshakes(server):
 BESIDE = {
     "nobody": contextlib.nullcontext,
     "a group that reads old data from the disk": _old_data,
-    "four new consumers per second that ask for 13 MB each and read nothing": lambda server: BusyClients(_deaf(server)),
+    "four new consumers per second that ask for 13 MB each and read nothing": lambda server: BusyClients(_deaf(server, _pull)),
+    "the same with POP": lambda server: BusyClients(_deaf(server, _pop)),
     "2,000 TLS handshakes at once, every two seconds": lambda server: BusyClients(_handshakes(server)),
 }
 
