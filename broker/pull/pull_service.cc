@@ -175,7 +175,7 @@ bool PullService::may_stall(HeldPull& pull) {
 // that read as fast as they can.
 bool PullService::has_room_for(const PullResult& result) const {
   return result.records.size() <= kSmallAnswerBytes || context_.buffers == nullptr ||
-         context_.buffers->make_room(result.records.size());
+         context_.buffers->make_room(reader_.memory_of(result));
 }
 
 void PullService::serve_crowded() {

@@ -18,6 +18,7 @@ constexpr std::size_t kEntriesPerRead = 64;
 constexpr std::size_t kEntriesAhead = 4;  // the records of a queue lie far apart
 constexpr std::size_t kPrefetchBytes = 256 << 10;
 constexpr std::size_t kSharedBytesMin = 16 << 10;
+constexpr std::size_t kReservedBytesMax = 512 << 10;
 
 }  // namespace
 
@@ -92,13 +93,23 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
   return result;
 }
 
-void QueueReader::share(PullResult& result) {
+bool QueueReader::is_worth_sharing(const PullResult& result) const {
+  return result.records.size() >= kSharedBytesMin && result.records.data() == records_.data();
+}
+
+std::size_t QueueReader::memory_of(const PullResult& result) const {
   const std::size_t size = result.records.size();
-  if (size < kSharedBytesMin || result.records.data() != records_.data()) return;
-  if (records_.capacity() > 2 * size) records_.shrink_to_fit();
+  return is_worth_sharing(result) && records_.capacity() <= 2 * size ? records_.capacity() : size;
+}
+
+void QueueReader::share(PullResult& result) {
+  if (!is_worth_sharing(result)) return;
+  const std::size_t size = result.records.size();
+  if (records_.capacity() > memory_of(result)) records_.shrink_to_fit();
   result.block = std::make_shared<const std::string>(std::exchange(records_, {}));
   result.records = *result.block;
-  records_.reserve(size + size / 8);  // the next answer is probably like this one
+  // The next answer is probably like this one.
+  records_.reserve(std::min(size + size / 8, kReservedBytesMax));
 }
 
 void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,

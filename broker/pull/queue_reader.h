@@ -22,8 +22,11 @@ class QueueReader {
                   std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter);
   // Moves the records of the last read into `result.block`, unless a copy of them costs less.
   void share(PullResult& result);
+  // What a connection will hold for these records. A block is larger than its contents.
+  std::size_t memory_of(const PullResult& result) const;
 
  private:
+  bool is_worth_sharing(const PullResult& result) const;
   struct Limits {
     std::int64_t bytes = 0;
     std::uint32_t count = 0;
