@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kBothLengthsBytes = kFrameLengthBytes + 4;  // of the frame and of its header
 
-// Checks each length as soon as it has arrived. That of the frame has.
+// Checks each length as soon as it has arrived. `bytes` holds at least the frame length.
 std::optional<std::string> wrong_length(std::span<const char> bytes) {
   const std::size_t size = frame_bytes(bytes.data());
   if (size > protocol::kFrameBytesMax) {

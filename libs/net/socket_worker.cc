@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t kReadBytesMax = 64U << 10;  // at a time from one socket
 // For commands. A frame that arrives whole is copied once less.
 constexpr std::size_t kScratchBytes = 256U << 10;
-// So much goes to the shard at once, which works on it while the next sockets are read.
+// A batch of this size leaves at once, so the shard works on it while other sockets are read.
 constexpr std::size_t kFullNewsBytes = 128U << 10;
 constexpr std::size_t kUntakenBytesMax = 4U << 20;
 
@@ -234,7 +234,7 @@ void SocketWorker::tell_room(Socket& socket) {
           .failure = socket.write_failure});
 }
 
-// The bytes of the answer are in the news already. `grown`: by how much the socket's memory has.
+// The bytes of the answer are in the news already. `grown` is the memory that the read added.
 void SocketWorker::answer(SocketNews::Answer answer, std::size_t grown) {
   if (news_->answers.empty()) thread_.schedule(*this);
   news_->weight += answer.size + grown;
