@@ -391,6 +391,7 @@ def lite_without_room(context):
             c.call(9999)
         answer = c.call(200070, {**pop("agents", "Chats"), "clientId": "client0", "maxMsgNum": "32", "pollTime": "5000"})
     assert answer.code == 0 and body in answer.body, (answer.code, answer.remark)
+    until("the log to say that room was short", lambda: "needed too much memory" in broker.log_text())
 
 
 @test("limits.the-lag-of-many-lite-topics")
