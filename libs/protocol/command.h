@@ -51,8 +51,10 @@ struct ExtField {
   std::string_view value;
 };
 
-// A header with more fields than this does not decode: lookups are linear.
+// Lookups are linear, so a header with more fields or a longer key does not decode. Repeated keys
+// and nulls count as fields.
 inline constexpr std::size_t kExtFieldsMax = 512;
+inline constexpr std::size_t kExtKeyBytesMax = 255;
 
 // The extFields of a decoded command, views into the frame. Order as received; a key that comes
 // twice: the last wins. Nulls are dropped, numbers and booleans kept as their text.

@@ -138,8 +138,8 @@ class HeaderParser {
   bool parse_int_slow(std::int32_t& value);
   bool parse_language();
   bool parse_ext_fields();
-  void add_plain_fields(std::size_t& count);
-  bool parse_ext_field(std::size_t& count);
+  void add_plain_fields();
+  bool parse_ext_field();
   bool skip_value(int depth);
   bool skip_container(int depth);
 
@@ -148,6 +148,7 @@ class HeaderParser {
   char* end_;
   SpecialBytes specials_;
   CommandView& out_;
+  std::size_t ext_count_ = 0;  // of all extFields members together
   std::string_view what_;
   const char* error_at_ = nullptr;
 };
@@ -336,10 +337,9 @@ bool HeaderParser::parse_ext_fields() {
     ++p_;
     return true;
   }
-  std::size_t count = 0;
   for (bool more = true; more;) {
-    add_plain_fields(count);
-    if (!parse_ext_field(count)) return false;
+    add_plain_fields();
+    if (!parse_ext_field()) return false;
     if (!next_or_close('}', more)) return false;
   }
   return true;
@@ -347,7 +347,8 @@ bool HeaderParser::parse_ext_fields() {
 
 // Adds fields of the form "key":"value", with plain text and another field behind, as long as they
 // come; most headers have no others but the last one and the properties.
-inline void HeaderParser::add_plain_fields(std::size_t& count) {
+inline void HeaderParser::add_plain_fields() {
+  std::size_t count = ext_count_;
   SpecialBytes specials = specials_;
   char* p = p_;
   for (; count < kExtFieldsMax; ++count) {
@@ -359,29 +360,27 @@ inline void HeaderParser::add_plain_fields(std::size_t& count) {
     const bool plain = key == p && value_end - key_end >= 3 && end_ - value_end >= 3 &&
                        *key == '"' && std::memcmp(key_end, "\":\"", 3) == 0 &&
                        std::memcmp(value_end, "\",\"", 3) == 0;
-    if (!plain) {
+    if (!plain || key_end - key - 1 > std::ptrdiff_t{kExtKeyBytesMax}) {
       specials = before;
       break;
     }
     out_.ext.add({key + 1, key_end}, {key_end + 3, value_end});
     p = value_end + 2;
   }
+  ext_count_ = count;
   specials_ = specials;
   p_ = p;
 }
 
-bool HeaderParser::parse_ext_field(std::size_t& count) {
+bool HeaderParser::parse_ext_field() {
   std::string_view key;
   if (!parse_string(key)) return false;
   if (!expect(':', "expected ':'")) return false;
   std::optional<std::string_view> value;
   if (!parse_scalar(value)) return false;
-  if (!value) {
-    out_.ext.erase(key);
-    return true;
-  }
-  if (++count > kExtFieldsMax) return fail(p_, "more than 512 extFields");
-  out_.ext.add(key, *value);
+  if (++ext_count_ > kExtFieldsMax) return fail(p_, "more than 512 extFields");
+  if (key.size() > kExtKeyBytesMax) return fail(p_, "a key of more than 255 bytes");
+  value ? out_.ext.add(key, *value) : out_.ext.erase(key);
   return true;
 }
 

@@ -49,7 +49,7 @@ bool fits(std::int64_t size, std::size_t left) {
 
 Result<void> decode_ext(Reader& in, ExtFields& ext) {
   ext.set_present();
-  while (in.left() > 0) {
+  for (std::size_t count = 0; in.left() > 0; ++count) {
     if (in.left() < 2) return in.error("ext key length cut off");
     const auto key_size = in.take<std::int16_t>();
     if (!fits(key_size, in.left())) return in.error("ext key longer than the ext block");
@@ -57,7 +57,8 @@ Result<void> decode_ext(Reader& in, ExtFields& ext) {
     if (in.left() < 4) return in.error("ext value length cut off");
     const auto value_size = in.take<std::int32_t>();
     if (!fits(value_size, in.left())) return in.error("ext value longer than the ext block");
-    if (ext.all().size() >= kExtFieldsMax) return in.error("too many ext fields");
+    if (count == kExtFieldsMax) return in.error("more than 512 extFields");
+    if (key.size() > kExtKeyBytesMax) return in.error("a key of more than 255 bytes");
     ext.add(key, in.take_text(static_cast<std::size_t>(value_size)));
   }
   return {};

@@ -119,6 +119,43 @@ TEST(CommandDecode, UnknownMembersAreSkipped) {
   EXPECT_EQ(view.code, 4);
 }
 
+std::string repeated(std::string_view text, std::size_t count) {
+  std::string all;
+  for (std::size_t i = 0; i < count; ++i) all += text;
+  return all;
+}
+
+// A frame with a binary header that has the same field `count` times.
+std::string binary_frame(std::string_view key, std::size_t count) {
+  std::string field(2, '\0'), header(21, '\0');
+  store_be(field.data(), static_cast<std::uint16_t>(key.size()));
+  field.append(key).append(4, '\0');
+  store_be(&header[17], static_cast<std::uint32_t>(field.size() * count));
+  return frame_of(header + repeated(field, count), {}, 1);
+}
+
+TEST(CommandDecode, FieldsThatAreDroppedCountToo) {
+  const auto too_many = HasSubstr("more than 512");
+  EXPECT_EQ(error_of(binary_frame("a", 512)), "");
+  EXPECT_THAT(error_of(binary_frame("a", 513)), too_many);
+  EXPECT_THAT(
+      error_of(frame_of(R"({"extFields":{)" + repeated(R"("a":null,)", 512) + R"("a":1}})")),
+      too_many);
+  EXPECT_THAT(error_of(frame_of("{" + repeated(R"("extFields":{"a":"1"},)", 513) + R"("code":1})")),
+              too_many);
+}
+
+TEST(CommandDecode, LongKeysAreRefused) {
+  const auto json_frame = [](const std::string& key) {
+    return frame_of(R"({"extFields":{")" + key + R"(":"1","b":"2"}})");
+  };
+  const std::string longest(kExtKeyBytesMax, 'k');
+  EXPECT_EQ(error_of(json_frame(longest)), "");
+  EXPECT_EQ(error_of(binary_frame(longest, 1)), "");
+  EXPECT_THAT(error_of(json_frame(longest + "k")), HasSubstr("255 bytes"));
+  EXPECT_THAT(error_of(binary_frame(longest + "k", 1)), HasSubstr("255 bytes"));
+}
+
 TEST(CommandDecode, ManyFieldsSpillAndStayFindable) {
   std::string header = R"({"extFields":{)";
   for (std::size_t i = 0; i < kExtFieldsMax; ++i) {

@@ -117,7 +117,7 @@ class ReferenceReader : public nlohmann::json_sax<nlohmann::json> {
     return true;
   }
   bool ext_scalar(const std::optional<std::string>& text) {
-    if (text && ++ext_count_ > kExtFieldsMax) return limit();
+    if (++ext_count_ > kExtFieldsMax || ext_key_.size() > kExtKeyBytesMax) return limit();
     std::erase_if(header.ext, [&](auto& field) {
       if (field.first != ext_key_) return false;
       if (text) field.second = *text;
