@@ -105,6 +105,10 @@ bool Relay::answers(const Route::Set& set) const {
          (found == avoided_until_us_.end() || found->second < service_.context.clock.steady_us());
 }
 
+bool Relay::own_leader_answers() const {
+  return !leader_address_().empty() && answers({service_.context.config.broker_name});
+}
+
 void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::Set& to,
                     std::int32_t queue_id) {
   const Caller& caller = call->caller;

@@ -35,6 +35,7 @@ class Relay final : private net::ConnectionHandler {
   // For some seconds after a set has failed, messages that may go anywhere go elsewhere.
   void avoid(const std::string& set);
   bool answers(const Route::Set& set) const;
+  bool own_leader_answers() const;
 
   // A call that another broker passes on.
   void on_call(Exchange& exchange);

@@ -88,6 +88,11 @@ void on_assignment(Service& service, const CallPtr& call, wire::AssignmentReques
       route == nullptr ? std::nullopt : pattern_for(service, call, request, *route);
   if (!pattern || refuse_long_answer(call, *pattern, *route)) return;
   const auto* const group = service.context.storage.proposals().find_group(request.group().name());
+  // A follower may not have heard of a new group yet. Without a leader it answers all the same, so
+  // that the consumer can go on with the other sets.
+  if (group == nullptr && service.relay.own_leader_answers() &&
+      !service.relay.stays_here(call, request.topic().name(), service.context.config.broker_name))
+    return;
   const bool by_queue =
       group != nullptr && group->consume_message_orderly && lite_topic_of(*group).empty();
   wire::AssignmentResponse response;

@@ -88,6 +88,20 @@ def failover(context):
     print(f"    {len(bodies)} sends: errors 0, lost 0, stored twice {len(stored) - len(set(stored))}")
 
 
+@test("grpc.a-follower-asks-the-leader-about-a-new-group")
+def new_group(context):
+    _, leader, follower = broker_set(context)
+    client = Client(follower.grpc)
+    ok(client.route(TOPIC))
+    for name in (f"{GROUP}-{number}" for number in range(5)):
+        follower.pause()  # so that it reads the call before it has applied the group
+        assert call(leader.address, None, 200, {}, json.dumps({"groupName": name, "consumeMessageOrderly": True}).encode()).code == 0
+        stream = client.begin("QueryAssignment", topic={"name": TOPIC}, group={"name": name}, endpoints=client.endpoints)
+        follower.resume()
+        answer = ok(client.answers("QueryAssignment", stream)[0])
+        assert [one.message_queue.id for one in answer.assignments] == [0], answer
+
+
 @test("grpc.large-messages-pass-a-follower-in-both-directions")
 def both_ways(context):
     _, leader, follower = broker_set(context, "mappedFileSizeCommitLog=268435456")
