@@ -72,7 +72,7 @@ void for_each_property(std::string_view text, Fn&& fn) {
   }
 }
 
-// The value of the last entry with that name.
+// The value of the last entry with that name, which must contain neither separator.
 std::optional<std::string_view> find_property(std::string_view text, std::string_view name);
 
 // A property list that is edited; writes the text form, final 0x02 included.

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <random>
 
 #include "base/bytes.h"
 #include "base/crc32.h"
@@ -131,6 +132,22 @@ TEST(Record, RecordOfApacheIsCheckedByItsBody) {
   EXPECT_TRUE(verify_checksum(*r, ChecksumPolicy::kBodyCrc));
   EXPECT_FALSE(verify_checksum(*r, ChecksumPolicy::kRecordChecksum));
   EXPECT_EQ(fields_of(*r).properties, kProperties);
+}
+
+TEST(Properties, FindingAndParsingAgreeWithAWalkOverAllEntries) {
+  constexpr std::string_view kBytes = "aab\x01\x01\x02\x02\x03\x82\xE1";
+  std::mt19937 random(1);
+  for (int round = 0; round < 20'000; ++round) {
+    std::vector<char> bytes(random() % (round % 100 == 0 ? 3000 : 50));
+    for (char& byte : bytes) byte = kBytes[random() % kBytes.size()];
+    const std::string_view text(bytes.data(), bytes.size());
+    Properties walked;
+    for_each_property(text, [&](auto name, auto value) { walked.set(name, value); });
+    ASSERT_EQ(Properties::parse(text).text(), walked.text());
+    for (const char* name : {"", "a", "b", "ab", "aaa", "\xE1"}) {
+      ASSERT_EQ(find_property(text, name), walked.find(name)) << "round " << round;
+    }
+  }
 }
 
 TEST(Properties, FindEditAndWrite) {
