@@ -130,7 +130,7 @@ class Serving final : private storage::RoleObserver {
   }
 
   const Ground ground_;
-  config::BrokerConfig& config_ = ground_.config;
+  const config::BrokerConfig& config_ = ground_.config;
   runtime::Shard& shard_ = ground_.shard;
   const Security& security_ = ground_.security;
   const std::unique_ptr<storage::Storage> storage_;
@@ -273,6 +273,9 @@ void Serving::introduce_parts() {
   context_.sends = &sends_;
   context_.registrar = &registrar_;
   context_.store_host_source = &store_host_;
+  context_.swap_config = [this](config::BrokerConfig next) {
+    return std::exchange(ground_.config, std::move(next));
+  };
   context_.started_ms = context_.clock.wall_ms();
 }
 

@@ -68,7 +68,7 @@ std::expected<Outcome, Refusal> change(const BrokerContext& context, config::Bro
 }
 
 void take_effect(BrokerContext& context, config::BrokerConfig changed) {
-  const config::BrokerConfig before = std::exchange(context.config, std::move(changed));
+  const config::BrokerConfig before = context.swap_config(std::move(changed));
   const config::BrokerConfig& now = context.config;
   if (now.log_level != before.log_level) {
     if (const auto level = log::parse_level(now.log_level)) log::set_level(*level);

@@ -3,6 +3,7 @@
 // to the log shard.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "access/signature.h"
@@ -45,7 +46,7 @@ class TimerDelivery;
 class Transactions;
 
 struct BrokerContext {
-  config::BrokerConfig& config;  // live: code 25 changes it
+  const config::BrokerConfig& config;  // between two tasks, swap_config may replace it
   ConfigFile& config_file;
   Clock& clock;
   io::FileSystem& files;
@@ -82,6 +83,8 @@ struct BrokerContext {
   grpc::Service* grpc = nullptr;
   NamesrvRegistrar* registrar = nullptr;
   StoreHost* store_host_source = nullptr;
+  // The only way to change the configuration. It returns the old one.
+  std::function<config::BrokerConfig(config::BrokerConfig)> swap_config{};
   net::BufferBudget* buffers = nullptr;  // of all clients' connections; null: no bound
   std::int64_t started_ms = 0;           // when the broker began, wall clock
   bool refuses_messages = false;         // maintenance without a successor

@@ -40,11 +40,13 @@ void change_log_level(AdminService& admin, const AdminCall& call,
     return call.stream->finish(http2::GrpcStatus::kInvalidArgument,
                                "expected a level from TRACE to ERROR");
   }
-  std::string& configured = admin.messaging.context.config.log_level;
-  configured = log::to_string(kLevels[number]);
+  BrokerContext& context = admin.messaging.context;
+  config::BrokerConfig changed = context.config;
+  changed.log_level = log::to_string(kLevels[number]);
+  context.swap_config(std::move(changed));
   wire::LogLevelResponse response;
-  response.set_remark(
-      fmt::format("the log level is {} until the configuration is read again", configured));
+  response.set_remark(fmt::format("the log level is {} until the configuration is read again",
+                                  context.config.log_level));
   kLog.warn("{}", response.remark());  // an empty request means trace
   log::set_level(kLevels[number]);
   call.answer(frame_of(response));
