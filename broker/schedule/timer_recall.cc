@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/saturating.h"
 #include "broker/schedule/timer_delivery.h"
 #include "protocol/properties.h"
 #include "protocol/recall_handle.h"
@@ -19,7 +20,9 @@ namespace property = protocol::property;
 using protocol::ResponseCode;
 
 // The handle's time is the millisecond behind.
-std::int64_t out_ms_of(const protocol::RecallHandle& handle) { return handle.deliver_ms - 1; }
+std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
+  return saturating_sub(handle.deliver_ms, 1);
+}
 
 std::optional<Refusal> refuses_all(const BrokerContext& context, std::string_view topic) {
   const config::BrokerConfig& config = context.config;

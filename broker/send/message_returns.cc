@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "base/saturating.h"
 #include "broker/core/groups.h"
 #include "broker/core/log_lookup.h"
 #include "broker/core/stored_record.h"
@@ -127,7 +128,8 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
     }
   } else {
     const std::int32_t level = context_.storage.delay_levels().clamp(
-        message.delay_level == 0 ? kFirstRetryLevel + record.reconsume_times : message.delay_level);
+        message.delay_level == 0 ? saturating_add(kFirstRetryLevel, record.reconsume_times)
+                                 : message.delay_level);
     target = {topic,
               static_cast<std::int32_t>(next_queue_++ % static_cast<std::uint32_t>(rules.queues))};
     properties.set(property::kDelay, std::to_string(level));
@@ -143,7 +145,7 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
   again.queue_id = target.queue_id;
   again.type = target.type;
   again.properties = text;
-  again.reconsume_times += message.returns + 1;
+  again.reconsume_times = saturating_add(again.reconsume_times, message.returns + 1);
   const auto appended = context_.appender->append(again);
   if (!appended)
     return done(

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "base/saturating.h"
 #include "log/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
@@ -65,7 +66,7 @@ std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
   // Beyond the time that the producer has asked for, only answers to checks count.
   const std::int64_t immunity = storage::immunity_ms(half.properties);
   const std::int64_t age_ms =
-      context_.storage.store_time().now_ms(half.position) - half.born_timestamp_ms;
+      saturating_sub(context_.storage.store_time().now_ms(half.position), half.born_timestamp_ms);
   if (!request.from_check && immunity >= 0 && age_ms > immunity) {
     return Refusal{ResponseCode::kIllegalOperation, Cause::kNoTransaction,
                    fmt::format("the message is {} ms old, its {} are over: wait for the check",
