@@ -3,14 +3,12 @@
 
 #include <optional>
 
-#include "protocol/properties.h"
-#include "protocol/tags.h"
 #include "storage/record_step.h"
 
 namespace gantry::broker {
 
 PullResult LiteReader::read(std::string_view queue, QueueOffset offset, std::uint32_t max_messages,
-                            std::int64_t max_bytes, const MessageFilter& filter) {
+                            std::int64_t max_bytes) {
   PullResult result;
   const state::LiteTopic* const lite = context_.storage.state().lites().find_queue(queue);
   if (lite == nullptr) return result;
@@ -27,7 +25,7 @@ PullResult LiteReader::read(std::string_view queue, QueueOffset offset, std::uin
     result.next_begin = lite->begin();
     return result;
   }
-  if (find_way(*lite, offset, result)) gather(max_messages, max_bytes, filter, result);
+  if (find_way(*lite, offset, result)) gather(max_messages, max_bytes, result);
   return result;
 }
 
@@ -58,8 +56,7 @@ bool LiteReader::find_way(const state::LiteTopic& lite, QueueOffset offset, Pull
   return true;
 }
 
-void LiteReader::gather(std::uint32_t max_messages, std::int64_t max_bytes,
-                        const MessageFilter& filter, PullResult& result) {
+void LiteReader::gather(std::uint32_t max_messages, std::int64_t max_bytes, PullResult& result) {
   replog::Log& log = context_.storage.log();
   records_.clear();
   for (; !way_.empty() && result.messages < max_messages; way_.pop_back()) {
@@ -76,11 +73,6 @@ void LiteReader::gather(std::uint32_t max_messages, std::int64_t max_bytes,
     if (result.messages > 0 && static_cast<std::int64_t>(records_.size()) + size > max_bytes) {
       --result.next_begin.v;
       break;
-    }
-    const auto tags = protocol::find_property(record->properties, protocol::property::kTags);
-    if (!filter.matches(protocol::tags_code(tags.value_or(""))) ||
-        !filter.matches_properties(record->properties)) {
-      continue;
     }
     if (result.messages == 0) result.oldest_store_ms = record->store_timestamp_ms;
     storage::append_served(records_, *record);

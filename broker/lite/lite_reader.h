@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "broker/core/context.h"
-#include "broker/pull/message_filter.h"
 #include "broker/pull/pull_result.h"
 
 namespace gantry::broker {
@@ -20,12 +19,11 @@ class LiteReader {
 
   // `queue`: see protocol::lite_queue(). May return fewer messages than there are.
   PullResult read(std::string_view queue, QueueOffset offset, std::uint32_t max_messages,
-                  std::int64_t max_bytes, const MessageFilter& filter);
+                  std::int64_t max_bytes);
 
  private:
   bool find_way(const state::LiteTopic& lite, QueueOffset offset, PullResult& result);
-  void gather(std::uint32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter,
-              PullResult& result);
+  void gather(std::uint32_t max_messages, std::int64_t max_bytes, PullResult& result);
 
   BrokerContext& context_;
   std::string records_;

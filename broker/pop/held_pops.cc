@@ -18,7 +18,8 @@ void HeldPops::hold(HeldPop pop) {
   bytes_ += pop.memory();
   ++size_;
   Consumers& consumers = topics_[pop.waits_for()][pop.request.group];
-  consumers.push_back(std::move(pop));
+  const auto place = pop.request.only_asks ? consumers.begin() : consumers.end();
+  consumers.insert(place, std::move(pop));
 }
 
 bool HeldPops::is_unwanted(const HeldPop& pop) const {
@@ -41,35 +42,36 @@ HeldPops::Consumers::iterator HeldPops::take(Consumers& from, Consumers::iterato
 
 template <class Pred>
 void HeldPops::take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out) {
-  bool taken = false;
   for (auto it = consumers.begin(); it != consumers.end();) {
-    const bool is_candidate = !taken || it->request.only_asks;
-    if (is_candidate && is_unwanted(*it)) {
+    if (is_unwanted(*it)) {
       it = drop(consumers, it);
-      continue;
-    }
-    if (!is_candidate || !pred(*it)) {
+    } else if (pred(*it)) {
+      it = take(consumers, it, out);
+      if (!out.back().request.only_asks) return;
+    } else {
       ++it;
-      continue;
     }
-    taken = taken || !it->request.only_asks;
-    it = take(consumers, it, out);
   }
+}
+
+template <class Pred>
+void HeldPops::take_each_of(Groups& groups, Pred&& pred, std::vector<HeldPop>& out) {
+  for (auto& [group, consumers] : groups) {
+    for (auto it = consumers.begin(); it != consumers.end();) {
+      if (is_unwanted(*it)) {
+        it = drop(consumers, it);
+      } else {
+        it = pred(*it) ? take(consumers, it, out) : std::next(it);
+      }
+    }
+  }
+  std::erase_if(groups, [](const auto& group) { return group.second.empty(); });
 }
 
 template <class Pred>
 void HeldPops::take_if(Pred&& pred, std::vector<HeldPop>& out) {
   for (auto topic = topics_.begin(); topic != topics_.end();) {
-    for (auto& [group, consumers] : topic->second) {
-      for (auto it = consumers.begin(); it != consumers.end();) {
-        if (is_unwanted(*it)) {
-          it = drop(consumers, it);
-        } else {
-          it = pred(*it) ? take(consumers, it, out) : std::next(it);
-        }
-      }
-    }
-    std::erase_if(topic->second, [](const auto& group) { return group.second.empty(); });
+    take_each_of(topic->second, pred, out);
     topic = topic->second.empty() ? topics_.erase(topic) : std::next(topic);
   }
   ended_.clear();
@@ -79,15 +81,16 @@ void HeldPops::take_matching(std::string_view topic, std::int32_t queue_id, std:
                              std::string_view properties, std::vector<HeldPop>& out) {
   const auto it = topics_.find(topic);
   if (it == topics_.end()) return;
+  const auto may_get = [&](const HeldPop& pop) {
+    budget_.spend_on_look();
+    return budget_.is_spent() || (wants(pop, queue_id) && pop.filter.matches(tags_code) &&
+                                  pop.filter.matches_properties(properties, budget_));
+  };
   for (auto& [group, consumers] : it->second) {
-    take_one_of(
-        consumers,
-        [&](const HeldPop& pop) {
-          return wants(pop, queue_id) && pop.filter.matches(tags_code) &&
-                 pop.filter.matches_properties(properties);
-        },
-        out);
+    budget_.spend_on_look();
+    take_one_of(consumers, may_get, out);
   }
+  if (budget_.is_spent()) take_each_of(it->second, [](const HeldPop&) { return true; }, out);
 }
 
 void HeldPops::take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
@@ -101,12 +104,10 @@ void HeldPops::take_one(std::string_view group, std::string_view topic, std::int
 
 void HeldPops::take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out) {
   const std::string_view names = retry_topic.substr(protocol::kRetryTopicPrefix.size());
-  for (auto& [topic, groups] : topics_) {
-    for (auto& [group, consumers] : groups) {
-      const bool is_theirs = names.size() == group.size() + 1 + topic.size() &&
-                             names.starts_with(group) && names.ends_with(topic);
-      if (is_theirs) take_one_of(consumers, [](const HeldPop&) { return true; }, out);
-    }
+  // Either name may contain the character that stands between them.
+  for (std::size_t at = 0; at < names.size(); ++at) {
+    if (names[at] == '_' || names[at] == '+')
+      take_one(names.substr(0, at), names.substr(at + 1), -1, out);
   }
 }
 

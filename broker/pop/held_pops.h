@@ -54,9 +54,11 @@ class HeldPops {
   // False: there is no room, answer it now.
   bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
   void hold(HeldPop pop);
-  // Takes out one consumer of each group that may get this message, and all that only ask.
+  // Takes out one consumer of each group that may get this message, and all that only ask. Once the
+  // budget is spent, it takes out all that wait for the topic, and each looks for itself.
   void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
                      std::string_view properties, std::vector<HeldPop>& out);
+  void renew_budget() { budget_ = FilterBudget::for_commit(); }
   // Takes out one consumer that may get something from that queue, and all that only ask.
   void take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
                 std::vector<HeldPop>& out);
@@ -73,7 +75,8 @@ class HeldPops {
   std::size_t count(std::string_view group, std::string_view topic, std::int32_t queue_id) const;
 
  private:
-  using Consumers = std::list<HeldPop>;  // the first one has waited longest
+  // First those that only ask, then the others in the order of their arrival.
+  using Consumers = std::list<HeldPop>;
   using Groups = std::map<std::string, Consumers, std::less<>>;
   bool is_unwanted(const HeldPop& pop) const;
   Consumers::iterator drop(Consumers& from, Consumers::iterator at);
@@ -81,12 +84,15 @@ class HeldPops {
   template <class Pred>
   void take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out);
   template <class Pred>
+  void take_each_of(Groups& groups, Pred&& pred, std::vector<HeldPop>& out);
+  template <class Pred>
   void take_if(Pred&& pred, std::vector<HeldPop>& out);
 
   const std::size_t bytes_max_;
   room::Ceiling ceiling_{room::Holds::kOfConnections};
   std::size_t bytes_ = 0;
   std::size_t size_ = 0;
+  FilterBudget budget_ = FilterBudget::for_commit();
   std::unordered_set<SessionId> ended_;  // since the last walk over all
   StringMap<Groups> topics_;
 };

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/saturating.h"
 #include "broker/core/memory_shares.h"
 #include "broker/core/queue_bounds.h"
 #include "broker/lite/lites.h"
@@ -42,7 +43,8 @@ void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) 
   const auto record = protocol::decode_record({begin, bytes});
   if (!record) return;
   const std::ptrdiff_t at = record->body.data() - record->bytes.data();
-  store_be<std::int32_t>(begin + at - kReturnsBeforeBody, record->reconsume_times + returns);
+  store_be<std::int32_t>(begin + at - kReturnsBeforeBody,
+                         saturating_add(record->reconsume_times, returns));
 }
 
 }  // namespace
@@ -56,6 +58,7 @@ struct PopReader::Pass {
   std::int64_t now_ms;  // by the clock that nobody sets
   std::int64_t bytes_max;
   bool missed = false;  // the last queue needs something that is not in memory
+  FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
   std::int64_t bytes_left() const {
@@ -143,11 +146,16 @@ PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilte
   std::vector<Source> sources = sources_of(request);
   std::size_t looked = 0;
   for (; looked < sources.size() && !pass.full(); ++looked) {
+    if (pass.budget.is_spent()) {
+      pass.outcome.more = true;
+      break;
+    }
     pass.missed = false;
     read_queue(sources[looked], pass);
     // A lite topic has its turn later.
     if (pass.outcome.missing || (pass.missed && !request.lite_consumer.empty())) break;
   }
+  batch.is_cut_short = pass.budget.is_spent();
   if (!request.lite_consumer.empty()) look_later(pass, std::span(sources).subspan(looked));
   for (PoppedQueue& queue : batch.queues) {
     queue.take.popped_ms = batch.popped_ms;
@@ -214,7 +222,7 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
     if (pass.full()) return false;
     const state::PopLease& lease = *window.find(offset);
     const PullResult read = reader_.read(queue.of.topic, queue.of.queue_id, offset, 1,
-                                         pass.bytes_left(), MessageFilter());
+                                         pass.bytes_left(), MessageFilter(), pass.budget);
     if (read.missing) {
       pass.miss(*read.missing);
       return false;
@@ -286,11 +294,14 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
   }
   QueueOffset at =
       std::clamp(view.from ? *view.from : begin_of(pass.request, queue), stored->min, stored->max);
-  int reads = 0;
-  for (; reads < kReadsPerQueue && at < stored->max; ++reads) {
+  for (int reads = 0; at < stored->max; ++reads) {
+    if (reads == kReadsPerQueue || (reads > 0 && pass.budget.is_spent())) {
+      pass.outcome.more = true;
+      break;
+    }
     const PullResult read =
         reader_.read(topic, queue_id, at, static_cast<std::int32_t>(pass.messages_left()),
-                     pass.bytes_left(), pass.filter);
+                     pass.bytes_left(), pass.filter, pass.budget);
     if (read.missing) {
       at = read.next_begin;
       pass.miss(*read.missing);
@@ -313,7 +324,6 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
   }
   queue.take.to = at;
   pass.batch.left += stored->max - at;
-  if (reads == kReadsPerQueue && at < stored->max) pass.outcome.more = true;
   return true;
 }
 

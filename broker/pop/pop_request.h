@@ -58,15 +58,17 @@ struct PopBatch {
   std::string records;  // of all messages, in their order
   std::uint32_t messages = 0;
   std::int64_t popped_ms = 0;
-  std::uint64_t term = 0;  // see PopQueues
-  std::int64_t left = 0;   // in the queues that were looked at
+  std::uint64_t term = 0;     // see PopQueues
+  std::int64_t left = 0;      // in the queues that were looked at
+  bool is_cut_short = false;  // its filter has used up the budget
 };
 
 struct PopAnswer {
   protocol::ResponseCode code;
   std::string remark{};
   // With kSuccess. Empty: there may be messages, but whoever only asks cannot find out.
-  const PopBatch* batch = nullptr;
+  // The receiver may move the records out.
+  PopBatch* batch = nullptr;
   bool was_held = false;
 };
 // Whether the consumer has got it. If not, the messages are there for others at once.

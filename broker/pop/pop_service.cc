@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/saturating.h"
 #include "broker/core/memory_shares.h"
 #include "broker/core/stats.h"
 #include "broker/lite/lites.h"
@@ -83,7 +84,7 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
   auto filter = filter_for(context_, pull);
   if (!filter) return std::unexpected<Refusal>(std::move(filter).error());
   const std::int64_t now_us = context_.clock.steady_us();
-  const std::int64_t deadline_ms = now_us / 1000 + request.poll_ms;
+  const std::int64_t deadline_ms = saturating_add(now_us / 1000, request.poll_ms);
   HeldPop pop{.request = std::move(request),
               .filter = *std::move(filter),
               .done = std::move(done),
@@ -104,7 +105,7 @@ void PopService::on_session_ended(SessionId session) {
 }
 
 bool PopService::is_overdue(const HeldPop& pop) const {
-  return context_.clock.steady_us() / 1000 >= pop.deadline_ms + kLookOnMs;
+  return context_.clock.steady_us() / 1000 - kLookOnMs >= pop.deadline_ms;
 }
 
 bool PopService::must_wait(const HeldPop& pop) const {
@@ -156,6 +157,8 @@ void PopService::execute(HeldPop pop) {
     return hold(std::move(pop), true);
   }
   if (batch.messages > 0) {
+    // A connection may take the records over, and there is room only for their size.
+    if (batch.records.size() >= kSharedBytesMin) batch.records.shrink_to_fit();
     uncommitted_.add(pop.request.session, batch.records.size());
     std::vector<state::PopStep> steps = begin_takes(std::move(found.gone), batch);
     return log_.add(std::move(steps),
@@ -191,7 +194,7 @@ void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
 }
 
 void PopService::fetch(HeldPop pop, const PullResult::Missing& missing) {
-  if (context_.clock.steady_us() / 1000 > pop.deadline_ms + kFetchOnMs) {
+  if (context_.clock.steady_us() / 1000 - kFetchOnMs > pop.deadline_ms) {
     return answer(pop, ResponseCode::kPollingTimeout);
   }
   context_.storage.log().fetch(
@@ -270,7 +273,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
   context_.stats.count_get(pop.request.topic, pop.request.group, batch.messages,
                            batch.records.size(),
                            (context_.clock.steady_us() - pop.arrived_us) / 1000);
-  const bool full = batch.messages >= pop.request.messages_max;
+  const bool full = batch.messages >= pop.request.messages_max || batch.is_cut_short;
   const bool got =
       pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
   if (!got) give_back(batch);
@@ -332,6 +335,8 @@ void PopService::finish(std::vector<Finished> all, WhenDone done) {
     steps.push_back({std::move(finished.of), state::PopFinish{std::move(finished.deliveries)}});
   }
   if (steps.empty()) return done(std::nullopt);
+  std::ranges::sort(queues);
+  queues.erase(std::ranges::unique(queues).begin(), queues.end());
   log_.add(std::move(steps),
            lifetime_.guard([this, queues = std::move(queues), done = when_applied(std::move(done))](
                                const Result<void>& applied) mutable {
@@ -348,7 +353,7 @@ void PopService::hide(const state::QueueKey& of, state::PopFinish::Delivery deli
                       std::int64_t invisible_ms, bool suspend, WhenHidden done) {
   const state::PopHide hidden{
       .delivery = delivery,
-      .popped_ms = std::max(context_.clock.wall_ms(), delivery.popped_ms + 1),
+      .popped_ms = std::max(context_.clock.wall_ms(), saturating_add(delivery.popped_ms, 1)),
       .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms,
       .suspend = suspend};
   log_.add({{of, hidden}}, lifetime_.guard([this, of, popped_ms = hidden.popped_ms,

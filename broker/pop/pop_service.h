@@ -104,6 +104,7 @@ class PopService final : private storage::CommitObserver {
   void wake_another(const PopRequest& request);
 
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
+  void on_committed(LogPosition /*position*/) override { held_.renew_budget(); }
   void sweep_timeouts();
   bool may_stall(HeldPop& pop);
   void run_soon();

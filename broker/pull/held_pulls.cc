@@ -56,8 +56,10 @@ void HeldPulls::take_matching(std::string_view topic, std::int32_t queue_id, Que
   take_from(
       it->second.queues[index],
       [&](const HeldPull& pull) {
-        return offset >= pull.request.offset && pull.filter.matches(tags_code) &&
-               pull.filter.matches_properties(properties);
+        budget_.spend_on_look();
+        return budget_.is_spent() ||
+               (offset >= pull.request.offset && pull.filter.matches(tags_code) &&
+                pull.filter.matches_properties(properties, budget_));
       },
       out);
 }

@@ -62,10 +62,11 @@ class HeldPulls {
   bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
   void hold(HeldPull pull);
   // Takes out the pulls of the queue that a message with this tag code and these properties at
-  // `offset` wakes.
+  // `offset` wakes. Once the budget is spent, it takes out all of them, and each looks for itself.
   void take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                      std::int64_t tags_code, std::string_view properties,
                      std::vector<HeldPull>& out);
+  void renew_budget() { budget_ = FilterBudget::for_commit(); }
   // Takes out those whose time is up.
   void take_expired(std::int64_t now_ms, std::vector<HeldPull>& out);
   // Takes out those for which `advanced(topic, queue_id, offset)` says there is more now.
@@ -97,6 +98,7 @@ class HeldPulls {
   std::size_t bytes_ = 0;
   StringMap<Topic> topics_;
   std::size_t size_ = 0;
+  FilterBudget budget_ = FilterBudget::for_commit();
   std::unordered_set<SessionId> ended_;  // since the last walk over all
 };
 

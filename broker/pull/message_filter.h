@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/pull/filter_budget.h"
 #include "filter/sql_expression.h"
 #include "protocol/subscription_data.h"
 
@@ -31,8 +32,10 @@ class MessageFilter {
   bool matches(std::int64_t tags_code) const {
     return all_ || std::ranges::binary_search(codes_, static_cast<std::int32_t>(tags_code));
   }
-  bool matches_properties(std::string_view properties) const {
-    return sql_ == nullptr || sql_->matches(properties);
+  bool matches_properties(std::string_view properties, FilterBudget& budget) const {
+    if (sql_ == nullptr) return true;
+    budget.spend_ns(sql_->cost_ns(properties));
+    return sql_->matches(properties);
   }
   std::size_t memory() const {
     return codes_.capacity() * sizeof(std::int32_t) + (sql_ == nullptr ? 0 : sql_->memory());

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/saturating.h"
 #include "broker/core/memory_shares.h"
 #include "broker/core/stats.h"
 #include "runtime/process_limits.h"
@@ -126,8 +127,9 @@ void PullService::execute(HeldPull pull, Pass pass) {
       result.max = queue->max();
     }
   } else {
+    FilterBudget budget = FilterBudget::for_request();
     result = reader_.read(request.topic, request.queue_id, pull.read_from, request.max_messages,
-                          request.max_bytes, pull.filter);
+                          request.max_bytes, pull.filter, budget);
   }
   if (result.missing) {
     pull.read_from = result.next_begin;
@@ -143,7 +145,7 @@ void PullService::execute(HeldPull pull, Pass pass) {
     const std::int64_t hold_ms = context_.config.long_polling_enable
                                      ? request.suspend_timeout_ms
                                      : context_.config.short_polling_time_mills;
-    pull.deadline_ms = context_.clock.steady_us() / 1000 + hold_ms;
+    pull.deadline_ms = saturating_add(context_.clock.steady_us() / 1000, hold_ms);
     pull.was_held = true;
     pull.stall = nullptr;
     held_.hold(std::move(pull));

@@ -47,6 +47,7 @@ class PullService final : private storage::CommitObserver {
   std::int64_t suggested_broker(const HeldPull& pull, const PullResult& result) const;
 
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
+  void on_committed(LogPosition /*position*/) override { held_.renew_budget(); }
   bool may_stall(HeldPull& pull);
   bool has_room_for(const PullResult& result) const;
   void serve_crowded();

@@ -14,10 +14,10 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("pull");
-constexpr std::size_t kEntriesPerRead = 64;
+// A second read shows that the filter leaves out much.
+constexpr std::size_t kEntriesAtFirst = 64, kEntriesPerRead = 256;
 constexpr std::size_t kEntriesAhead = 4;  // the records of a queue lie far apart
 constexpr std::size_t kPrefetchBytes = 256 << 10;
-constexpr std::size_t kSharedBytesMin = 16 << 10;
 constexpr std::size_t kReservedBytesMax = 512 << 10;
 
 }  // namespace
@@ -47,10 +47,10 @@ QueueReader::Limits QueueReader::limits(bool behind, std::uint32_t max_messages,
 
 PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                              std::int32_t max_messages, std::int64_t max_bytes,
-                             const MessageFilter& filter) {
+                             const MessageFilter& filter, FilterBudget& budget) {
   if (protocol::is_lite_queue(topic)) {
     return lites_.read(topic, offset, static_cast<std::uint32_t>(std::max(1, max_messages)),
-                       max_bytes, filter);
+                       max_bytes);
   }
   PullResult result;
   store::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
@@ -88,7 +88,7 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
     result.next_begin = queue->max();
   } else {
     gather(*queue, offset, static_cast<std::uint32_t>(std::max(1, max_messages)), max_bytes, filter,
-           result);
+           budget, result);
   }
   return result;
 }
@@ -113,19 +113,20 @@ void QueueReader::share(PullResult& result) {
 }
 
 void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
-                         std::int64_t max_bytes, const MessageFilter& filter, PullResult& result) {
+                         std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
+                         PullResult& result) {
   replog::Log& log = context_.storage.log();
   records_.clear();
   result.status = PullStatus::kNoMatchedMessage;
+  Limits limit = limits(false, max_messages, max_bytes);
   const std::int64_t scan_max = std::max<std::int64_t>(
-      context_.config.max_filter_message_size / store::ConsumeQueue::kEntryBytes, max_messages);
+      context_.config.max_filter_message_size / store::ConsumeQueue::kEntryBytes, limit.count);
   std::int64_t scanned = 0;
   QueueOffset at = offset;
-  Limits limit = limits(false, max_messages, max_bytes);
   bool first_entry = true;
-  while (scanned < scan_max) {
-    const std::size_t want =
-        std::min(entries_.size(), static_cast<std::size_t>(scan_max - scanned));
+  while (scanned < scan_max && result.messages < limit.count) {
+    const std::size_t want = std::min(scanned == 0 ? kEntriesAtFirst : kEntriesPerRead,
+                                      static_cast<std::size_t>(scan_max - scanned));
     const auto count = queue.read(at, {entries_.data(), want});
     if (!count) {
       static RateLimit rate(10000);
@@ -144,6 +145,7 @@ void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::ui
         }
       }
       if (entry.blank() || !filter.matches(entry.tags_code)) {
+        budget.spend_on_look();
         ++at;
         ++scanned;
         continue;
@@ -154,9 +156,9 @@ void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::ui
         limit = limits(result.lagging, max_messages, max_bytes);
       }
       const auto size = static_cast<std::int64_t>(entry.size);
-      if (result.messages > 0 &&
-          (result.messages >= limit.count ||
-           static_cast<std::int64_t>(records_.size()) + size > limit.bytes)) {
+      const bool is_too_long = static_cast<std::int64_t>(records_.size()) + size > limit.bytes;
+      if (result.messages >= limit.count || (result.messages > 0 && is_too_long) ||
+          (scanned > 0 && budget.is_spent())) {
         full = true;
         break;
       }
@@ -190,7 +192,10 @@ void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::ui
         }
         continue;
       }
-      if (!filter.matches_properties(record->properties)) continue;
+      if (!filter.matches_properties(record->properties, budget)) {
+        budget.spend_on_record(record->bytes.size());
+        continue;
+      }
       if (result.messages == 0) result.oldest_store_ms = record->store_timestamp_ms;
       storage::append_served(records_, *record);
       ++result.messages;

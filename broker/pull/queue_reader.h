@@ -18,8 +18,11 @@ namespace gantry::broker {
 class QueueReader {
  public:
   explicit QueueReader(BrokerContext& context);
+  // Ends early when `budget` is spent, but always gets past at least one message. Consumers of lite
+  // topics have no filter.
   PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
-                  std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter);
+                  std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter,
+                  FilterBudget& budget);
   // Moves the records of the last read into `result.block`, unless a copy of them costs less.
   void share(PullResult& result);
   // What a connection will hold for these records. A block is larger than its contents.
@@ -32,7 +35,8 @@ class QueueReader {
     std::uint32_t count = 0;
   };
   void gather(store::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
-              std::int64_t max_bytes, const MessageFilter& filter, PullResult& result);
+              std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
+              PullResult& result);
   bool lagging(LogPosition position) const;
   Limits limits(bool lagging, std::uint32_t max_messages, std::int64_t max_bytes) const;
 

@@ -9,6 +9,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/saturating.h"
 #include "broker/core/requests.h"
 #include "broker/core/stats.h"
 #include "broker/lite/lite_info.h"
@@ -18,6 +19,7 @@
 #include "broker/remoting/answers.h"
 #include "broker/remoting/congestion.h"
 #include "broker/remoting/pop_limits.h"
+#include "broker/remoting/pop_records.h"
 #include "broker/remoting/remoting_session.h"
 
 namespace gantry::broker {
@@ -55,14 +57,14 @@ bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopA
   writer.ext("orderCountInfo", returns_of(batch));
   writer.remark(answer.code == ResponseCode::kSuccess ? "FOUND" : answer.remark);
   writer.finish(batch.records.size());
-  out.append(batch.records);
+  if (answer.batch != nullptr) move_records(*answer.batch, *connection);
   connection->touch();
   return true;
 }
 
 std::optional<Refusal> refuses_pop(const BrokerContext& context,
                                    const protocol::PopLiteHeader& header) {
-  if (context.clock.wall_ms() - header.born_ms - header.poll_ms > kPopLateMs) {
+  if (context.clock.wall_ms() - kPopLateMs > saturating_add(header.born_ms, header.poll_ms)) {
     return Refusal{ResponseCode::kPollingTimeout, Cause::kBusy,
                    "the client has given up waiting for this"};
   }

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/saturating.h"
 #include "broker/core/queue_bounds.h"
 #include "broker/core/requests.h"
 #include "broker/core/stats.h"
@@ -14,6 +15,7 @@
 #include "broker/remoting/answers.h"
 #include "broker/remoting/congestion.h"
 #include "broker/remoting/pop_limits.h"
+#include "broker/remoting/pop_records.h"
 #include "protocol/lite.h"
 #include "protocol/pop_receipt.h"
 #include "state/name_rules.h"
@@ -101,14 +103,14 @@ bool write_pop(const LateReply& late, const Asked& asked, const PopAnswer& answe
   if (asked.in_order) writer.ext("orderCountInfo", returns_in_order(batch));
   writer.remark(answer.code == ResponseCode::kSuccess ? "FOUND" : answer.remark);
   writer.finish(batch.records.size());
-  out.append(batch.records);
+  if (answer.batch != nullptr) move_records(*answer.batch, *connection);
   connection->touch();
   return true;
 }
 
 // The client has given up waiting for it.
 bool too_late(const BrokerContext& context, const protocol::NotificationHeader& wanted) {
-  return context.clock.wall_ms() - wanted.born_ms - wanted.poll_ms > kPopLateMs;
+  return context.clock.wall_ms() - kPopLateMs > saturating_add(wanted.born_ms, wanted.poll_ms);
 }
 
 void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeader& header) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <charconv>
+#include <cstring>
 #include <optional>
 
 #include "filter/sql_expression.h"
@@ -52,6 +53,11 @@ std::optional<double> as_decimal(const SqlValue& value) {
   if (const auto* integer = std::get_if<std::int64_t>(&value)) return static_cast<double>(*integer);
   if (const auto* decimal = std::get_if<double>(&value)) return *decimal;
   return std::nullopt;
+}
+
+// The worst case of string_view::find is the product of both sizes.
+bool contains(std::string_view text, std::string_view part) {
+  return ::memmem(text.data(), text.size(), part.data(), part.size()) != nullptr;
 }
 
 template <class T>
@@ -147,7 +153,7 @@ SqlValue SqlExpression::value_of(std::uint32_t index, std::string_view propertie
       const auto* text = std::get_if<std::string_view>(&value);
       if (text == nullptr) return {};
       const std::string& part = std::get<std::string>(nodes_[node.children[1]].literal);
-      return node.kind == Kind::kContains     ? text->find(part) != std::string_view::npos
+      return node.kind == Kind::kContains     ? contains(*text, part)
              : node.kind == Kind::kStartsWith ? text->starts_with(part)
                                               : text->ends_with(part);
     }

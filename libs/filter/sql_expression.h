@@ -26,6 +26,10 @@ class SqlExpression {
 
   // Whether the message is wanted. `properties`: as they stand in its record.
   bool matches(std::string_view properties) const;
+  // An estimate of what matches() takes for these properties, in nanoseconds.
+  std::size_t cost_ns(std::string_view properties) const {
+    return 8 * nodes_.size() + lookups_ * properties.size() / 4;
+  }
   std::size_t memory() const;
 
   enum class Kind : std::uint8_t {
@@ -61,6 +65,7 @@ class SqlExpression {
   SqlValue comparison(const Node& node, std::string_view properties) const;
 
   std::vector<Node> nodes_;  // children before their parents; the last one is the root
+  std::size_t lookups_ = 0;  // nodes that name a property
 };
 
 }  // namespace gantry::filter

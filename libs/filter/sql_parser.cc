@@ -264,6 +264,7 @@ class SqlParser {
         value.literal = token_.text;
         break;
       case SqlToken::Kind::kName:
+        ++expression_.lookups_;
         value.kind = Kind::kProperty;
         value.literal = token_.text;
         break;

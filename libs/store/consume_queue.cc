@@ -203,11 +203,12 @@ Result<std::size_t> ConsumeQueue::read(QueueOffset from, std::span<QueueEntry> o
     const std::int64_t in_file = entries_per_file() - from.v % entries_per_file();
     const std::int64_t want =
         std::min({static_cast<std::int64_t>(out.size()), tail_start_ - from, in_file});
-    char buffer[64 * kEntry];
+    constexpr std::int64_t kEntriesAtOnce = 256;
+    char buffer[kEntriesAtOnce * kEntry];
     while (static_cast<std::int64_t>(count) < want) {
       const QueueOffset at = from + static_cast<std::int64_t>(count);
       const auto n = static_cast<std::size_t>(
-          std::min<std::int64_t>(want - static_cast<std::int64_t>(count), 64));
+          std::min<std::int64_t>(want - static_cast<std::int64_t>(count), kEntriesAtOnce));
       auto file = file_for(at.v * kEntryBytes, false);
       if (!file) return std::unexpected(file.error());
       const auto bytes = (*file)->read_at(at.v * kEntryBytes - open_start_, {buffer, n * kEntry});
