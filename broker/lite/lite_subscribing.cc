@@ -44,6 +44,44 @@ std::optional<QueueOffset> begin_at(const BrokerContext& context, std::string_vi
   return std::nullopt;
 }
 
+// How many subscriptions have to be looked at, and perhaps copied, to plan one entry.
+std::size_t subscriptions_touched(const BrokerContext& context,
+                                  const protocol::LiteSubscription& entry) {
+  const state::LiteSubscriptions& known = context.storage.state().lite_subscriptions();
+  std::size_t count = entry.lites.size();
+  const auto* const client = known.find(entry.group, entry.client_id);
+  if (client != nullptr && entry.action == LiteAction::kReplaceAll) count += client->lites.size();
+  const auto* const group = context.storage.proposals().find_group(entry.group);
+  if (group == nullptr || !has_lites_alone(*group)) return count;
+  for (const std::string& lite : entry.lites) {
+    count += known.of_queue(protocol::lite_queue(entry.topic, lite)).size();
+  }
+  return count;
+}
+
+// A short entry can touch many subscriptions, and a request can repeat it.
+std::optional<Refusal> refuse_size(const BrokerContext& context,
+                                   const std::vector<protocol::LiteSubscription>& wanted) {
+  constexpr std::size_t kEntriesMax = 1000, kNameBytesMax = 512;
+  constexpr std::size_t kPlanBytesMax = 64U << 20, kBytesPerSubscription = 100;
+  const auto too_much = [](std::string_view what, std::size_t count, std::size_t max) {
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
+                   fmt::format("{} {}, at most {} are taken", count, what, max)};
+  };
+  if (wanted.size() > kEntriesMax)
+    return too_much("entries in subscriptionSet", wanted.size(), kEntriesMax);
+  std::size_t plan_bytes = 0;
+  for (const protocol::LiteSubscription& entry : wanted) {
+    const std::size_t names = entry.group.size() + entry.client_id.size() + entry.topic.size();
+    if (names > kNameBytesMax)
+      return too_much("bytes in the names of group, client and topic", names, kNameBytesMax);
+    plan_bytes += subscriptions_touched(context, entry) * (kBytesPerSubscription + names);
+    if (plan_bytes > kPlanBytesMax)
+      return too_much("bytes of subscriptions that the request touches", plan_bytes, kPlanBytesMax);
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 // What a request comes to. Clients that lose a lite topic hear of it when that is committed.
@@ -70,6 +108,7 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
     return done(Refusal{ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
                         "subscriptionSet is empty"});
   }
+  if (auto refusal = refuse_size(context_, wanted)) return done(std::move(refusal));
   Plan plan;
   for (const protocol::LiteSubscription& entry : wanted) {
     if (entry.client_id.empty() || entry.group.empty() || entry.topic.empty()) continue;
@@ -101,14 +140,7 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
 
 std::optional<Refusal> LiteSubscribing::refuse_consumer(
     const protocol::LiteSubscription& wanted) const {
-  constexpr std::size_t kNameBytesMax = 512, kLitesPerConsumer = 16;
-  const std::size_t bytes = wanted.group.size() + wanted.client_id.size() + wanted.topic.size();
-  if (bytes > kNameBytesMax) {
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
-                   fmt::format("the names of group, client and topic have {} bytes together, at "
-                               "most {} are taken",
-                               bytes, kNameBytesMax)};
-  }
+  constexpr std::size_t kLitesPerConsumer = 16;
   static const std::size_t max =
       lites_max(runtime::process_limits().memory_bytes) / kLitesPerConsumer;
   if (consumer_ceiling_.has_room(max, alive_.size()) || wanted.action == LiteAction::kRemoveAll ||

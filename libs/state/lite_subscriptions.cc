@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "state/lite_subscriptions.h"
 
+#include <algorithm>
+#include <cassert>
+
 #include "protocol/lite.h"
 
 namespace gantry::state {
@@ -30,21 +33,21 @@ void LiteSubscriptions::change(const LiteSubscriptionChange& change) {
     const auto group = groups_.find(change.group);
     if (group == groups_.end()) return;
     const auto client = group->second.find(change.client);
-    if (client != group->second.end()) leave(group->second, client, group->first);
+    if (client != group->second.end()) leave(group->second, client);
     if (group->second.empty()) groups_.erase(group);
     return;
   }
   const auto group = groups_.try_emplace(change.group).first;
   auto client = group->second.find(change.client);
   if (client != group->second.end() && client->second.topic != change.topic) {
-    leave(group->second, client, group->first);
+    leave(group->second, client);
     client = group->second.end();
   }
   if (client == group->second.end()) {
     client = group->second.try_emplace(change.client, Client{change.topic, {}}).first;
   }
   for (const std::string& lite : change.remove) {
-    remove(group->first, client->first, client->second, lite);
+    remove(client->first, client->second, lite);
   }
   for (const std::string& lite : change.add) {
     add(group->first, client->first, client->second, lite);
@@ -58,21 +61,26 @@ void LiteSubscriptions::add(std::string_view group, std::string_view name, Clien
   ++size_;
 }
 
-void LiteSubscriptions::remove(std::string_view group, std::string_view name, Client& client,
-                               std::string_view lite) {
+void LiteSubscriptions::remove(std::string_view name, Client& client, std::string_view lite) {
   const auto found = client.lites.find(lite);
   if (found == client.lites.end()) return;
   const auto queue = by_queue_.find(protocol::lite_queue(client.topic, lite));
   client.lites.erase(found);
   --size_;
-  std::erase(queue->second, Subscriber{group, name});
-  if (queue->second.empty()) by_queue_.erase(queue);
+  // Thousands of clients may share a lite topic, and addresses are faster to compare than names.
+  std::vector<Subscriber>& subscribers = queue->second;
+  const auto own = std::ranges::find(subscribers, name.data(),
+                                     [](const Subscriber& one) { return one.client.data(); });
+  assert(own != subscribers.end());
+  *own = subscribers.back();
+  subscribers.pop_back();
+  if (subscribers.empty()) by_queue_.erase(queue);
 }
 
-void LiteSubscriptions::leave(Clients& clients, Clients::iterator client, std::string_view group) {
+void LiteSubscriptions::leave(Clients& clients, Clients::iterator client) {
   while (!client->second.lites.empty()) {
     const std::string lite = *client->second.lites.begin();
-    remove(group, client->first, client->second, lite);
+    remove(client->first, client->second, lite);
   }
   clients.erase(client);
 }
@@ -80,7 +88,7 @@ void LiteSubscriptions::leave(Clients& clients, Clients::iterator client, std::s
 void LiteSubscriptions::erase_group(std::string_view group) {
   const auto found = groups_.find(group);
   if (found == groups_.end()) return;
-  while (!found->second.empty()) leave(found->second, found->second.begin(), found->first);
+  while (!found->second.empty()) leave(found->second, found->second.begin());
   groups_.erase(found);
 }
 

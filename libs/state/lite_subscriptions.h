@@ -35,7 +35,6 @@ class LiteSubscriptions {
   using Clients = std::map<std::string, Client, std::less<>>;
   struct Subscriber {
     std::string_view group, client;
-    bool operator==(const Subscriber&) const = default;
   };
 
   const Client* find(std::string_view group, std::string_view client) const;
@@ -50,8 +49,8 @@ class LiteSubscriptions {
   void change(const LiteSubscriptionChange& change);
   void erase_group(std::string_view group);
   void add(std::string_view group, std::string_view name, Client& client, const std::string& lite);
-  void remove(std::string_view group, std::string_view name, Client& client, std::string_view lite);
-  void leave(Clients& clients, Clients::iterator client, std::string_view group);
+  void remove(std::string_view name, Client& client, std::string_view lite);
+  void leave(Clients& clients, Clients::iterator client);
 
   std::map<std::string, Clients, std::less<>> groups_;
   StringMap<std::vector<Subscriber>> by_queue_;  // views of the keys above
