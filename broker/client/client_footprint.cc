@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/client/client_footprint.h"
 
+#include <set>
 #include <string>
 
 #include "room/estimates.h"
@@ -53,9 +54,11 @@ std::size_t growth_by(const ClientManager& known, const ClientChannel& client,
   for (const protocol::ConsumerData& consumer : heartbeat.consumers) {
     const ConsumerGroup* const online = known.consumers(consumer.group_name);
     bytes += growth_by_member(online, consumer.group_name, client);
+    std::set<std::string_view> topics;  // a repeated one counts as new, which is faster
     for (const protocol::SubscriptionData& subscription : consumer.subscriptions) {
+      const bool is_repeated = !topics.insert(subscription.topic).second;
       const auto* const old =
-          online == nullptr ? nullptr : online->subscription(subscription.topic);
+          online == nullptr || is_repeated ? nullptr : online->subscription(subscription.topic);
       bytes +=
           room::growth(old == nullptr ? 0 : state::footprint(*old), state::footprint(subscription));
     }

@@ -31,6 +31,14 @@ std::size_t work_of(const protocol::ConsumerData& data) {
   return kWorkPerGroup + data.subscriptions.size();
 }
 
+// Each entry costs as much as all subscriptions of its group, so only the last one of a group
+// stays.
+void drop_repeated_groups(std::vector<protocol::ConsumerData>& consumers) {
+  std::map<std::string, std::size_t> left;
+  for (const protocol::ConsumerData& data : consumers) ++left[data.group_name];
+  std::erase_if(consumers, [&](const auto& data) { return --left[data.group_name] > 0; });
+}
+
 // Empty: the heartbeat is taken.
 std::string too_much(const protocol::HeartbeatData& data) {
   const std::size_t groups = data.consumers.size() + data.producer_groups.size();
@@ -144,6 +152,7 @@ std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client,
   if (std::string why = too_much(data); !why.empty()) {
     return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge, std::move(why)};
   }
+  drop_repeated_groups(data.consumers);
   client.last_heartbeat_ms = now_ms();
   Heartbeat heartbeat{
       .done = std::move(done), .channel = std::move(client), .data = std::move(data)};
@@ -392,8 +401,18 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
   const auto* config = context_.storage.proposals().find_group(name);
   if (!broadcasting && config != nullptr && config->notify_consumer_ids_changed_enable &&
       context_.config.real_time_notify_consumer_change) {
-    notify_group(name);
+    notify_group_soon(name);
   }
+}
+
+// Thousands of members may leave in one turn. Those that stay hear of it once.
+void ClientManager::notify_group_soon(const std::string& name) {
+  if (groups_to_notify_.empty()) {
+    notify_timer_ = context_.loop.after(std::chrono::milliseconds(0), [this] {
+      for (const std::string& group : std::exchange(groups_to_notify_, {})) notify_group(group);
+    });
+  }
+  groups_to_notify_.insert(name);
 }
 
 void ClientManager::notify_group(std::string_view name) {

@@ -142,6 +142,7 @@ class ClientManager final : private storage::RoleObserver {
   void remove_producer(const std::string& group, SessionId session);
   void remove_consumer(const std::string& group, SessionId session);
   void notify_group(std::string_view group);
+  void notify_group_soon(const std::string& group);
   void expire();
   // The wall clock as it was at the start, and the time since: who sets it makes nobody silent.
   std::int64_t now_ms() const { return start_ms_ + context_.clock.steady_us() / 1000; }
@@ -159,7 +160,8 @@ class ClientManager final : private storage::RoleObserver {
   room::Share share_, waiting_share_;
   std::size_t bytes_ = 0;          // of the tables, with the growth by long_heartbeats_
   std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
-  std::unique_ptr<runtime::Timer> expiry_timer_, keeper_timer_, heartbeat_timer_;
+  std::set<std::string> groups_to_notify_;
+  std::unique_ptr<runtime::Timer> expiry_timer_, keeper_timer_, heartbeat_timer_, notify_timer_;
 };
 
 }  // namespace gantry::broker
