@@ -8,6 +8,7 @@
 #include "log/log.h"
 #include "namesrv/route/route_table.h"
 #include "namesrv/settings/settings.h"
+#include "rpc/size_limits.h"
 
 namespace gantry::namesrv {
 namespace {
@@ -58,6 +59,10 @@ bool taken_at_this_port(Services& /*services*/, const Row& row, Exchange& exchan
   return false;
 }
 
+bool small_enough(Services& /*services*/, const Row& row, Exchange& exchange) {
+  return rpc::admit_size(exchange, row.traits.is_registration);
+}
+
 // Why the request is not taken for that of a broker or an administrator; empty: it is.
 std::string_view doubt_about(Services& services, const Exchange& exchange) {
   const std::string& address = exchange.connection().peer().host;
@@ -96,7 +101,7 @@ bool may_change(Services& services, const Row& row, Exchange& exchange) {
   return true;
 }
 
-constexpr std::array kFilters = {&taken_at_this_port, &may_change};
+constexpr std::array kFilters = {&taken_at_this_port, &small_enough, &may_change};
 
 }  // namespace
 

@@ -12,6 +12,7 @@
 #include "broker/core/requests.h"
 #include "protocol/message_id.h"
 #include "protocol/reset_offset.h"
+#include "rpc/size_limits.h"
 #include "storage/record_step.h"
 
 namespace gantry::broker {
@@ -140,7 +141,7 @@ void on_consumer_status(BrokerContext& context, Exchange& exchange,
             .with("topic", topic)
             .with("group", group_name),
         kStatusTimeout, [round, finish, client_id](Result<Command> answer) {
-          if (answer && answer->code == 0) {
+          if (answer && answer->code == 0 && rpc::check_body_size(answer->body)) {
             if (const auto body = protocol::GetConsumerStatusBody::from_json(answer->body)) {
               round->body.consumer_table[client_id] = body->message_queue_table;
             }

@@ -24,6 +24,8 @@ struct RequestTraits {
   bool from_outside = true;
   // With access control, only Services::may_change may make it.
   bool changes = true;
+  // Its body may be large, because it is read on another thread.
+  bool is_registration = false;
 };
 inline constexpr RequestTraits kReads{.changes = false};
 using Row = rpc::Row<Services, RequestTraits>;

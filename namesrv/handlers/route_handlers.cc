@@ -267,13 +267,21 @@ Result<Command> register_topic(Services& s, Exchange& exchange,
   if (request.body.empty()) return response(ResponseCode::kSuccess);
   const auto route = protocol::TopicRouteData::from_json(request.body);
   if (!route) return std::unexpected(route.error());
+  // The name is looked up once per entry.
+  constexpr std::size_t kTopicBytesMax = 1024;
+  if (registered.topic.size() > kTopicBytesMax) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      fmt::format("the name of the topic has {} bytes, at most {} are taken",
+                                  registered.topic.size(), kTopicBytesMax));
+  }
   GANTRY_TRY(s.routes.register_topic(registered.topic, route->queue_datas));
   return response(ResponseCode::kSuccess);
 }
 
+constexpr RequestTraits kRegistration{.from_outside = false, .is_registration = true};
 constexpr std::array kRows = {
-    Row{RequestCode::kRegisterBroker, on_register_broker, {.from_outside = false}},
-    Row{RequestCode::kRegisterPart, typed<on_register_part>, {.from_outside = false}},
+    Row{RequestCode::kRegisterBroker, on_register_broker, kRegistration},
+    Row{RequestCode::kRegisterPart, typed<on_register_part>, kRegistration},
     Row{RequestCode::kUnregisterBroker, typed<unregister_broker>, {.from_outside = false}},
     Row{RequestCode::kGetRouteInfoByTopic, typed<get_route>, kReads},
     Row{RequestCode::kRegisterTopicInNamesrv, typed<register_topic>, {.from_outside = false}},

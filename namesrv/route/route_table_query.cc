@@ -124,7 +124,8 @@ Result<std::int32_t> RouteTable::register_topic(
   for (const auto& queues : queue_datas) {
     const auto broker = brokers_.find(queues.broker_name);
     if (broker == brokers_.end()) {
-      kLog.warn("ignored a topic of an unknown broker topic={} broker={}", topic,
+      static RateLimit limit(1000);
+      kLog.warn(limit, "ignored a topic of an unknown broker topic={} broker={}", topic,
                 queues.broker_name);
       continue;
     }

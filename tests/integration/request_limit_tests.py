@@ -245,7 +245,7 @@ def crowded_pulls(context):
         until("the room for pulls that wait to be used up", is_turned_away, 300)
         until("the room for pops that wait to be used up", pop_is_turned_away, 300)
         answer = c.call(11, pull_ext("Large", 0, 0, tags="x" * (1 << 20)))
-        assert answer.code == 1 and "the header of the request has" in answer.remark, answer
+        assert answer.code == 1 and "the header has" in answer.remark, answer
     assert_within_memory(broker)
 
 
