@@ -11,6 +11,7 @@
 #include "broker/core/groups.h"
 #include "broker/core/log_lookup.h"
 #include "broker/offset/offset_by_time.h"
+#include "config/option.h"
 
 namespace gantry::broker {
 namespace {
@@ -119,9 +120,11 @@ std::map<std::int32_t, std::int64_t> lowest_offsets(const BrokerContext& context
                                                     std::string_view compare,
                                                     std::string_view left_out) {
   const state::OffsetManager& offsets = context.storage.offsets();
+  std::vector<std::string> ignored = config::split_list(left_out, ',');
+  std::ranges::sort(ignored);
   std::map<std::int32_t, std::int64_t> lowest;
   for (const std::string& group : offsets.groups_of(topic)) {
-    if (group == compare || left_out.find(group) != std::string_view::npos) continue;
+    if (group == compare || std::ranges::binary_search(ignored, group)) continue;
     for (const auto& [id, offset] : offsets.queues(group, topic)) {
       const auto [it, first] = lowest.emplace(id, offset.v);
       if (!first) it->second = std::min(it->second, offset.v);

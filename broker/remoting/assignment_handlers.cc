@@ -26,11 +26,23 @@ using protocol::RequestCode;
 using protocol::ResponseCode;
 
 // Those that somebody may read, of all brokers; sorted.
-std::vector<protocol::MessageQueue> queues_of(const std::string& topic,
-                                              const protocol::TopicRouteData& route) {
+Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
+                                                      const protocol::TopicRouteData& route) {
+  // A route is whatever somebody has registered, and the answer has to fit into a frame.
+  constexpr std::size_t kBytesPerQueue = 70;
+  std::size_t bytes = 0;
   std::vector<protocol::MessageQueue> queues;
   for (const protocol::QueueData& data : route.queue_datas) {
     if ((data.perm & protocol::kPermRead) == 0) continue;
+    bytes += static_cast<std::size_t>(std::max(data.read_queue_nums, 0)) *
+             (kBytesPerQueue + topic.size() + data.broker_name.size());
+    if (bytes > protocol::kFrameBytesMax) {
+      return make_error(
+          ErrorCode::kInvalidArgument,
+          fmt::format(
+              "a list of the topic's queues would have {} bytes or more, at most {} are sent",
+              bytes, protocol::kFrameBytesMax));
+    }
     for (std::int32_t id = 0; id < data.read_queue_nums; ++id) {
       queues.push_back({topic, data.broker_name, id});
     }
@@ -85,16 +97,20 @@ void on_query_assignment(BrokerContext& context, Exchange& exchange) {
                           asked.error().message);
   protocol::Command route = make_request(RequestCode::kGetRouteInfoByTopic,
                                          protocol::GetRouteHeader{.topic = asked->topic});
-  context.registrar->ask(
-      std::move(route), [&context, late = exchange.late(),
-                         asked = *std::move(asked)](const Result<protocol::Command>& answer) {
-        if (!answer)
-          return late.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
-                            answer.error().message);
-        const auto data = protocol::TopicRouteData::from_json(answer->body);
-        if (answer->code != 0 || !data) return late.reply(body_response("{}"));
-        late.reply(body_response(assign(context, asked, queues_of(asked.topic, *data))));
-      });
+  context.registrar->ask(std::move(route),
+                         [&context, late = exchange.late(),
+                          asked = *std::move(asked)](const Result<protocol::Command>& answer) {
+                           if (!answer)
+                             return late.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                                               answer.error().message);
+                           const auto data = protocol::TopicRouteData::from_json(answer->body);
+                           if (answer->code != 0 || !data) return late.reply(body_response("{}"));
+                           const auto queues = queues_of(asked.topic, *data);
+                           if (!queues)
+                             return late.reply(ResponseCode::kSystemError, Cause::kRequestTooLarge,
+                                               queues.error().message);
+                           late.reply(body_response(assign(context, asked, *queues)));
+                         });
 }
 
 void on_set_mode(BrokerContext& context, Exchange& exchange) {

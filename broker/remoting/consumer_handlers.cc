@@ -12,6 +12,7 @@
 #include "broker/client/client_manager.h"
 #include "broker/core/requests.h"
 #include "broker/remoting/answers.h"
+#include "config/option.h"
 #include "protocol/group_bodies.h"
 #include "state/apache_config.h"
 
@@ -70,16 +71,6 @@ void on_all_producers(BrokerContext& context, Exchange& exchange) {
   exchange.reply(body_response(body.to_json()));
 }
 
-std::vector<std::string> split(std::string_view list) {
-  std::vector<std::string> parts;
-  while (!list.empty()) {
-    const std::size_t end = list.find(';');
-    if (end != 0) parts.emplace_back(list.substr(0, end));
-    list.remove_prefix(end == std::string_view::npos ? list.size() : end + 1);
-  }
-  return parts;
-}
-
 void on_consume_stats(BrokerContext& context, Exchange& exchange,
                       const protocol::ConsumeStatsHeader& header) {
   const std::string group(header.group);
@@ -87,7 +78,10 @@ void on_consume_stats(BrokerContext& context, Exchange& exchange,
   if (!header.topic.empty()) {
     topics.emplace_back(header.topic);
   } else {
-    topics = header.topics.empty() ? topics_consumed(context, group) : split(header.topics);
+    topics =
+        header.topics.empty() ? topics_consumed(context, group) : config::split_list(header.topics);
+    std::ranges::sort(topics);
+    topics.erase(std::ranges::unique(topics).begin(), topics.end());
   }
   answer_from_log(context, exchange, [&context, group, topics](LogLookup& lookup) {
     return body_response(progress(context, lookup, group, topics).to_json());

@@ -176,6 +176,19 @@ def consumer_stats(context):
         check(topic in topics, "topics of the group", topics)
 
 
+@test("stats.lowest-offsets-leave-out-whole-names")
+def correction_offsets(context):
+    topic, group = context.topic(queues=1), context.group()
+    with context.to_broker() as broker:
+        for _ in range(3):
+            send(broker, topic, b"x")
+        wait_records(broker, topic, 3)
+        equal(broker.call(15, {"consumerGroup": group, "topic": topic, "queueId": "0", "commitOffset": "2"}).code, 0, "commit")
+        for left_out, expected in ((f"other,{group}0", [2]), (f"other,{group}", [])):
+            answer = broker.call(308, {"topic": topic, "compareGroup": "nobody", "filterGroups": left_out})
+            equal(list(remoting.lenient_json(answer.body)["correctionOffsets"].values()), expected, f"without {left_out}")
+
+
 @test("reset.server-side")
 def reset_offset(context):
     """222, then 14 gives the new offset, 15 is swallowed, the next pull is told to move."""
