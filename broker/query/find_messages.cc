@@ -16,24 +16,44 @@ constexpr std::size_t kAnswerBytesMax = 4U << 20;
 
 bool every_record(const protocol::RecordView& /*record*/) { return true; }
 
+struct Reading {
+  std::vector<LogPosition> positions;
+  std::function<bool(const protocol::RecordView&)> wanted;
+  std::move_only_function<void(std::string records)> done;
+  std::size_t next = 0;  // in `positions`
+  std::string records{};
+};
+
+// A lookup keeps all that it reads, wanted or not, so each one reads only a part.
+void read_on(replog::Log& log, const std::shared_ptr<Reading>& reading) {
+  look_up(log, [&log, reading, bytes_read = std::size_t{0}](LogLookup& lookup) mutable {
+    std::string& records = reading->records;
+    for (; reading->next < reading->positions.size(); ++reading->next) {
+      const LogPosition position = reading->positions[reading->next];
+      if (bytes_read > kLookupBytesMax) {
+        return log.fetch(position, protocol::kRecordBytesMin,
+                         [&log, reading] { read_on(log, reading); });
+      }
+      const auto bytes = lookup.record(position);
+      if (!lookup.complete()) return;
+      if (!bytes) continue;  // deleted since, or damaged (then it is logged)
+      bytes_read += bytes->size();
+      const auto record = protocol::decode_record(*bytes);
+      if (!record || !reading->wanted(*record)) continue;
+      if (records.size() + bytes->size() > kAnswerBytesMax && !records.empty()) break;
+      storage::append_served(records, *record);
+    }
+    reading->done(std::move(records));
+  });
+}
+
 }  // namespace
 
 void read_messages(BrokerContext& context, std::vector<LogPosition> positions,
                    std::function<bool(const protocol::RecordView&)> wanted,
                    std::move_only_function<void(std::string records)> done) {
-  look_up(context.storage.log(), [positions = std::move(positions), wanted = std::move(wanted),
-                                  done = std::move(done)](LogLookup& lookup) mutable {
-    std::string records;
-    for (const LogPosition position : positions) {
-      const auto bytes = lookup.record(position);
-      if (!bytes) continue;  // deleted since, damaged (then it is logged), or not here yet
-      const auto record = protocol::decode_record(*bytes);
-      if (!record || !wanted(*record)) continue;
-      if (records.size() + bytes->size() > kAnswerBytesMax && !records.empty()) break;
-      storage::append_served(records, *record);
-    }
-    if (lookup.complete()) done(std::move(records));
-  });
+  read_on(context.storage.log(),
+          std::make_shared<Reading>(std::move(positions), std::move(wanted), std::move(done)));
 }
 
 std::optional<Refusal> find_by_key(BrokerContext& context, const store::KeyQuery& query,
