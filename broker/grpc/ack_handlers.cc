@@ -60,8 +60,12 @@ std::int64_t meant_ms(const Service& service, const Call& call, const Held& held
 }  // namespace
 
 void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
-  if (request.acks().empty())
-    return call->refuse({wire::BAD_REQUEST, "the request names no message"});
+  constexpr int kAcksMax = 1024;
+  if (request.acks().empty() || request.acks_size() > kAcksMax) {
+    return call->refuse(
+        {wire::BAD_REQUEST, fmt::format("the request names {} messages, 1 to {} are expected",
+                                        request.acks_size(), kAcksMax)});
+  }
   const std::string &group = request.group().name(), &topic = request.topic().name();
   std::string its_set;
   wire::AckResponse response;

@@ -98,6 +98,13 @@ std::optional<Problem> Clients::set_settings(const std::shared_ptr<Session>& ses
     return Problem{wire::BAD_REQUEST,
                    fmt::format("a client may have {} topics at most", kHeartbeatGroupsMax)};
   }
+  // A producer's topics add up over its requests.
+  constexpr std::size_t kSettingsBytesMax = 512U << 10;
+  if (settings.ByteSizeLong() > kSettingsBytesMax) {
+    return Problem{
+        wire::BAD_REQUEST,
+        fmt::format("the settings of a client may have {} bytes at most", kSettingsBytesMax)};
+  }
   const std::size_t memory = memory_of(session->caller, settings);
   if (memory > session->memory && bytes_ + memory > ceiling_.of(bytes_max_, bytes_))
     return no_room();

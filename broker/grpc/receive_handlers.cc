@@ -84,6 +84,7 @@ bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey
 std::size_t append_messages(BrokerContext& context, const Asked& asked, const PopBatch& batch,
                             std::string& frames, LeftOut& left_out) {
   std::size_t count = 0;
+  bool is_full = false;
   std::string_view records = batch.records;
   google::protobuf::Arena arena;
   for (const PoppedQueue& queue : batch.queues) {
@@ -96,7 +97,7 @@ std::size_t append_messages(BrokerContext& context, const Asked& asked, const Po
                             std::string(lite ? lite->lite : ""), queue.of.queue_id,
                             {popped.offset, batch.popped_ms},    record.position};
       if (!is_for_consumer(*context.pops, asked, queue.of, receipt, record, left_out)) continue;
-      if (frames.size() > kAnswerBytes) {
+      if (is_full) {
         context.pops->hide(queue.of, receipt.delivery, 0, true, [](const auto&) {});
         continue;
       }
@@ -111,6 +112,8 @@ std::size_t append_messages(BrokerContext& context, const Asked& asked, const Po
       set(*system.mutable_invisible(), asked.invisible_ms);
       append_frame(frames, response);
       ++count;
+      // A body that could not be unpacked is small, but the attempt may have taken long.
+      is_full = frames.size() > kAnswerBytes || system.encoding() != wire::IDENTITY;
     }
   }
   return count;

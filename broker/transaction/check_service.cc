@@ -126,17 +126,21 @@ void CheckService::act(const std::shared_ptr<Slice>& slice) {
   if (asked.empty()) return wake(*kAtOnce);
   context_.storage.proposals().count_checks(
       asked, guard([this, slice](const Result<void>& counted) {
-        if (counted) {
-          ask(*slice);
-          return wake(*kAtOnce);
-        }
+        if (counted) return ask(slice, 0);
         kLog.warn("open transactions are not checked now: {}", counted.error().message);
         wake(*end_round());
       }));
 }
 
-void CheckService::ask(const Slice& slice) {
-  for (const Due& due : slice) {
+// In several turns if it takes long: for a gRPC producer, each message has to be unpacked.
+void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
+  constexpr std::int64_t kTurnUs = 5000;
+  const std::int64_t end_us = context_.clock.steady_us() + kTurnUs;
+  for (std::size_t i = first; i < slice->size(); ++i) {
+    if (i > first && context_.clock.steady_us() >= end_us) {
+      return context_.loop.post(guard([this, slice, i] { ask(slice, i); }));
+    }
+    const Due& due = (*slice)[i];
     const state::OpenTransaction* open = ender_.find(due.half);
     const auto half = protocol::decode_record(due.bytes);
     if (due.verdict != CheckVerdict::kAsk || open == nullptr || !half) continue;
@@ -154,6 +158,7 @@ void CheckService::ask(const Slice& slice) {
     ++asked_;
     session->ask_outcome(*half, open->checks);
   }
+  wake(*kAtOnce);
 }
 
 // One after the other: any producer of the group can answer. The question contains the message, so

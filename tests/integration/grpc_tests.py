@@ -7,6 +7,8 @@ import resource
 import socket
 import ssl
 import subprocess
+import zlib
+from collections import Counter
 
 from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, REFUSED, call
 from authority import Authority, served
@@ -414,11 +416,49 @@ def much(context):
         client.tell(settings={"client_type": "PRODUCER", "publishing": {"topics": [{"name": f"T{i}"} for i in range(2001)]}})
         answer = client.command()
         assert status(answer) == "BAD_REQUEST" and "2000" in answer.status.message, answer.status
+        answer = client.call("AckMessage", topic={"name": TOPIC}, group={"name": GROUP}, entries=[{}] * 1025)
+        assert status(answer) == "BAD_REQUEST" and "1024" in answer.status.message, answer.status
+        producer = Client(broker.grpc)
+        for name, expected in (("A", "OK"), ("B", "OK"), ("C", "BAD_REQUEST")):
+            producer.tell(settings={"client_type": "PRODUCER", "publishing": {"topics": [{"name": name, "resource_namespace": "x" * 200_000}]}})
+            assert status(producer.command()) == expected, name
         assert client.connection.settings[http2.STREAMS_MAX] == 4096
         client.headers |= {f"x-{number}": "" for number in range(128)}
         with contextlib.suppress(EOFError, ConnectionError):
             assert not client.route(TOPIC), "a call with too many headers was served"
     assert_within_memory(broker)
+
+
+@test("limits.grpc-bodies-that-unpack-to-much")
+def unpacking(context):
+    broker = one_broker(context, *CHECK_SOON, inside=little(context))
+    client, bomb = Client(broker.grpc), zlib.compress(bytes(13 << 20))
+    ok(client.introduce(TOPIC))
+    with Innocent(produce_and_consume(broker)), broker.connect() as producer:
+        for properties in ["", remoting.properties_text({"TRAN_MSG": "true", "PGROUP": TOPIC})] * 8:
+            assert producer.call(310, {**send_ext(TOPIC, 0, properties), "f": "1"}, bomb).code == 0
+        assert [len(client.received(client.begin_receive(TOPIC, GROUP))) for _ in range(8)] == [1] * 8
+        checks = Counter()
+        while len(checks) < 8 or min(checks.values()) < 2:  # a round that takes several turns is followed by the next
+            checks[client.command().recover_orphaned_transaction_command.transaction_id] += 1
+
+
+@test("limits.grpc-members-that-leave-at-once")
+def leaving(context):
+    broker = one_broker(context)
+    many = Client(broker.grpc)
+    for number in range(200):
+        many.telemetry, many.headers["x-mq-client-id"] = None, f"member-{number}"
+        ok(many.introduce(TOPIC, GROUP))
+    with broker.connect() as stays:
+        def members():
+            return json.loads(stays.call(38, {"consumerGroup": GROUP}).body)["consumerIdList"]
+        beat = {"clientID": "stays", "consumerDataSet": [{"groupName": GROUP, "messageModel": "CLUSTERING"}]}
+        assert stays.call(34, {}, json.dumps(beat).encode()).code == 0 and len(members()) == 201
+        stays.pushes.clear()
+        many.connection.close()
+        until("the notification", lambda: members() == ["stays"] and stays.pushes)
+        assert [frame.code for frame in stays.pushes] == [40]
 
 
 @test("limits.grpc-messages-that-are-renewed")
