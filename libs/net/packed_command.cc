@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/packed_command.h"
 
-#include <algorithm>
 #include <cassert>
 #include <cstdint>
 #include <cstring>
@@ -27,7 +26,8 @@ std::uint32_t size32(const auto& range) {
   return static_cast<std::uint32_t>(range.size());
 }
 
-char* put_text(char* at, std::string_view text) { return std::ranges::copy(text, at).out; }
+// With g++ 12, std::ranges::copy would copy byte by byte.
+char* put_text(char* at, std::string_view text) { return at + text.copy(at, text.size()); }
 
 char* put_struct(char* at, const auto& value) {
   std::memcpy(at, &value, sizeof value);
