@@ -55,9 +55,7 @@ constexpr std::array kNotes = {protocol::property::kOriginMessageId,
 
 bool is_own(std::string_view name) { return std::ranges::find(kOwnNames, name) != kOwnNames.end(); }
 
-bool has_separator(std::string_view text) {
-  return text.find_first_of("\x01\x02") != std::string_view::npos;
-}
+bool has_separator(std::string_view text) { return text.contains('\x01') || text.contains('\x02'); }
 
 Result<void> append(std::string& out, std::string_view name, std::string_view value) {
   if (name.empty() || has_separator(name) || has_separator(value)) {
@@ -135,7 +133,9 @@ OutgoingMessage sent_again(const Message& message, std::string topic) {
 }
 
 Result<std::string> property_text(const OutgoingMessage& message, std::string_view unique_id) {
+  constexpr std::size_t kUsualBytes = 128;
   std::string text;
+  text.reserve(kUsualBytes);
   GANTRY_TRY(append(text, protocol::property::kUniqKey, unique_id));
   GANTRY_TRY(append(text, protocol::property::kWait, "true"));
   if (!message.tag.empty()) GANTRY_TRY(append(text, protocol::property::kTags, message.tag));

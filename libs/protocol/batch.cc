@@ -3,8 +3,6 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-
 #include "base/bytes.h"
 
 namespace gantry::protocol {
@@ -48,9 +46,9 @@ void append_batch_item(std::string& body, const BatchItem& item) {
   store_be(out, static_cast<std::uint32_t>(total));
   store_be(out + 12, item.flag);
   store_be(out + 16, static_cast<std::uint32_t>(item.body.size()));
-  std::ranges::copy(item.body, out + 20);
+  item.body.copy(out + 20, item.body.size());
   store_be(out + 20 + item.body.size(), static_cast<std::int16_t>(item.properties.size()));
-  std::ranges::copy(item.properties, out + kFixed + item.body.size());
+  item.properties.copy(out + kFixed + item.body.size(), item.properties.size());
 }
 
 }  // namespace gantry::protocol
