@@ -39,10 +39,12 @@ def end_to_end(server, seconds):
     return report["received"]["endToEndUs"]["p99"]
 
 
-def batches(server, seconds):
+def batches(inflight):
     """So many messages that the disk keeps up."""
-    return load.bench(server, "produce", "Sent", "--size", 128, "--batch", 32, "--connections", 4, "--inflight", 4,
-                      "--count", 800_000 * seconds)["messagesPerSecond"]
+    def run(server, seconds):
+        return load.bench(server, "produce", "Sent", "--size", 128, "--batch", 32, "--connections", 4, "--inflight", inflight,
+                          "--count", 800_000 * seconds)["messagesPerSecond"]
+    return run
 
 
 def stored(seconds):
@@ -65,6 +67,11 @@ def pulls(*arguments):
     return run
 
 
+def examined(server, seconds):
+    """The answers are empty, so it shows the cost of filtering without that of the network."""
+    return stored(seconds) / load.bench(server, "consume", "Stored", "--sql", "region = 'none'")["seconds"]
+
+
 def pops(server, seconds):
     """By a new group each time, which begins with the first message."""
     return load.bench(server, "pop", "Stored", "--connections", 16, "--group", f"pop-{next(GROUPS)}",
@@ -81,10 +88,12 @@ SENDS = (
     Case("sends of 128 B, one at a time", "µs, median", one_at_a_time, has_limit=True),
     Case("end to end at 2,000 messages/s", "µs, p99", end_to_end),
 )
-BATCHES = (Case("sends of 128 B in batches of 32", "messages/s", batches, has_limit=True),)
+BATCHES = tuple(Case(f"sends of 128 B in batches of 32, {inflight} outstanding per connection", "messages/s", batches(inflight), has_limit=True)
+                for inflight in (4, 32))
 RECEIVES = (
     Case("pulls", "messages/s", pulls()),
     Case("pulls with a SQL92 filter that half of the messages pass", "messages/s", pulls("--sql", "region = 'eu'")),
+    Case("pulls with a SQL92 filter that no message passes", "messages examined/s", examined),
     Case("POP, each message acknowledged", "messages/s", pops),
     Case("sends with a delivery time", "messages/s", sends("--deliver-after", "1h")),
     Case("requests with their replies", "replies/s", requests),
