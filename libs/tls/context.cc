@@ -93,6 +93,16 @@ Result<void> check_for_mutual_use(X509* certificate, const std::string& file,
   return {};
 }
 
+// Otherwise the first handshake decodes them, and other threads learn of it through an atomic flag
+// inside OpenSSL. ThreadSanitizer cannot see that flag, and reports a race.
+void decode_extensions_of_authorities(SSL_CTX& context) {
+  const auto* const objects = X509_STORE_get0_objects(SSL_CTX_get_cert_store(&context));
+  for (int i = 0; i < sk_X509_OBJECT_num(objects); ++i) {
+    X509* const authority = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(objects, i));
+    if (authority != nullptr) X509_get_extension_flags(authority);
+  }
+}
+
 }  // namespace
 
 Trust Trust::of(const std::string& whom, const std::string& name) {
@@ -111,6 +121,7 @@ Result<void> require_trust(SSL_CTX& context, const Trust& trust) {
                         ? SSL_CTX_set_default_verify_paths(&context)
                         : SSL_CTX_load_verify_file(&context, trust.authorities.c_str());
   if (found != 1) return wrong(trust.authorities, "certificates as PEM");
+  decode_extensions_of_authorities(context);
   if (!trust.name.empty() &&
       X509_VERIFY_PARAM_set1_host(SSL_CTX_get0_param(&context), trust.name.data(),
                                   trust.name.size()) != 1) {
