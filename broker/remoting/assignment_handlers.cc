@@ -90,6 +90,19 @@ std::string assign(const BrokerContext& context, const protocol::QueryAssignment
   return response.to_json();
 }
 
+void answer_assignment(const BrokerContext& context, const LateReply& late,
+                       const protocol::QueryAssignmentRequest& asked,
+                       const Result<protocol::Command>& route) {
+  if (!route)
+    return late.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, route.error().message);
+  const auto data = protocol::TopicRouteData::from_json(route->body);
+  if (route->code != 0 || !data) return late.reply(body_response("{}"));
+  const auto queues = queues_of(asked.topic, *data);
+  if (!queues)
+    return late.reply(ResponseCode::kSystemError, Cause::kRequestTooLarge, queues.error().message);
+  late.reply(body_response(assign(context, asked, *queues)));
+}
+
 void on_query_assignment(BrokerContext& context, Exchange& exchange) {
   auto asked = protocol::QueryAssignmentRequest::from_json(exchange.request().body);
   if (!asked)
@@ -97,20 +110,10 @@ void on_query_assignment(BrokerContext& context, Exchange& exchange) {
                           asked.error().message);
   protocol::Command route = make_request(RequestCode::kGetRouteInfoByTopic,
                                          protocol::GetRouteHeader{.topic = asked->topic});
-  context.registrar->ask(std::move(route),
-                         [&context, late = exchange.late(),
-                          asked = *std::move(asked)](const Result<protocol::Command>& answer) {
-                           if (!answer)
-                             return late.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
-                                               answer.error().message);
-                           const auto data = protocol::TopicRouteData::from_json(answer->body);
-                           if (answer->code != 0 || !data) return late.reply(body_response("{}"));
-                           const auto queues = queues_of(asked.topic, *data);
-                           if (!queues)
-                             return late.reply(ResponseCode::kSystemError, Cause::kRequestTooLarge,
-                                               queues.error().message);
-                           late.reply(body_response(assign(context, asked, *queues)));
-                         });
+  context.registrar->ask(std::move(route), [&context, late = exchange.late(),
+                                            asked = *std::move(asked)](const auto& answer) {
+    answer_assignment(context, late, asked, answer);
+  });
 }
 
 void on_set_mode(BrokerContext& context, Exchange& exchange) {
