@@ -4,7 +4,6 @@
 #include <httplib.h>
 
 #include <algorithm>
-#include <exception>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -12,6 +11,7 @@
 #include <utility>
 
 #include "errors/cause.h"
+#include "http/message_head.h"
 #include "http/router.h"
 #include "http/socket_loop.h"
 #include "http/worker_pool.h"
@@ -23,32 +23,6 @@ namespace {
 constexpr Logger kLog("http");
 constexpr Logger kAccess("access");
 constexpr Logger kAudit("audit");
-
-// A request's head for httplib to read, and the answer that it writes.
-class Exchange final : public httplib::Stream {
- public:
-  explicit Exchange(std::string_view head) : head_(head) {}
-  std::string take_answer() { return std::move(answer_); }
-
-  bool is_readable() const override { return true; }
-  bool is_writable() const override { return true; }
-  ssize_t read(char* to, std::size_t size) override {
-    const std::size_t count = head_.copy(to, size);
-    head_.remove_prefix(count);
-    return static_cast<ssize_t>(count);
-  }
-  ssize_t write(const char* from, std::size_t size) override {
-    answer_.append(from, size);
-    return static_cast<ssize_t>(size);
-  }
-  void get_remote_ip_and_port(std::string& /*ip*/, int& /*port*/) const override {}
-  void get_local_ip_and_port(std::string& /*ip*/, int& /*port*/) const override {}
-  socket_t socket() const override { return INVALID_SOCKET; }
-
- private:
-  std::string_view head_;
-  std::string answer_;
-};
 
 Cause cause_of_status(int status) {
   switch (status) {
@@ -77,43 +51,20 @@ Response error(int status, std::string_view text) {
           .body = "{\"error\":\"" + numbered(cause_of_status(status), std::string(text)) + "\"}"};
 }
 
-void fill(Response from, httplib::Response& to) {
-  to.status = from.status;
-  if (!from.location.empty()) to.set_header("Location", from.location);
-  to.set_header("Content-Type", from.content_type);
-  to.body = std::move(from.body);
-}
-
-// What `handler` answers to a request with this head, as bytes. httplib's server reads and writes
-// them; it has neither sockets nor threads here, and takes microseconds to make.
-std::string answer_to(std::string_view head, const httplib::Server::Handler& handler) {
-  struct Server : httplib::Server {
-    using httplib::Server::process_request;
-  } server;
-  // The first that httplib asks, before its own routes, which are regular expressions.
-  server.set_pre_routing_handler([&](const httplib::Request& in, httplib::Response& out) {
-    handler(in, out);
-    return httplib::Server::HandlerResponse::Handled;
-  });
-  server.set_exception_handler(  // an exception's text may hold what a client must not see
-      [](const httplib::Request& in, httplib::Response& out, const std::exception_ptr&) {
-        kLog.error("handler failed method={} path={}", in.method, in.path);
-        fill(error(500, "internal error"), out);
-      });
-  server.set_error_handler([](const httplib::Request&, httplib::Response& out) {
-    if (out.has_header("Content-Type")) return;  // a handler's
-    fill(error(out.status, "not an HTTP/1 request, or a line of it is too long"), out);
-  });
-  Exchange exchange(head);
-  bool closed = false;
-  server.process_request(exchange, true, closed, nullptr);
-  return exchange.take_answer();
+// `out` may already have headers. Its set_header() drops a value that contains a line break.
+std::string serialize(Response response, httplib::Response& out, bool with_body) {
+  out.status = response.status;
+  if (!response.location.empty()) out.set_header("Location", response.location);
+  out.set_header("Content-Type", response.content_type);
+  out.body = std::move(response.body);
+  std::string bytes = format_response_head(out);
+  if (with_body) bytes += out.body;
+  return bytes;
 }
 
 std::string refuse(const Refusal& why) {
-  return answer_to("GET / HTTP/1.1\r\n\r\n", [&](const httplib::Request&, httplib::Response& out) {
-    fill(error(why.status, why.reason), out);
-  });
+  httplib::Response out;
+  return serialize(error(why.status, why.reason), out, true);
 }
 
 }  // namespace
@@ -173,9 +124,17 @@ class HttpServer::Impl {
   }
 
   std::string serve(const RawRequest& request) const {
-    return answer_to(request.head, [&](const httplib::Request& in, httplib::Response& out) {
-      fill(respond(request, in, out), out);
-    });
+    httplib::Request in;
+    if (!parse_request_head(request.head, in)) return refuse({400, "not an HTTP/1 request"});
+    httplib::Response out;
+    Response response;
+    try {
+      response = respond(request, in, out);
+    } catch (...) {  // an exception's text may hold what a client must not see
+      kLog.error("handler failed method={} path={}", in.method, in.path);
+      response = error(500, "internal error");
+    }
+    return serialize(std::move(response), out, in.method != "HEAD");
   }
 
   Response respond(const RawRequest& request, const httplib::Request& in,
@@ -202,7 +161,7 @@ class HttpServer::Impl {
     Response response = (*match.handler)({.method = in.method,
                                           .path = in.path,
                                           .params = std::move(match.params),
-                                          .query = in.params,
+                                          .query = {in.params.begin(), in.params.end()},
                                           .body = request.body,
                                           .remote_address = request.remote_address,
                                           .host = in.get_header_value("Host"),

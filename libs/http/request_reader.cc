@@ -63,7 +63,7 @@ RequestReader::Progress RequestReader::read_head(std::size_t from) {
   return progress;
 }
 
-// Lines end where httplib sees an end: it would find headers that hide behind a lone '\n'.
+// A lone '\n' ends a line, as it does for parse_request_head().
 RequestReader::Progress RequestReader::read_lines(std::string_view head) {
   while (!head.empty()) {
     const std::string_view line = head.substr(0, head.find('\n') + 1);
@@ -80,9 +80,6 @@ RequestReader::Progress RequestReader::read_lines(std::string_view head) {
       chunked_ = true;
     } else if (same_word(name, "Expect")) {
       wants_continue_ = same_word(value, "100-continue");
-      continue;  // it is answered by then
-    } else if (same_word(name, "Range") || same_word(name, "Accept-Encoding")) {
-      continue;  // a few bytes of these could cost much time: answers are whole and plain
     }
     request_.head.append(line);
   }

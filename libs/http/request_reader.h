@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the end of an HTTP/1 request whose bytes arrive in arbitrary pieces; httplib parses the
-// request once it is complete. Memory is bounded by the limits, and work is proportional to the
+// Finds the end of an HTTP/1 request whose bytes arrive in arbitrary pieces; message_head.h parses
+// the head once it is complete. Memory is bounded by the limits, and work is proportional to the
 // bytes. A body has a Content-Length or comes in chunks without trailers; otherwise there is no
 // body. Bytes after the request are ignored: a connection serves one. Private to libs/http.
 #pragma once
@@ -18,7 +18,7 @@ struct RequestLimits {
 };
 
 struct RawRequest {
-  std::string head{};  // as it came, but for what httplib must not act on
+  std::string head{};  // as it came
   std::string body{};  // without the sizes of chunks
   std::string remote_address{};
   bool encrypted = false;

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // An HTTP request: whatever comes, it means the same in one piece and byte by byte, and takes no
 // more memory than its limits allow.
+#include <httplib.h>
+
 #include <cstdlib>
 #include <string_view>
 
+#include "http/message_head.h"
 #include "http/request_reader.h"
 
 using gantry::http::RequestReader;
@@ -22,5 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t siz
   if (progress != expected) std::abort();
   if (whole.request().head != pieces.request().head) std::abort();
   if (whole.request().body != pieces.request().body) std::abort();
+  httplib::Request parsed;
+  if (gantry::http::parse_request_head(bytes, parsed) && parsed.path.size() > size) std::abort();
   return 0;
 }

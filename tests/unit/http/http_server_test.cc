@@ -88,6 +88,9 @@ class HttpServerTest : public testing::Test {
       return Response{.body = std::to_string(request.body.size()) + request.body.substr(0, 10)};
     });
     server->del("/thing", [](const Request&) { return Response{.status = 204}; });
+    server->get("/moved", [](const Request& request) {
+      return Response{.status = 307, .location = request.query.find("to")->second};
+    });
     server->get("/throws", [](const Request&) -> Response { throw std::runtime_error("secret"); });
     const auto bound = server->listen("127.0.0.1", 0);
     ASSERT_TRUE(bound) << bound.error().message;
@@ -119,6 +122,29 @@ TEST_F(HttpServerTest, serves_paths_with_parameters_and_query) {
   EXPECT_THAT(answer, StartsWith("HTTP/1.1 201 "));
   EXPECT_THAT(answer, HasSubstr("Content-Type: text/plain\r\n"));
   EXPECT_THAT(answer, EndsWith("\r\n\r\nGET %RETRY%g a=1 2 verbose="));
+}
+
+TEST_F(HttpServerTest, decodes_the_target) {
+  start();
+  EXPECT_THAT(get("/echo/%RETRY%g+%4"), EndsWith("\r\n\r\nGET %RETRY%g+%4"));
+  EXPECT_THAT(get("/echo/%c3%A4%-1?a=b+c%2B&&=x&d=e=f#g"), EndsWith("GET ä%-1 a=b c+ d=e=f"));
+}
+
+// A few bytes of these headers could cost much time.
+TEST_F(HttpServerTest, ignores_ranges_and_encodings) {
+  start();
+  const std::string answer =
+      ask("GET /echo/x HTTP/1.1\r\nRange: bytes=0-,0-\r\nA: b\nrange: bytes=0-\r\n"
+          "accept-encoding: br, gzip\r\n\r\n");
+  EXPECT_EQ(answer,
+            "HTTP/1.1 201 Created\r\nConnection: close\r\nContent-Length: 5\r\n"
+            "Content-Type: text/plain\r\n\r\nGET x");
+}
+
+TEST_F(HttpServerTest, a_location_cannot_add_headers) {
+  start();
+  EXPECT_THAT(get("/moved?to=/a"), HasSubstr("\r\nLocation: /a\r\n"));
+  EXPECT_THAT(get("/moved?to=/a%0D%0ASet-Cookie:b"), Not(HasSubstr("Set-Cookie")));
 }
 
 TEST_F(HttpServerTest, head_answers_without_body) {

@@ -64,14 +64,6 @@ TEST(RequestReader, understands_requests_however_they_are_cut) {
   for (const std::size_t piece : {1U, 1000U}) check({chunk, Progress::kRefused, 400}, piece);
 }
 
-TEST(RequestReader, keeps_from_httplib_what_it_must_not_act_on) {
-  RequestReader reader({});
-  ASSERT_EQ(reader.take("GET / HTTP/1.1\r\nRange: bytes=0-,0-\r\nA: b\nrange: "
-                        "bytes=0-\r\naccept-encoding: br\r\n\r\n"),
-            Progress::kComplete);
-  EXPECT_EQ(reader.request().head, "GET / HTTP/1.1\r\nA: b\n\r\n");
-}
-
 TEST(RequestReader, says_once_that_the_client_waits_to_be_asked_for_the_body) {
   RequestReader reader({});
   EXPECT_EQ(reader.take("PUT / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n"),
