@@ -92,7 +92,7 @@ def upgrade(values):
 
 def bring_keda():
     if not cluster.bring_keda():
-        raise Skip("KEDA is not built here: ../shared/cluster/build keda")
+        raise Skip("KEDA is not built here: tools/cluster/install keda")
 
 
 def encrypt():

@@ -3,8 +3,6 @@
 import re
 import time
 
-import turns
-
 TESTS = []
 
 
@@ -28,12 +26,10 @@ def expect(condition, message):
         raise Failure(message)
 
 
-def run_one(name, function, tests_by_turn):
+def run_one(name, function, progress):
     began = time.monotonic()
     status, reason = "PASS", ""
     try:
-        if why := tests_by_turn and turns.why_not_now(name, tests_by_turn):
-            raise Skip(why)
         function()
     except Skip as skip:
         status, reason = "SKIP", str(skip)
@@ -41,15 +37,15 @@ def run_one(name, function, tests_by_turn):
         status, reason = "FAIL", str(failure)
     except Exception as error:  # noqa: BLE001 - every failure is a result
         status, reason = "FAIL", f"{type(error).__name__}: {error}"
-    print(f"{name:<44} {status} {time.monotonic() - began:>6.2f}s  {reason}".rstrip(), flush=True)
+    print(f"{progress} {name:<44} {status} {time.monotonic() - began:>6.2f}s  {reason}".rstrip(), flush=True)
     return status
 
 
-def run_all(only="", tests_by_turn=()):
+def run_all(only=""):
     """Runs the tests whose names match, in the order of registration; the exit status."""
     counts = {"PASS": 0, "FAIL": 0, "SKIP": 0}
-    for name, function in TESTS:
-        if re.search(only, name):
-            counts[run_one(name, function, tests_by_turn)] += 1
+    selected = [(name, function) for name, function in TESTS if re.search(only, name)]
+    for done, (name, function) in enumerate(selected, 1):
+        counts[run_one(name, function, f"[{done:>3}/{len(selected)}]")] += 1
     print(f"{counts['PASS']} passed, {counts['FAIL']} failed, {counts['SKIP']} skipped")
     return 1 if counts["FAIL"] or not counts["PASS"] else 0

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # ./dev image [TAG]: builds gantry/broker, namesrv, sidecar, operator and cli with the Docker
 # daemon at hand, prints their sizes and fails when one is above the limit. Without a daemon it asks
-# ../shared/cluster/docker-up (or $GANTRY_CLUSTER_TOOLS/docker-up) to start one.
+# tools/cluster/docker-up to start one.
 # ./dev image --reproduce [TAG]: then builds them a second time, from the package list on and with nothing that
 # an earlier build has left, and fails unless each has the same layers.
 # ./dev image --built [TAG]: images for tests, on Debian 12: the programs of build/release instead of a build of their own.
@@ -32,15 +32,11 @@ if [ -n "$built" ] && [ "$arch" != amd64 ]; then
   exit 2
 fi
 limit_mb=120
-cluster_tools=${GANTRY_CLUSTER_TOOLS:-../shared/cluster}
 state=build/image
 
 if ! docker info > /dev/null 2>&1; then
-  if [ ! -x "$cluster_tools/docker-up" ]; then
-    echo "image: no Docker daemon answers (DOCKER_HOST=${DOCKER_HOST:-unset}), and there is no $cluster_tools/docker-up to start one" >&2
-    exit 1
-  fi
-  eval "$("$cluster_tools/docker-up")"
+  daemon=$(tools/cluster/docker-up)
+  eval "$daemon"
 fi
 
 args=(--build-arg "VERSION=$tag" --build-arg "REVISION=$(git rev-parse HEAD)")
@@ -130,8 +126,7 @@ done
 if [ "$arch" = arm64 ]; then
   # shellcheck source=tools/dev/common.sh
   . "$here/common.sh"
-  packages=(qemu-user-static)
-  install_packages
+  install_packages qemu-user-static
   tools/image/smoke-arm64 "$tag"
 fi
 [ -n "$reproduce" ] || exit "$bad"

@@ -4,7 +4,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$here/../.."
-PATH=$PATH:${KUBE_CACHE:-/var/cache/kube-local}/bin
+PATH=$PATH:${KUBE_CACHE:-$HOME/.cache/gantry/cluster}/bin
 tag=${1:-}
 version=${tag#v}
 out=build/dist

@@ -12,7 +12,7 @@ from suite import Failure, Skip
 
 ROOT = Path(__file__).resolve().parents[3]
 CHART = ROOT / "charts" / "gantry"
-CACHE = Path(os.environ.get("KUBE_CACHE", "/var/cache/kube-local"))
+CACHE = Path(os.environ.get("KUBE_CACHE", Path.home() / ".cache/gantry/cluster"))
 KUBE_VERSION = "1.34.0"
 NAMESPACE = "shop"
 # Kinds that a cluster has when the Prometheus operator is installed.

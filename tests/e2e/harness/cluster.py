@@ -13,29 +13,26 @@ from harness import client_image
 from harness.shell import CACHE, ROOT, CommandFailed, environment, run, say, show
 from suite import Skip
 
-TOOLS = Path(subprocess.check_output([ROOT / "tools" / "cluster" / "folder"], text=True).strip())
+TOOLS = ROOT / "tools" / "cluster"
 LOCAL_CONFIG = Path(os.environ.get("KUBE_RUN", "/var/run/kube-local")) / "kubeconfig"
 IMAGES = ("broker", "namesrv", "sidecar", "operator", "cli")
 
 
 @contextlib.contextmanager
-def use(keep, build, tag):
-    """`build`: how ./dev image is asked for the images, e.g. ("--built",); None: they are there."""
+def use(keep, build, tag, clients=True):
+    """`build`: how ./dev image is asked for the images, e.g. ("--built",); None: they are there. `clients`: the image with
+    the test clients is needed too."""
     if "KUBECONFIG" in os.environ:
         say(f"cluster of KUBECONFIG: {run('kubectl', 'config', 'current-context').strip()}")
         if build is not None:
-            build_images(build, tag)
+            build_images(build, tag, clients)
         yield
         return
-    if not (TOOLS / "up").exists():
-        raise CommandFailed(f"no KUBECONFIG and no {TOOLS}/up: set KUBECONFIG, or GANTRY_CLUSTER_TOOLS to a folder with up, "
-                            "down, load-image and docker-up")
     was_up = answers()
-    show(TOOLS / "build", "tools")
-    show(TOOLS / "up")
-    os.environ["KUBECONFIG"] = str(LOCAL_CONFIG)
     try:
-        give_images(build, tag)
+        show(TOOLS / "up")
+        os.environ["KUBECONFIG"] = str(LOCAL_CONFIG)
+        give_images(build, tag, clients)
         yield
     finally:
         if not keep and not was_up:
@@ -114,14 +111,15 @@ def answers():
     return run("kubectl", "--kubeconfig", LOCAL_CONFIG, "get", "--raw", "/readyz", check=False).returncode == 0
 
 
-def give_images(build, tag):
+def give_images(build, tag, clients):
     docker = run(TOOLS / "docker-up").strip()  # export DOCKER_HOST=...
     os.environ["DOCKER_HOST"] = docker.partition("=")[2]
     if build is not None:
-        build_images(build, tag)
+        build_images(build, tag, clients)
     for image in [f"gantry/{image}:{tag}" for image in IMAGES] + [f"gantry/{image}:{next_tag(tag)}" for image in IMAGES[:4]]:
         load(image)
-    load(f"{client_image.NAME}:{tag}")
+    if clients:
+        load(f"{client_image.NAME}:{tag}")
 
 
 def load(image):
@@ -136,8 +134,9 @@ def next_tag(tag):
     return f"{tag}-next"
 
 
-def build_images(how, tag):
+def build_images(how, tag, clients):
     show("tools/dev/image.sh", *how, tag)
     for image in IMAGES:
         run("docker", "tag", f"gantry/{image}:{tag}", f"gantry/{image}:{next_tag(tag)}")
-    client_image.build(tag)
+    if clients:
+        client_image.build(tag)

@@ -15,7 +15,7 @@ def controller():
     program = install.CACHE / "go-policies"
     # With the options of the cluster's add-ons, so that Go finds the Kubernetes client compiled.
     run("env", "CGO_ENABLED=0", "go", "build", "-C", ROOT / "tests" / "e2e" / "policies", "-buildvcs=false", "-trimpath",
-        "-o", program, ".", timeout=1800)
+        "-gcflags=all=-dwarf=false", "-o", program, ".", timeout=1800)
     return program
 
 

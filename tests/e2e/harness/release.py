@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One release of the chart, in a namespace of its own that enforces Pod Security `restricted`. It has the defaults, but needs no users."""
+"""One release of the chart, in a namespace of its own that enforces Pod Security `restricted`."""
 import contextlib
 import json
 import time
@@ -131,7 +131,7 @@ def describe_failure():
 
 @contextlib.contextmanager
 def installed(tag, values, keep):
-    values = [f"image.tag={tag}", "external.enabled=true", "security.enabled=false", *values]
+    values = [f"image.tag={tag}", *values]
     settings[:] = [part for value in values for part in ("--set", value)]
     remove()
     # As before an upgrade: helm leaves definitions alone that are there already.

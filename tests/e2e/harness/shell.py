@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-CACHE = Path(os.environ.get("KUBE_CACHE", "/var/cache/kube-local"))
+CACHE = Path(os.environ.get("KUBE_CACHE", Path.home() / ".cache/gantry/cluster"))
 STARTED = time.monotonic()
 
 
