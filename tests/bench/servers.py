@@ -9,6 +9,7 @@ import tempfile
 from pathlib import Path
 
 from driver import target
+from wire import ports
 
 # What a broker of Apache RocketMQ is run with, not what makes tests fast.
 MEASURED_JVM = ("-XX:+UseG1GC", "-Xms2g", "-Xmx2g", "-XX:MaxDirectMemorySize=4g")
@@ -45,7 +46,7 @@ class Limit:
     name = "limit"
 
     def __init__(self, work, disk=False):
-        port = target.free_ports()
+        port = ports.reserve_block()
         self.namesrv = f"127.0.0.1:{port}"
         self.command = [target.program("limit_server"), str(port), *([str(work / "bodies")] if disk else [])]
 

@@ -12,30 +12,21 @@ import time
 from pathlib import Path
 
 from acknowledged import Acknowledged
-from wire import remoting
+from wire import ports, remoting
 
 BINARIES = Path(os.environ.get("GANTRY_BIN_DIR", Path(__file__).resolve().parents[3] / "build/release/bin"))
 READY_SECONDS = 60
 
 
-_handed_out = set()
+_spare_ports = []
 
 
 def free_port():
-    """A port whose neighbour two below (the fast port) is free too; neither is given out again."""
-    while True:
-        with socket.socket() as s:
-            s.bind(("127.0.0.1", 0))
-            port = s.getsockname()[1]
-        if {port, port - 2} & _handed_out:
-            continue
-        with socket.socket() as s:
-            try:
-                s.bind(("127.0.0.1", port - 2))
-            except OSError:
-                continue
-        _handed_out.update((port, port - 2))
-        return port
+    """A port whose neighbour two below (the fast port) is free too; neither is given out again, in any test process."""
+    if not _spare_ports:
+        base = ports.reserve_block()
+        _spare_ports.extend(base + offset for offset in (7, 6, 3, 2))
+    return _spare_ports.pop()
 
 
 class StartError(Exception):

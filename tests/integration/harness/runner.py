@@ -1,31 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Registers tests, runs them one after the other, prints a line each."""
+"""Registers tests, runs them in parallel, prints a line each."""
 import argparse
+import os
 import re
 import shutil
 import tempfile
-import time
 import traceback
 from pathlib import Path
 
-import turns
-from harness import broker
+from harness import broker, parallel, tiers
 
-TESTS = []
-# See tests/support/turns.py. Each turn takes about six minutes.
-TESTS_BY_TURN = (
-    ("apache-store.timers", "apache-engine.dledger", "apache-engine.timers", "faults.leader-killed-sync",
-     "limits.everything-at-once-with-long", "timer.the-leader-is-killed", "group.two-brokers-of-one-name",
-     "topics.many-at-a-nameserver", "limits.new-topics-share"),
-    ("apache-store.open-transactions", "apache-store.keys", "apache-store.topic-made", "apache-store.grows",
-     "apache-engine.rocksdb", "apache-engine.pop", "faults.leader-killed-async", "limits.everything-at-once-in-a-broker-set",
-     "pop.the-leader-is-killed", "group.consumers-are-told"),
-    ("apache-store.what-consumers", "apache-store.after-a-crash", "apache-engine.config", "apache-engine.batch",
-     "apache-engine.compaction", "faults.java-client", "limits.scrapes", "limits.everything-at-once-with-small",
-     "lite.the-leader-is-killed", "examples.backup"),
-    ("apache-store.offsets", "apache-store.there-and-back", "apache-store.rolled-timers", "quick-start.from",
-     "faults.members-join", "backup.in-a-bucket", "mirror.from-apache", "limits.rates-and-counters"),
-)
+TESTS = {}
 
 
 class Skip(Exception):
@@ -34,7 +19,8 @@ class Skip(Exception):
 
 def test(name):
     def register(function):
-        TESTS.append((name, function))
+        assert name not in TESTS, f"two tests are named {name}"
+        TESTS[name] = function
         return function
     return register
 
@@ -69,14 +55,12 @@ class Context:
         return [line for b in self.brokers for line in b.unexpected_errors()]
 
 
-def run_one(name, function, options):
+def run_one(function, options):
+    """Returns the status and the reason for it."""
     work = Path(tempfile.mkdtemp(prefix="gantry-it-"))
     context = Context(work, options)
-    began = time.monotonic()
     status, reason = "PASS", ""
     try:
-        if why := turns.why_not_now(name, TESTS_BY_TURN):
-            raise Skip(why)
         function(context)
         errors = context.unexpected_errors()
         if errors:
@@ -86,26 +70,42 @@ def run_one(name, function, options):
     except Exception as error:  # noqa: BLE001 - every failure is a result
         status, reason = "FAIL", f"{type(error).__name__}: {error}"
         traceback.print_exc()
-    context.close()
+    finally:
+        context.close()
     if status == "FAIL":
         for b in context.brokers:
             print(b.log_tail())
-    if not options.keep:
+    if options.keep:
+        print(f"kept {work}")
+    else:
         shutil.rmtree(work, ignore_errors=True)
-    print(f"{name:<44} {status} {time.monotonic() - began:>6.2f}s  {reason}".rstrip(), flush=True)
-    return status
+    return status, reason
+
+
+def parse(arguments):
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--only", default="", metavar="REGEX")
+    parser.add_argument("--tier", choices=("quick", "long"), help="the tests of ./dev test, or all others")
+    parser.add_argument("--jobs", type=int, default=3 * len(os.sched_getaffinity(0)), help="light tests at a time")
+    parser.add_argument("--list", action="store_true", help="print the names and run nothing")
+    parser.add_argument("--keep", action="store_true", help="keep stores and logs")
+    parser.add_argument("--rounds", type=int, default=50)
+    parser.add_argument("--seed", type=int, help="of a test with random faults")
+    return parser.parse_args(arguments)
 
 
 def main(arguments):
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--only", default="")
-    parser.add_argument("--keep", action="store_true")
-    parser.add_argument("--rounds", type=int, default=50)
-    parser.add_argument("--seed", type=int, help="of a test with random faults")
-    options = parser.parse_args(arguments)
+    options = parse(arguments)
+    names = [name for name in TESTS if re.search(options.only, name) and options.tier in (None, tiers.tier(name))]
+    if options.list:
+        print(*names, sep="\n")
+        return 0
     counts = {"PASS": 0, "FAIL": 0, "SKIP": 0}
-    for name, function in TESTS:
-        if re.search(options.only, name):
-            counts[run_one(name, function, options)] += 1
+    results = parallel.results(names, lambda name: run_one(TESTS[name], options), options.jobs, tiers.weight)
+    for done, result in enumerate(results, 1):
+        counts[result.status] += 1
+        print(result.output, end="")
+        print(f"[{done:>3}/{len(names)}] {result.name:<44} {result.status} {result.seconds:>6.2f}s "
+              f"(CPU {result.cpu_seconds:.1f}s)  {result.reason}".rstrip(), flush=True)
     print(f"{counts['PASS']} passed, {counts['FAIL']} failed, {counts['SKIP']} skipped")
     return 1 if counts["FAIL"] or not counts["PASS"] else 0

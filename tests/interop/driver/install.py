@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent.parent
-CACHE = Path(os.environ.get("GANTRY_CACHE", "/var/tmp/gantry-interop"))
+CACHE = Path(os.environ.get("GANTRY_CACHE", Path.home() / ".cache/gantry/interop"))
 PIP_INSTALL = [sys.executable, "-m", "pip", "install", "--upgrade", "--target", ".", "-r", "requirements.txt"]
 
 

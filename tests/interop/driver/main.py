@@ -9,25 +9,39 @@ import tempfile
 import time
 from pathlib import Path
 
-from driver import install
+from driver import install, quick
 from driver.control import Control
-from driver.suites import CLIENTS, Client, Results
+from driver.suites import CLIENTS, Client, Results, command
 from driver.target import TARGETS, TargetError
+from rpc.agent import LANGUAGES
 
 
 def parse(arguments):
     parser = argparse.ArgumentParser(
         prog="run", description="Runs the official RocketMQ clients against a server.")
     parser.add_argument("--target", choices=sorted(TARGETS), required=True)
-    parser.add_argument("--only", metavar="PATTERN",
-                        help="run tests whose client/name matches this regular expression")
+    selection = parser.add_mutually_exclusive_group()
+    selection.add_argument("--only", metavar="PATTERN",
+                           help="run tests whose client/name matches this regular expression")
+    selection.add_argument("--quick", action="store_true", help="run the tests of ./dev test")
+    parser.add_argument("--build-only", action="store_true", help="build the client programs and run nothing")
     parser.add_argument("--client", choices=CLIENTS, action="append",
                         help="run only this client program (may be repeated)")
     parser.add_argument("--fast", action="store_true", help="leave out the slower tests")
     parser.add_argument("--separate", action="store_true",
                         help="Gantry as gantry-namesrv and gantry-broker, not as `gantry up`")
     parser.add_argument("--keep", action="store_true", help="keep the working directory")
-    return parser.parse_args(arguments)
+    options = parser.parse_args(arguments)
+    options.client = options.client or (quick.CLIENTS if options.quick else CLIENTS)
+    options.only = quick.TESTS if options.quick else options.only
+    options.languages = quick.GRPC_LANGUAGES if options.quick else LANGUAGES
+    return options
+
+
+def build_clients(options):
+    with tempfile.TemporaryDirectory() as work:
+        for name in options.client:
+            command(name, Path(work), options.languages)
 
 
 def interrupted(signum, frame):
@@ -37,7 +51,7 @@ def interrupted(signum, frame):
 def run_clients(target, options, results):
     control = Control(target)
     try:
-        for name in options.client or CLIENTS:
+        for name in options.client:
             began = time.monotonic()
             if name == "access" or name.endswith("-secured"):
                 if target.members > 1:
@@ -63,6 +77,9 @@ def run_clients(target, options, results):
 
 def main(arguments):
     options = parse(arguments)
+    if options.build_only:
+        build_clients(options)
+        return 0
     signal.signal(signal.SIGTERM, interrupted)
     signal.signal(signal.SIGHUP, interrupted)
     work = Path(tempfile.mkdtemp(prefix="gantry-interop-"))

@@ -38,7 +38,7 @@ def _java(jars, folders, main, work):
             "-cp", install.java_classes(jars, folders), main]
 
 
-def command(client, work):
+def command(client, work, languages=LANGUAGES):
     """Builds the client program when needed and returns its command line."""
     if client == "wire":
         return [sys.executable, "-m", "wire.main"]
@@ -50,7 +50,7 @@ def command(client, work):
         install.cpp_client()  # while pip still finds its settings in HOME
         return ["env", f"HOME={work}", sys.executable, "-m", "cpp.main"]  # it writes its logs there
     if client.startswith("grpc"):
-        for language in LANGUAGES:
+        for language in languages:
             with contextlib.suppress(install.NoToolchain):  # its tests say so
                 install.agent(language)
         return [sys.executable, "-m", "rpc.main"]
@@ -126,10 +126,10 @@ class Client:
         self.name = name
         self.log = target.work / f"client-{name}.log"
         self.child = subprocess.Popen(
-            command(name, target.work) + arguments, cwd=target.work, stdin=subprocess.DEVNULL,
+            command(name, target.work, options.languages) + arguments, cwd=target.work, stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE, stderr=open(self.log, "ab"), text=True, errors="replace",
             start_new_session=True, env=dict(os.environ, PYTHONDONTWRITEBYTECODE="1",
-                                         PYTHONPATH=str(install.HERE)))
+                                         PYTHONPATH=str(install.HERE), GANTRY_CACHE=str(install.CACHE)))
         self.lines = queue.Queue()
         threading.Thread(target=self._read, daemon=True).start()
 

@@ -4,9 +4,7 @@
 import contextlib
 import json
 import os
-import random
 import signal
-import socket
 import subprocess
 import threading
 import time
@@ -14,7 +12,7 @@ import urllib.request
 from pathlib import Path
 
 from driver import install
-from wire import remoting
+from wire import ports, remoting
 
 START_SECONDS = 240
 STOP_SECONDS = 90
@@ -32,25 +30,6 @@ OPENS = [
 
 class TargetError(Exception):
     pass
-
-
-def _free(port):
-    with socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            probe.bind(("127.0.0.1", port))
-        except OSError:
-            return False
-    return True
-
-
-def free_ports():
-    """A base port so that base..base+9 are free, below the range that the kernel hands out."""
-    for _ in range(200):
-        base = random.randrange(12000, 32000, 10)
-        if all(_free(base + i) for i in range(10)):
-            return base
-    raise TargetError("no ten free ports in a row found on 127.0.0.1")
 
 
 class Process:
@@ -101,7 +80,7 @@ class Target:
     not_said_there = ()  # (regular expression of test names, why their result says nothing)
 
     def __init__(self, work, separate=False):
-        base = free_ports()
+        base = ports.reserve_block()
         self.work = Path(work)
         self.separate = separate
         self.namesrv_port = base
@@ -279,7 +258,7 @@ class Apache(Target):
         self.proxy = Process([*command, "-pc", file], self.work / "proxy.out", cwd=self.work)
         self.others.append(self.proxy)
         deadline = time.monotonic() + START_SECONDS
-        while _free(self.grpc_port):
+        while ports.is_free(self.grpc_port):
             if not self.proxy.alive() or time.monotonic() > deadline:
                 raise TargetError("the proxy does not start\n" + self.log_tail())
             time.sleep(self.poll_seconds)
@@ -352,11 +331,7 @@ class GantrySet(Gantry):
 
     def __init__(self, work, separate=False):
         super().__init__(work, separate=True)
-        self.bases = [self.broker_port - 4]
-        while len(self.bases) < self.members:
-            base = free_ports()
-            if base not in self.bases:
-                self.bases.append(base)
+        self.bases = [self.broker_port - 4] + [ports.reserve_block() for _ in range(1, self.members)]
         self.moves = 0
         self.moving = threading.Lock()  # between planned moves and kills
         self.stopping, self.still = threading.Event(), threading.Event()

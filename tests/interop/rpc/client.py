@@ -5,6 +5,7 @@ import functools
 import hmac
 import importlib
 import sys
+import threading
 import types
 import uuid
 
@@ -13,10 +14,16 @@ from rpc import http2
 
 SERVICE = "/apache.rocketmq.v2.MessagingService/"
 DATE = "20200101T000000Z"  # nobody compares it with a clock
+_loading = threading.Lock()
+
+
+def protocol():
+    with _loading:
+        return _load_protocol()
 
 
 @functools.cache
-def protocol():
+def _load_protocol():
     packages = install.python_packages()
     sys.path.append(packages)
     # Only the generated classes: the package itself would start threads and write logs.

@@ -3,11 +3,10 @@
 
 import sys
 
-from rpc import client, client_tests, call_tests  # noqa: F401
+from rpc import client_tests, call_tests  # noqa: F401
 from wire import framework
 
 if __name__ == "__main__":
-    client.protocol()
     if "--user" in sys.argv:
         client_tests.add_access_tests()
     sys.exit(framework.run_all(sys.argv[1:], at_once=16))

@@ -1,0 +1,4 @@
+import re
+def tier(name): return "quick"
+PATTERNS=()
+def weight(name): return 1

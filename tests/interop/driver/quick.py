@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The interop tests that ./dev test runs: raw requests, and the official Java clients over remoting and gRPC."""
+
+CLIENTS = ["wire", "java5", "grpc"]
+GRPC_LANGUAGES = ("java",)
+
+# These assert an upper bound on wall time, so only the whole suite runs them.
+TIMED = (
+    r"wire/pull\.long-poll-(woken-by-send|times-out)",
+    r"wire/lite\.a-pop-waits-for-news",
+    r"wire/pop\.waits-for-a-message",
+    r"java5/push\.latency-of-long-poll",
+    r"java5/group\.rebalance-on-(join-and-leave|killed-process)",
+)
+
+# Python and Java both read this expression.
+TESTS = rf"^(?!{'|'.join(TIMED)})(wire/|java5/|grpc/java\.)"
