@@ -5,24 +5,45 @@
 here_common=$(dirname "${BASH_SOURCE[0]}")
 # shellcheck source=tools/dev/packages.sh
 . "$here_common/packages.sh"
-packages=("${build_packages[@]}" "${check_packages[@]}")
 
-# Installs what is missing; needs root only then. Commands that run side by side take turns.
-install_packages() {
-  install_missing_packages 9< "$here_common/packages.sh"
+os_release=${GANTRY_OS_RELEASE:-/etc/os-release} # tests name another file
+system_name() { sed -nE 's/^PRETTY_NAME="?([^"]*)"?$/\1/p' /etc/os-release 2> /dev/null | grep . || uname -s; }
+
+is_supported_system() {
+  grep -qsx 'ID=debian' "$os_release" && grep -qsxE 'VERSION_ID="1[23]"' "$os_release"
 }
 
-install_missing_packages() {
+refuse_system() { # PACKAGE...
+  {
+    echo "dev: this is $(system_name), and ./dev installs packages only on Debian 12 and 13."
+    echo "Install Docker, and ./dev run builds and runs Gantry in a container."
+    echo "Or install your system's equivalents of these Debian packages, and set GANTRY_NATIVE=1:"
+    echo "$*" | fold -sw 100 | sed 's/^/  /'
+  } >&2
+  exit 1
+}
+
+# Installs the packages that are missing, and needs root only then. Concurrent commands take turns.
+install_packages() { # PACKAGE...
+  [ -z "${GANTRY_NATIVE:-}" ] || return 0
+  is_supported_system || refuse_system "$@"
+  install_missing_packages "$@" 9< "$here_common/packages.sh"
+}
+
+install_missing_packages() { # PACKAGE...
   flock 9
   local missing=()
   local p
-  for p in "${packages[@]}"; do
+  for p in "$@"; do
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$p" 2>/dev/null)" = installed ] || missing+=("$p")
   done
   [ ${#missing[@]} -eq 0 ] && return
   echo "dev: installing ${missing[*]}" >&2
   local sudo=()
-  [ "$(id -u)" -eq 0 ] || sudo=(sudo)
+  if [ "$(id -u)" -ne 0 ]; then
+    command -v sudo > /dev/null || { echo "dev: there is no sudo; as root, run: apt-get install ${missing[*]}" >&2; exit 1; }
+    sudo=(sudo)
+  fi
   "${sudo[@]}" apt-get update -qq
   # An update of libc asks process 1 to start again. Where that is not an init system, as in a
   # container, process 1 would end, and everything with it: there the request goes nowhere.
@@ -32,8 +53,8 @@ install_missing_packages() {
     ln -s /bin/true "$no_init/telinit"
     path=$no_init:$path
   fi
-  DEBIAN_FRONTEND=noninteractive "${sudo[@]}" apt-get -o DPkg::Path="$path" \
-    install -y -qq --no-install-recommends "${missing[@]}" >&2
+  "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Path="$path" \
+    install -y -qq --no-install-recommends "${missing[@]}" >&2 || exit
   rm -r "$no_init"
 }
 
@@ -43,11 +64,14 @@ export CCACHE_NOHASHDIR=1 CCACHE_BASEDIR="$PWD" CCACHE_MAXSIZE="${CCACHE_MAXSIZE
 build() { # PRESET TARGET...
   local preset=$1
   shift
+  [ "$preset" != dev ] || install_packages "${clang_packages[@]}"
   if [ ! "build/$preset/build.ninja" -nt CMakePresets.json ]; then
-    cmake --preset "$preset" >&2
+    cmake --preset "$preset" >&2 || return
   fi
   ninja -C "build/$preset" "$@" >&2
 }
+
+install_for_tests() { install_packages "${build_packages[@]}" "${test_packages[@]}"; }
 
 sources() {
   git ls-files -co --exclude-standard '*.h' '*.cc' ':!:tests/interop'

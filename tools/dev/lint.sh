@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # ./dev lint: formatting, dependency direction, style rules, clang-tidy on files that differ from the base,
-# the chart.
+# new scripts, the chart and the workflows.
 set -uo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$here/../.."
 # shellcheck source=tools/dev/common.sh
 . "$here/common.sh"
+install_packages "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}"
 bad=0
 
 sources | xargs -r clang-format-19 --dry-run -Werror > /tmp/format.$$ 2>&1 || {
@@ -19,6 +20,8 @@ python3 tools/check-deps || bad=1
 python3 tools/check-style || bad=1
 python3 tools/check-names || bad=1
 python3 tools/check-examples || bad=1
+python3 tools/check-scripts || bad=1
+tests/dev/run --lint || bad=1
 
 # Where this branch left the base (GANTRY_LINT_BASE, else origin/main or main); on the base itself,
 # the commit before.
@@ -57,11 +60,11 @@ if [ -n "$files" ]; then
   printf '%s\n' $files | xargs -r -P "$(nproc)" -n 1 clang-tidy-19 -p build/lint --quiet 2> /dev/null || bad=1
 fi
 
-# The chart, where helm is.
-if command -v helm > /dev/null || [ -x "${KUBE_CACHE:-/var/cache/kube-local}/bin/helm" ]; then
-  tests/chart/run || bad=1
-else
-  echo "lint: charts/gantry is not checked: there is no helm"
-fi
+# Some chart tests start the servers with the chart's configuration files.
+build release products || bad=1
+tools/cluster/install lint || bad=1
+PATH=${KUBE_CACHE:-$HOME/.cache/gantry/cluster}/bin:$PATH
+tests/chart/run || bad=1
+actionlint || bad=1
 [ "$bad" -eq 0 ] && echo "lint: ok"
 exit "$bad"

@@ -12,17 +12,16 @@ usage() {
   cat <<'EOT'
 usage: ./dev COMMAND [ARG...]
 
-  run [ARG...]     build, then run a NameServer and a broker in one process (gantry up ARG...)
+  run [ARG...]     build, then run a NameServer and a broker in one process (gantry up ARG...);
+                   in a container if this is neither Debian 12 nor 13
   build [PRESET [TARGET...]]
                    build the programs -> build/PRESET/bin: release (default), dev (clang with sanitizers), tsan;
                    TARGET: something else, "all" with every test
-  test [SUITE...]  run the tests that need no cluster, or only the suites named: unit fuzz integration interop
-                   interop-set; on request: sanitized (all unit tests with sanitizers),
-                   races (what several threads run, with ThreadSanitizer),
-                   upgrade (from an earlier commit: GANTRY_EARLIER), packages (installs them),
-                   source (./dev run on a bare Debian 12); the last two need Docker
-  test full        all suites except packages and source, and e2e as well; takes hours
-  e2e [ARG...]     images and chart in a Kubernetes cluster: that of KUBECONFIG, else ../shared/cluster
+  test             the tests for every change
+  test full        every suite that is not only for releases, and lint
+  test SUITE...    only these suites; ./dev test --list names them
+  e2e [ARG...]     images and chart in a Kubernetes cluster: that of KUBECONFIG, else a local one;
+                   --smoke: only the short test of CI
   sim [ARG...]     broker sets in a simulated, failing world: --seeds N [--seed S] [--fresh N] [--logs];
                    --mistakes [--only REGEX]: whether it finds mistakes that are planted
   bench [ARG...]   measure beside Apache RocketMQ and write docs/benchmarks.md; --quick: only show that it works;
@@ -33,7 +32,7 @@ usage: ./dev COMMAND [ARG...]
                    and compares the layers; --arch arm64 [TAG] builds for arm64 (TAG: dev-arm64) and starts them with qemu
   package          Debian packages and a tarball for any Linux -> build/package
   release TAG      images for both architectures, chart, packages, checksums and notes -> build/dist
-  lint             formatting, dependency direction, style, static analysis
+  lint             formatting, dependency direction, style, static analysis, scripts, chart, workflows
   fmt              format every source file
 EOT
 }
@@ -41,23 +40,25 @@ EOT
 case "${1:-help}" in
   run)
     shift
-    packages=("${build_packages[@]}" "${test_libraries[@]}")
-    install_packages
-    build release gantry
     data="${GANTRY_DATA:-$root/build/data}"
+    if ! is_supported_system && [ -z "${GANTRY_NATIVE:-}" ] && command -v docker > /dev/null; then
+      exec "$here/container.sh" "$data" "$@"
+    fi
+    install_packages "${build_packages[@]}" "${test_libraries[@]}"
+    build release gantry
     exec build/release/bin/gantry up --data "$data" "$@"
     ;;
   build)
-    install_packages
+    install_for_tests
     shift
     preset=${1:-release}
     shift || true
     build "$preset" "${@:-products}"
     ;;
-  test) shift; install_packages; exec "$here/test.sh" "$@" ;;
+  test) shift; exec "$here/test.sh" "$@" ;;
   sim)
     shift
-    install_packages
+    install_for_tests
     if [ "${1:-}" = --mistakes ]; then
       shift
       exec tests/sim/mistakes/run "$@"
@@ -67,7 +68,7 @@ case "${1:-help}" in
     ;;
   bench)
     shift
-    install_packages
+    install_for_tests
     build release gantry gantry-broker gantry-namesrv bench_programs
     if [ "${1:-}" = sets ]; then
       shift
@@ -75,12 +76,12 @@ case "${1:-help}" in
     fi
     exec tests/bench/alone/run "$@"
     ;;
-  e2e) shift; install_packages; exec "$root/tests/e2e/run" "$@" ;;
+  e2e) shift; install_for_tests; exec "$root/tests/e2e/run" "$@" ;;
   image) shift; exec "$here/image.sh" "$@" ;;
-  package) install_packages; exec "$here/package.sh" ;;
-  release) shift; install_packages; exec "$here/release.sh" "$@" ;;
-  lint) install_packages; exec "$here/lint.sh" ;;
-  fmt) install_packages; sources | xargs -r clang-format-19 -i ;;
+  package) install_for_tests; exec "$here/package.sh" ;;
+  release) shift; install_for_tests; exec "$here/release.sh" "$@" ;;
+  lint) exec "$here/lint.sh" ;;
+  fmt) install_packages clang-format-19; sources | xargs -r clang-format-19 -i ;;
   help | -h | --help) usage ;;
   *)
     echo "dev: unknown command '$1'" >&2

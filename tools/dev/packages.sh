@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash disable=SC2034
-# Debian 12 packages, once: ./dev installs all of them, the Dockerfile those that a build needs.
+# The packages of Debian 12 and 13. Each command of ./dev installs the ones it needs, and so does the Dockerfile.
 
 build_tools=(ca-certificates git ninja-build cmake g++ pkg-config ccache mold protobuf-compiler protobuf-compiler-grpc)
 build_libraries=(
@@ -13,8 +13,7 @@ build_packages=("${build_tools[@]}" "${build_libraries[@]}")
 build_packages_arm64=("${build_tools[@]}" g++-aarch64-linux-gnu "${build_libraries[@]/%/:arm64}")
 # CMake looks for these, also if no test is built.
 test_libraries=(libgtest-dev libgmock-dev libbenchmark-dev librapidcheck-dev)
-check_packages=(
-  "${test_libraries[@]}"
-  clang-19 clang-tidy-19 clang-format-19 libclang-rt-19-dev
-  curl dpkg-dev e2fsprogs iproute2 nftables procps python3 python3-yaml
-)
+# libclang-rt has a header that the fuzz targets include, whichever compiler builds them.
+test_packages=("${test_libraries[@]}" libclang-rt-19-dev curl dpkg-dev e2fsprogs iproute2 nftables procps python3 python3-yaml)
+clang_packages=(clang-19 clang-tidy-19 clang-format-19)
+lint_packages=("${clang_packages[@]}" python3-venv shellcheck)

@@ -82,7 +82,7 @@ TEST_F(ObjectCopyTest, WaitsForAKindThatIsNotInstalledYet) {
   EXPECT_FALSE(copy.view().no_such_kind);
 }
 
-TEST_F(ObjectCopyTest, StopsInTheMiddleOfAWatch) {
+TEST_F(ObjectCopyTest, StopsInTheMiddleOfAWatch_WallTime) {
   copy.start();
   ASSERT_TRUE(objects.wait_until([this] { return copy.view().complete; }));
   const auto began = std::chrono::steady_clock::now();

@@ -34,7 +34,7 @@ TEST(ShardTimer, FiresOnceAndNotEarly) {
   EXPECT_GE(Clock::now() - begin, milliseconds(10));
 }
 
-TEST(ShardTimer, AtIsFinerThanAMillisecond) {
+TEST(ShardTimer, AtIsFinerThanAMillisecond_WallTime) {
   Shard shard("t");
   constexpr auto kDelay = std::chrono::microseconds(200);
   constexpr int kTimes = 100;  // one of them is on time, on a busy machine too

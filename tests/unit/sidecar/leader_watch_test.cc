@@ -107,7 +107,7 @@ TEST_F(LeaderWatchTest, ABrokerThatIsGoneDoesNotLead) {
   ASSERT_TRUE(told.becomes(true));
 }
 
-TEST_F(LeaderWatchTest, ASilentBrokerLeadsUntilPatienceEnds) {
+TEST_F(LeaderWatchTest, ASilentBrokerLeadsUntilPatienceEnds_WallTime) {
   broker.leads(true);
   watch({.poll_interval = 10ms, .broker_timeout = 300ms});
   ASSERT_TRUE(told.becomes(true));

@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash disable=SC2034
+# The suites of ./dev test. Suite NAME is the function suite_NAME. It prints a line per test and one or more lines
+# "N passed, N failed". docs/testing.md describes each of them.
+
+# The cheapest first. These use only build/release, and run the same tests every time.
+quick_suites=(dev corpora compat unit sim processes java)
+# e2e mostly waits, so the other build trees are compiled beside it.
+full_suites=(dev corpora compat unit timed sim seeds integration clients smoke e2e sanitized fuzz races upgrade lint)
+other_suites=(interop interop-set packages source debian-13 container)
+
+# Everything that the quick suites need, so that no compiler runs beside a test.
+prepare_quick_suites() {
+  build release products library_tests product_tests fuzzers && java_clients --build-only
+}
+
+# Runs ctest, and adds the skipped GoogleTest cases with their reasons, which ctest does not show.
+run_ctest() { # PRESET ARG...
+  ctest --test-dir "build/$1" --output-on-failure --no-tests=error -j "$(nproc)" "${@:2}" |
+    awk '{ print; fflush() } / tests failed out of / { printf "%d passed, %d failed\n", $NF - $4, $4 }'
+  local status=$?
+  awk '/: Skipped$/ { getline reason } /^\[  SKIPPED \] .* ms\)$/ { print $4, "SKIP 0.00s ", reason; skipped++ }
+    END { if (skipped) printf "0 passed, 0 failed, %d skipped\n", skipped }' "build/$1/Testing/Temporary/LastTest.log"
+  return "$status"
+}
+
+java_clients() { tests/interop/run --target gantry --quick "$@"; }
+
+suite_dev() { tests/dev/run; }
+suite_corpora() { build release fuzzers && tests/fuzz/run --replay; }
+suite_compat() { build release products && tests/compat/run; }
+suite_unit() {
+  build release library_tests product_tests && GTEST_FILTER='-*_WallTime' run_ctest release -L 'unit|script'
+}
+suite_sim() { build release raft_sim && run_ctest release -L sim; }
+suite_processes() { build release products && tests/integration/run --tier quick; }
+suite_java() { build release products && java_clients; }
+
+suite_timed() {
+  build release library_tests product_tests &&
+    GTEST_FILTER='*_WallTime' run_ctest release -j 1 -R '^(shard_test|kube_test|sidecar_test)$'
+}
+suite_seeds() { build release raft_sim && run_ctest release -L fresh --verbose; }
+suite_integration() { build release products && tests/integration/run; }
+suite_interop() { build release products && tests/interop/run --target gantry; }
+suite_interop-set() { build release products && tests/interop/run --target gantry-set; }
+suite_smoke() { tests/e2e/run --smoke; }
+suite_e2e() { tests/e2e/run; }
+suite_sanitized() { build dev all && run_ctest dev -L 'library|product'; }
+suite_fuzz() { build dev fuzzers && tests/fuzz/run; }
+suite_lint() { tools/dev/lint.sh; }
+suite_packages() { tools/dev/package.sh && tests/package/run; }
+suite_source() { tests/package/from-source; }
+suite_debian-13() { tests/package/debian-13; }
+suite_container() { tests/package/container; }
+
+# The clients wait most of the time, so both targets are tested at once.
+suite_clients() {
+  build release products && tests/interop/run --target gantry --build-only || return
+  local log status=0
+  log=$(mktemp)
+  tests/interop/run --target gantry-set > "$log" 2>&1 &
+  tests/interop/run --target gantry || status=1
+  wait $! || status=1
+  cat "$log"
+  rm "$log"
+  return "$status"
+}
+
+# ThreadSanitizer: the unit tests of multithreaded code, and whole brokers that are killed.
+threaded_tests=(log_test shard_test net_test tls_test http_test replog_test store_key_index_test broker_rig_test)
+build_races() { build tsan "${threaded_tests[@]}" gantry-broker gantry-namesrv; }
+suite_races() {
+  build_races || return
+  local status=0
+  run_ctest tsan -R "^($(IFS='|'; echo "${threaded_tests[*]}"))" || status=1
+  GANTRY_BIN_DIR=$PWD/build/tsan/bin TSAN_OPTIONS=halt_on_error=1 \
+    tests/integration/run --jobs "$(nproc)" --only '^(crash|group\.kill-9)' || status=1
+  return "$status"
+}
+
+suite_upgrade() {
+  local earlier
+  build release products && earlier=${GANTRY_EARLIER_BIN_DIR:-$(tools/dev/earlier.sh)} &&
+    GANTRY_EARLIER_BIN_DIR=$earlier tests/integration/run --only '^upgrade\.'
+}
+
+build_other_trees() { build dev all; build_races; tools/dev/earlier.sh; }
