@@ -125,7 +125,9 @@ class HttpServer::Impl {
 
   std::string serve(const RawRequest& request) const {
     httplib::Request in;
-    if (!parse_request_head(request.head, in)) return refuse({400, "not an HTTP/1 request"});
+    if (!parse_request_head(request.head, in)) {
+      return refuse({400, "not an HTTP/1 request, or a line of it is too long"});
+    }
     httplib::Response out;
     Response response;
     try {

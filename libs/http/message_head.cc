@@ -12,6 +12,8 @@
 namespace gantry::http {
 namespace {
 
+constexpr std::size_t kHeaderLineMax = 8 << 10;
+
 constexpr std::array<std::string_view, 9> kMethods = {
     "GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"};
 
@@ -108,6 +110,7 @@ bool parse_request_head(std::string_view head, httplib::Request& request) {
   if (!parse_request_line(take_until(head, '\n'), request)) return false;
   while (!head.empty()) {
     std::string_view line = take_until(head, '\n');
+    if (line.size() >= kHeaderLineMax) return false;
     const std::string_view name = take_until(line, ':');
     const std::string_view value = strip_blanks(line);
     if (!value.empty()) request.set_header(std::string(name), std::string(value));

@@ -14,7 +14,8 @@ struct Response;
 namespace gantry::http {
 
 // Fills in the method, the decoded path, the query parameters and the headers. `head` is the
-// request line and the header lines. False if it is not the head of an HTTP/1 request.
+// request line and the header lines. False if it is not the head of an HTTP/1 request, or if a
+// header line is longer than 8 KiB.
 [[nodiscard]] bool parse_request_head(std::string_view head, httplib::Request& request);
 
 // The status line and the headers, up to and including the empty line. Adds Content-Length and

@@ -20,11 +20,12 @@ from suite import Failure
 
 SERVERS = ("broker", "namesrv")
 JSON_COMMANDS = (
-    "topic create new --queues 1", "topic list", "topic describe plain-a", "group create new", "group list", "group describe readers-a",
-    "group lag readers-a", "group reset-offset reset-a --topic plain-a --to earliest --dry-run", "produce new hello --key k --tag t",
-    "consume new --from earliest --count 1", "message query --topic new --key k", "message get --topic plain-a --queue broker-a:0 --offset 0",
-    "dlq list readers-a", "timer list", "lite describe chats-a one", "lite lag taking-chats-a", "user list", "acl list", "cluster",
-    "cluster members", "cluster status", "doctor", "top --once", "explain 201", "topic delete new --yes", "group delete new --yes")
+    "topic create new --queues 1", "topic list", "topic describe plain-a", "group create new", "group list",
+    "group describe readers-a", "group lag readers-a", "group reset-offset reset-a --topic plain-a --to earliest --dry-run",
+    "produce new hello --key k --tag t", "consume new --from earliest --count 1", "message query --topic new --key k",
+    "message get --topic plain-a --queue broker-a:0 --offset 0", "dlq list readers-a", "timer list",
+    "lite describe chats-a one", "lite lag taking-chats-a", "user list", "acl list", "cluster", "cluster members",
+    "cluster status", "doctor", "top --once", "explain 201", "topic delete new --yes", "group delete new --yes")
 
 
 def output(program, *arguments):
@@ -147,10 +148,11 @@ def crd_fields(text):
 
 def interface(folder, known_routes=()):
     schema = json.loads((ROOT / "charts/gantry/values.schema.json").read_text())
-    found = {"commands and flags": [name for program in ("gantry", "gantry-broker", "gantry-namesrv") for name in commands(program)],
+    programs, crds = ("gantry", "gantry-broker", "gantry-namesrv"), (ROOT / "charts/gantry/crds").glob("*.yaml")
+    found = {"commands and flags": [name for program in programs for name in commands(program)],
              "configuration keys": list(configuration_keys()),
              "chart values": list(chart_values(schema, schema)),
-             "CRD fields": [name for path in (ROOT / "charts/gantry/crds").glob("*.yaml") for name in crd_fields(path.read_text())]}
+             "CRD fields": [name for path in crds for name in crd_fields(path.read_text())]}
     with Servers(folder) as servers, Wire(servers.broker) as wire, Wire(servers.namesrv) as names:
         ports = {"broker": servers.http, "namesrv": servers.namesrv_http}
         fill(wire, "a")

@@ -4,7 +4,7 @@ import struct
 import zlib
 
 from checks import expect, wait_for
-from client import Wire, position, records, send_fields
+from client import Wire, records, send_fields
 from servers import DECADES
 
 FAR_MS = 2_840_140_800_000  # the year 2060
@@ -90,7 +90,7 @@ def make_delays(wire, n):
     wire.topic(f"delays-{n}")
     wire.send(f"delays-{n}", "delivered", DELAY=1)
     wire.send(f"delays-{n}", "pending", DELAY=2)
-    for message, level in zip(wire.read(f"plain-{n}"), (1, 2, -1)):  # a retry, a pending one, a dead letter
+    for message, level in zip(wire.read(f"plain-{n}"), (1, 2, -1), strict=False):  # a retry, a pending one, a dead letter
         wire.must(36, offset=message["position"], group=f"readers-{n}", delayLevel=level, maxReconsumeTimes=3,
                   originMsgId="x", originTopic=f"plain-{n}", unitMode="false")
     wait_for("delayed messages", lambda: wire.read(f"delays-{n}") and wire.read(f"%RETRY%readers-{n}"))
@@ -98,7 +98,7 @@ def make_delays(wire, n):
 
 def use_delays(wire, n):
     for topic, bodies in ((f"delays-{n}", ["delivered", "pending"]), (f"%RETRY%readers-{n}", ["message 0", "message 3"])):
-        wait_for(f"the pending message of {topic}", lambda: len(wire.read(topic)) > 1, 20)
+        wait_for(f"the pending message of {topic}", lambda topic=topic: len(wire.read(topic)) > 1, 20)
         expect(topic, wire.bodies(topic), bodies)
 
 

@@ -88,7 +88,8 @@ def faults_of(folder, expected):
         time.sleep(2)  # time for a wrong redelivery to show
         yield from differences(expected["state"], observe(wire))
         yield from use(wire, expected["made"])
-        expect("the key-value table", names.must(101, namespace="ORDER_TOPIC_CONFIG", key="plain-a").fields["value"], "broker-a:3")
+        order = names.must(101, namespace="ORDER_TOPIC_CONFIG", key="plain-a").fields["value"]
+        expect("the key-value table", order, "broker-a:3")
         expect("the offset behind deleted messages", wire.send("emptied", "new")["queueOffset"], "30")
         servers.stop()
     # With short delay levels, the messages at the long level are due.

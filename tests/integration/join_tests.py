@@ -57,6 +57,8 @@ def join_waits(context):
     with slowed_down(new):
         assert join("--learner").returncode == 0 and role() == [True, False]
     new.pause()
+    group.until("the leader to miss the learner",
+                lambda: not first.request("GET", "/v1/members")[1]["members"][-1]["progress"]["answers"])
     done = join()
     assert done.returncode == 4 and "nothing has arrived at the new member for 2 s" in done.stderr, done
     assert "missing" in done.stderr and "does not answer the leader" in done.stderr, done

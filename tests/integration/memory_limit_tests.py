@@ -164,7 +164,7 @@ def broker_set(context):
         hold_buffers(stack, (leader.host, leader.port), b"")
         size = read_state(leader)
         until("the snapshot to be installed", lambda: raft(late)["begin"] > end, 600)
-        group.converge()
+        group.converge(600)  # after computing a digest, a member reports no new one for twenty times as long
     peaks = ", ".join(str(peak_bytes(member) >> 20) for member in group.members)
     print(f"    a state of {size >> 20} MiB; at the peak: {peaks} MiB", flush=True)
     for member in group.members:

@@ -70,6 +70,14 @@ def much(context):
     assert_within_memory(broker)
 
 
+def open_sockets(broker):
+    count = 0
+    for descriptor in Path(f"/proc/{broker.pid()}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            count += str(descriptor.readlink()).startswith("socket:")
+    return count
+
+
 def http_connections(broker):
     """Those that the broker has not closed."""
     established = "01"
@@ -214,6 +222,7 @@ def crowded_pulls(context):
     topics = (f"Later{number}" for number in itertools.count())
     with Innocent(produce_and_consume(broker)), broker.connect(60) as c:
         assert c.call(310, send_ext("Large", 0, "TAGS\x011\x02"), bytes(4_000_000)).code == 0
+        sockets_before = open_sockets(broker)
         with contextlib.ExitStack() as stack:
             for _ in range(50):
                 stack.enter_context(broker.connect()).send_bytes(request * 100)
@@ -244,6 +253,8 @@ def crowded_pulls(context):
 
         until("the room for pulls that wait to be used up", is_turned_away, 300)
         until("the room for pops that wait to be used up", pop_is_turned_away, 300)
+        # Until then their responses fill the memory, and the broker may close a connection that sends a large frame.
+        until("the broker to drop the closed connections", lambda: open_sockets(broker) <= sockets_before)
         answer = c.call(11, pull_ext("Large", 0, 0, tags="x" * (1 << 20)))
         assert answer.code == 1 and "the header has" in answer.remark, answer
     assert_within_memory(broker)

@@ -7,7 +7,7 @@ here_common=$(dirname "${BASH_SOURCE[0]}")
 . "$here_common/packages.sh"
 
 os_release=${GANTRY_OS_RELEASE:-/etc/os-release} # tests name another file
-system_name() { sed -nE 's/^PRETTY_NAME="?([^"]*)"?$/\1/p' /etc/os-release 2> /dev/null | grep . || uname -s; }
+system_name() { sed -nE 's/^PRETTY_NAME="?([^"]*)"?$/\1/p' "$os_release" 2> /dev/null | grep . || uname -s; }
 
 is_supported_system() {
   grep -qsx 'ID=debian' "$os_release" && grep -qsxE 'VERSION_ID="1[23]"' "$os_release"

@@ -11,7 +11,8 @@ other_suites=(interop interop-set packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
 prepare_quick_suites() {
-  build release products library_tests product_tests fuzzers && java_clients --build-only
+  build release products library_tests product_tests fuzzers && tests/integration/run --build-only &&
+    java_clients --build-only
 }
 
 # Runs ctest, and adds the skipped GoogleTest cases with their reasons, which ctest does not show.

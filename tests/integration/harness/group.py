@@ -94,14 +94,14 @@ class Group:
     def followers(self, leader):
         return [m for m in self.alive() if m is not leader]
 
-    def converge(self):
+    def converge(self, seconds=WAIT_SECONDS):
         """All members that are up have applied the same, up to the leader's end. Without a leader they may agree as
         well, on what little each has applied from its checkpoint."""
         def equal():
             nodes = [self.node(m) for m in self.alive()]
             logs = {(n["log"]["end"], n["log"]["committed"], n["stateDigest"]) for n in nodes}
             return len(logs) == 1 and nodes[0]["stateDigest"] is not None and any(n["brokerId"] == 0 for n in nodes)
-        self.until("the members to agree", equal)
+        self.until("the members to agree", equal, seconds)
 
     def equal_logs(self):
         """Waits until all members that are up have the same log, byte for byte: consumers' offsets may still be on

@@ -62,18 +62,16 @@ class Child:
 def results(names, run, jobs, weight):
     """Yields a Result as each test ends. `run(name)` returns its status and the reason for it.
 
-    Tests start in the order of `names`, as long as the weights of the running tests add up to at most `jobs`. A test
-    that does not fit yet lets later ones pass, and a test that is heavier than `jobs` runs alone.
+    Tests start in the order of `names`, as long as the weights of the running tests add up to at most `jobs`. Tests
+    that are heavier than `jobs` run alone, after all others.
     """
-    pending, running = list(names), {}
+    pending, running = sorted(names, key=lambda name: weight(name) > jobs), {}
     capture = jobs > 1 and len(pending) > 1
     try:
         while pending or running:
-            for name in list(pending):
-                if not running or sum(weight(child.name) for child in running.values()) + weight(name) <= jobs:
-                    pending.remove(name)
-                    child = Child(name, run, capture)
-                    running[child.pid] = child
+            while pending and (not running or sum(weight(c.name) for c in running.values()) + weight(pending[0]) <= jobs):
+                child = Child(pending.pop(0), run, capture)
+                running[child.pid] = child
             pid, wait_status, usage = os.wait4(-1, 0)
             yield running.pop(pid).result(wait_status, usage)
     finally:

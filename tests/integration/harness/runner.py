@@ -88,6 +88,7 @@ def parse(arguments):
     parser.add_argument("--tier", choices=("quick", "long"), help="the tests of ./dev test, or all others")
     parser.add_argument("--jobs", type=int, default=3 * len(os.sched_getaffinity(0)), help="light tests at a time")
     parser.add_argument("--list", action="store_true", help="print the names and run nothing")
+    parser.add_argument("--build-only", action="store_true", help="fetch what the quick tests need and run nothing")
     parser.add_argument("--keep", action="store_true", help="keep stores and logs")
     parser.add_argument("--rounds", type=int, default=50)
     parser.add_argument("--seed", type=int, help="of a test with random faults")
@@ -96,6 +97,9 @@ def parse(arguments):
 
 def main(arguments):
     options = parse(arguments)
+    if options.build_only:
+        tiers.prepare_quick()
+        return 0
     names = [name for name in TESTS if re.search(options.only, name) and options.tier in (None, tiers.tier(name))]
     if options.list:
         print(*names, sep="\n")

@@ -1,4 +1,58 @@
-import re
-def tier(name): return "quick"
-PATTERNS=()
-def weight(name): return 1
+# SPDX-License-Identifier: Apache-2.0
+"""Which integration tests belong to ./dev test, and how many may run at a time.
+
+A test is quick unless a pattern here matches its name. Add a test that needs more than about five seconds of CPU time
+to HEAVY, so that ./dev test stays within its ten minutes.
+"""
+import fnmatch
+import math
+
+from driver import install
+
+# These need much CPU time, or a server of Apache RocketMQ. Each counts as two tests.
+HEAVY = (
+    "apache-engine.*", "apache-store.*", "mirror.from-apache", "quick-start.from-rocketmq",
+    "topics.many-at-a-nameserver-of-apache", "*.the-leader-is-killed-again-and-again", "faults.java-client",
+    "faults.members-join-and-leave", "faults.leader-killed-*", "mirror.killed-and-with-a-new-leader",
+    "grpc.ten-thousand-wait-*", "grpc-admin.consumers-of-both-protocols",
+    "snapshot.larger-than-a-frame", "limits.all-tables-full", "limits.everything-at-once-*",
+    "limits.large-messages-that-wait-in-the-log", "limits.lite-topics-and-their-consumers", "limits.long-names",
+    "limits.locks-and-open-transactions-in-all", "limits.new-topics-share-open-files", "limits.offsets-of-lite-topics",
+    "limits.pulls-of-a-backlog-with-large-filters", "limits.pulls-that-wait-for-room", "limits.rates-and-counters",
+    "limits.registrations-at-a-nameserver", "limits.scrapes-of-many-groups", "limits.tables-of-a-nameserver",
+)
+# The only test of rule 7 in docs/architecture.md is quick although it is heavy.
+REQUIRED = ("apache-store.there-and-back-and-there",)
+# These assert an upper bound on wall time, and run alone.
+TIMED = (
+    "group.clients-of-the-leaders-address-dial-again", "members.two-in-maintenance",
+    "sidecar.the-label-follows-the-leader", "sidecar.drain-never-holds-up-a-pod",
+)
+# These choose a fresh seed, or install further programs: Chromium, shells, SeaweedFS, nghttpx, an earlier Gantry.
+OTHER_LONG = (
+    "faults.one-after-the-other", "console.a-walk-through-the-demo", "console.finds-and-decodes-messages",
+    "console.shared-with-a-token", "console.users-have-their-own-rights", "examples.completion", "backup.in-a-bucket",
+    "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls", "upgrade.*",
+)
+PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG)
+
+
+def matches(name, patterns):
+    return any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
+
+
+def tier(name):
+    return "quick" if matches(name, REQUIRED) or not matches(name, PATTERNS) else "long"
+
+
+def weight(name):
+    if matches(name, TIMED):
+        return math.inf
+    return 2 if matches(name, HEAVY) else 1
+
+
+def prepare_quick():
+    """Downloads and compiles the clients and servers of the quick tests."""
+    install.python_packages()
+    install.java_classes("java5", ["common", "v5"])
+    install.jars("apache")

@@ -199,6 +199,7 @@ TEST_F(HttpServerTest, refuses_other_odd_requests) {
               StartsWith("HTTP/1.1 415 "));
   EXPECT_THAT(post("Content-Encoding: gzip\r\nContent-Length: 1\r\n", "x"),
               StartsWith("HTTP/1.1 415 "));
+  EXPECT_THAT(post("A: " + std::string(9000, 'b') + "\r\n", ""), StartsWith("HTTP/1.1 400 "));
   EXPECT_THAT(ask("nonsense\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
   EXPECT_THAT(ask("GET / HTTP/2\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
 }
