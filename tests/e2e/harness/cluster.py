@@ -116,7 +116,7 @@ def give_images(build, tag, clients):
     os.environ["DOCKER_HOST"] = docker.partition("=")[2]
     if build is not None:
         build_images(build, tag, clients)
-    for image in [f"gantry/{image}:{tag}" for image in IMAGES] + [f"gantry/{image}:{next_tag(tag)}" for image in IMAGES[:4]]:
+    for image in [f"gantry/{image}:{tag}" for image in IMAGES] + [f"gantry/{image}:{next_tag(tag)}" for image in IMAGES]:
         load(image)
     if clients:
         load(f"{client_image.NAME}:{tag}")
