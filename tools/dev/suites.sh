@@ -4,9 +4,9 @@
 # "N passed, N failed". docs/testing.md describes each of them.
 
 # The cheapest first. These use only build/release, and run the same tests every time.
-quick_suites=(dev corpora compat unit sim processes java)
+quick_suites=(dev compat corpora unit sim java processes)
 # e2e mostly waits, so the other build trees are compiled beside it.
-full_suites=(dev corpora compat unit timed sim seeds integration clients smoke e2e sanitized fuzz races upgrade lint)
+full_suites=(dev compat corpora unit timed sim seeds integration clients smoke e2e sanitized fuzz races upgrade lint)
 other_suites=(interop interop-set packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.

@@ -23,3 +23,4 @@ gantry_test(NAME broker_clock_test LABEL unit SRCS broker_rig.cc clock_set_test.
 gantry_test(NAME broker_group_test LABEL unit
             SRCS ha_status_test.cc leader_gate_test.cc state_comparison_test.cc
             DEPS broker_app net protocol runtime)
+set_tests_properties(broker_rig_test PROPERTIES COST 100)  # the longest, so it starts first

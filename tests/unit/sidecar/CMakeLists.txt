@@ -7,3 +7,4 @@ gantry_test(NAME sidecar_test LABEL unit
   DEPS sidecar_app
   LINK PkgConfig::HTTPLIB OpenSSL::SSL OpenSSL::Crypto nlohmann_json::nlohmann_json)
 target_compile_definitions(sidecar_test PRIVATE GANTRY_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+set_tests_properties(sidecar_test PROPERTIES COST 90)  # long, so it starts early
