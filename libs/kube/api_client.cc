@@ -23,7 +23,17 @@ ApiError error_of(const ApiRequest& request, Failure failure, std::string messag
           .status = {.message = std::move(message)}};
 }
 
+// A template, because only newer versions of httplib have an error for a wrong host name.
+template <class HttplibError>
+bool is_certificate_error(HttplibError error) {
+  if constexpr (requires { HttplibError::SSLServerHostnameVerification; }) {
+    if (error == HttplibError::SSLServerHostnameVerification) return true;
+  }
+  return error == HttplibError::SSLServerVerification;
+}
+
 Failure failure_of(httplib::Error error) {
+  if (is_certificate_error(error)) return Failure::kTls;
   switch (error) {
     case httplib::Error::Connection:
     case httplib::Error::ConnectionTimeout:
@@ -31,7 +41,6 @@ Failure failure_of(httplib::Error error) {
       return Failure::kConnect;
     case httplib::Error::SSLConnection:
     case httplib::Error::SSLLoadingCerts:
-    case httplib::Error::SSLServerVerification:
       return Failure::kTls;
     default:
       return Failure::kAnswer;
@@ -183,7 +192,7 @@ ApiResult<ApiClient::Answer> ApiClient::exchange(const ApiRequest& request,
       return std::unexpected(error_of(request, Failure::kStopped, "given up"));
     }
     const Failure failure = failure_of(answer.error());
-    std::string cause = answer.error() == httplib::Error::SSLServerVerification
+    std::string cause = is_certificate_error(answer.error())
                             ? verify_text(client.get_openssl_verify_result())
                             : httplib::to_string(answer.error());
     if (!body.complaint().empty()) cause = body.complaint();
