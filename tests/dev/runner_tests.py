@@ -58,7 +58,7 @@ def report():
            "1/1 Test  #7: slow_test ..........***Exception: SegFault  9.00 sec\n0 passed, 1 failed\n== a: exit 1 after 11 s\n")
     lines = test_report.report([test_report.parse("a", log)])
     expect(lines[lines.index("Slowest tests:") + 1].endswith("9 s  a: slow_test"), lines)
-    expect(lines[-4:] == ["skipped: a: a.root: needs root", "failed: a: a.bad: wrong answer",
+    expect(lines[-4:] == ["skipped: a: needs root (1)", "failed: a: a.bad: wrong answer",
                           "failed: a: slow_test: Exception: SegFault", "1 passed, 2 failed, 1 skipped"], lines)
 
 

@@ -22,7 +22,7 @@ def replace(path, text):
 
 class Authority:
     def __init__(self, path):
-        self.path = _request(path, path.stem)
+        self.path = _request(path, path.stem, "-addext", "keyUsage=critical,keyCertSign")  # Python 3.13 requires it
 
     def issue(self, path, name):
         return _request(path, path.stem, "-CA", self.path, "-CAkey", self.path, "-addext", "basicConstraints=critical,CA:FALSE",

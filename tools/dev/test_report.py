@@ -2,6 +2,7 @@
 """Summarises the logs of ./dev test: time per suite, the slowest tests, skips, failures and the total."""
 import re
 import sys
+from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -55,8 +56,9 @@ def report(suites: list[Suite]) -> list[str]:
     lines.append("Slowest tests:")
     slowest = sorted(tests, key=lambda entry: -entry[1].seconds)[:SLOWEST_SHOWN]
     lines += [f"  {test.seconds:>5.0f} s  {suite}: {test.name}" for suite, test in slowest]
-    for status, word in (("SKIP", "skipped"), ("FAIL", "failed")):
-        lines += [f"{word}: {suite}: {test.name}: {test.reason[:400]}" for suite, test in tests if test.status == status]
+    skips = Counter((suite, test.reason) for suite, test in tests if test.status == "SKIP")
+    lines += [f"skipped: {suite}: {reason} ({count})" for (suite, reason), count in skips.items()]
+    lines += [f"failed: {suite}: {test.name}: {test.reason[:400]}" for suite, test in tests if test.status == "FAIL"]
     lines.append(f"{sum(s.passed for s in suites)} passed, {sum(s.failed for s in suites)} failed, "
                  f"{sum(s.skipped for s in suites)} skipped")
     return lines

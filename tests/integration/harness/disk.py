@@ -10,6 +10,8 @@ class SmallDisk:
     """A small ext4 file system in a file, mounted."""
 
     def __init__(self, work, megabytes, name="disk"):
+        if os.geteuid() != 0:
+            raise Skip("mounting a loop device needs root")
         self.image, self.path = work / f"{name}.img", work / name
         self.path.mkdir()
         subprocess.run(["truncate", "-s", f"{megabytes}M", self.image], check=True)

@@ -25,7 +25,7 @@ def little(context):
     prefix = ["unshare", "--mount", "sh", "-c", says_so, "sh", "prlimit", f"--nofile={FILES}:{FILES}",
               f"--nproc={THREADS}:{THREADS}", "setpriv", f"--reuid={FIRST_USER + free_port()}", "--clear-groups"]
     if subprocess.run([*prefix, "true"], capture_output=True).returncode != 0:
-        raise Skip("cannot mount a cgroup file system of the test's own, or change the user")
+        raise Skip("needs root, to mount its own cgroup file system and to change the user")
     context.work.chmod(0o777)  # the process makes its store there
     return prefix
 

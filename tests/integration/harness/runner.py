@@ -97,6 +97,7 @@ def parse(arguments):
 
 def main(arguments):
     options = parse(arguments)
+    os.environ["PATH"] += ":/usr/sbin:/sbin"  # mkfs and nft, which only root has on its PATH
     if options.build_only:
         tiers.prepare_quick()
         return 0
