@@ -212,6 +212,7 @@ final class SendTests {
         Check.equal(early.getResponseCode(), 13, "code of the client's own check");
         DefaultMQProducer producer = c.producer();
         producer.setMaxMessageSize(8 * 1024 * 1024);
+        producer.setSendMsgTimeout(60_000); // on a busy machine, this JVM needs seconds to encrypt the body
         producer.setRetryTimesWhenSendFailed(0);
         producer.start();
         MQBrokerException late = Check.fails(MQBrokerException.class, "5 MiB at the broker",
