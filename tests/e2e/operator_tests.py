@@ -62,9 +62,10 @@ def samples():
 
 @test("operator.shows-the-cluster")
 def shown():
-    status = until("the cluster to be ready", lambda: (c := ready("gantrycluster", CLUSTER)) and c["status"] == "True" and
-                   release.get("gantrycluster", CLUSTER)["status"], detail=lambda: release.get("gantrycluster", CLUSTER))
-    expect((status["ready"], status["members"]) == ("1/1", "3/3"), status)
+    def is_shown():  # the status may still show the members of the previous test
+        condition, status = ready("gantrycluster", CLUSTER), release.get("gantrycluster", CLUSTER).get("status", {})
+        return condition and condition["status"] == "True" and (status.get("ready"), status.get("members")) == ("1/1", "3/3")
+    until("the cluster to be ready with three members", is_shown, detail=lambda: release.get("gantrycluster", CLUSTER))
     say(namespaced("get", "gantry").strip().replace("\n", "\n    "))
 
 
