@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`gantry mirror` copies every message in order, and lets no group skip one."""
 import json
-import os
+import random
 import subprocess
 import zlib
 
@@ -61,7 +61,7 @@ def from_apache(context):
     context.processes.append(apache)
     apache.start()
     target, broker = cluster(context, "target", "autoCreateTopicEnable=false")
-    large = [os.urandom(300_000) for _ in range(3)]
+    large = [random.Random(seed).randbytes(300_000) for seed in range(3)]
     with remoting.Connection(apache.broker, 30) as old, broker.connect() as new:
         for topic in ("orders", "backorders"):
             create_topic(old, topic)
