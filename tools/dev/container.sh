@@ -44,5 +44,6 @@ exec $(printf '%q ' "${run[@]}") --interactive \${terminal:-} --volume "\$PWD:/p
   $image /src/build/release/bin/gantry "\$@"
 EOT
 chmod +x build/release/bin/gantry
+touch -t 200001010000 build/release/bin/gantry # older than its inputs, so that a native build replaces it
 
 exec "${run[@]}" --volume "$data:$data:z" "$image" /src/build/release/bin/gantry up --data "$data" "$@"
