@@ -42,7 +42,7 @@ for suite in "${suites[@]}"; do
   fi
   if [ "$suite" = e2e ] && [[ " ${suites[*]} " == *' e2e sanitized '* ]]; then
     install_packages "${clang_packages[@]}"
-    # At the lowest priority, also against other sessions, and in a process group of its own for the trap.
+    # The builds get the lowest priority, and a process group of their own, which the trap kills.
     setsid chrt --idle 0 bash -c 'echo 19 > /proc/self/autogroup
       . tools/dev/common.sh; . tools/dev/suites.sh; build_other_trees' < /dev/null &> build/test-logs/builds.log &
     builds=$!
