@@ -5,7 +5,6 @@
 
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <set>
 
 #include "access/acl_info.h"
@@ -119,7 +118,13 @@ Outcome import_at(Context& context, const BrokerNode& node, const ImportedUsers&
 Result<ImportedUsers> read_plain_acl(const std::string& file) {
   std::ifstream in(file);
   if (!in) return make_error(ErrorCode::kNotFound, "it cannot be read");
-  return parse_plain_acl(std::string{std::istreambuf_iterator<char>(in), {}});
+  constexpr std::size_t kFileBytesMax = 16U << 20;
+  std::string yaml(kFileBytesMax + 1, '\0');
+  in.read(yaml.data(), std::ssize(yaml));
+  if (in.bad()) return make_error(ErrorCode::kIo, "it cannot be read");
+  if (!in.eof()) return make_error(ErrorCode::kInvalidArgument, "it is larger than 16 MiB");
+  yaml.resize(static_cast<std::size_t>(in.gcount()));
+  return parse_plain_acl(yaml);
 }
 
 // `directory` is a store, or the authConfigPath of one.

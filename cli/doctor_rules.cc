@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/ascii.h"
 #include "cli/runtime_info.h"
 #include "cli/text.h"
 #include "protocol/group_topics.h"
@@ -42,7 +43,7 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
   if (reaches("diskSpaceWarningLevelRatio")) {
     disk(kProblem, "disk-full", "it refuses messages");
   } else if (reaches("diskSpaceCleanForciblyRatio") &&
-             value_of(broker.settings, "cleanFileForciblyEnable") == "true") {
+             is_true(value_of(broker.settings, "cleanFileForciblyEnable"))) {
     disk(kProblem, "disk-full", "it deletes messages before their time");
   } else if (reaches("diskMaxUsedSpaceRatio")) {
     disk(kWarning, "disk-filling", "little room is left");
@@ -50,16 +51,14 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
 }
 
 void check_settings(const BrokerFacts& leader, const std::string& subject, Findings& out) {
-  const auto is = [&](std::string_view key, std::string_view value) {
-    return value_of(leader.settings, key) == value;
-  };
-  if (is("autoCreateTopicEnable", "true")) {
+  const auto is_on = [&](std::string_view key) { return is_true(value_of(leader.settings, key)); };
+  if (is_on("autoCreateTopicEnable")) {
     out.push_back({kAdvice, "auto-create", subject,
                    "A producer that misspells a topic creates one that nobody consumes.",
                    "Set autoCreateTopicEnable=false."});
   }
-  const bool checks = is("authenticationEnabled", "true") || is("aclEnable", "true");
-  const bool is_open = (!checks && !leader.settings.empty()) || is("anonymousAllowed", "true");
+  const bool checks = is_on("authenticationEnabled") || is_on("aclEnable");
+  const bool is_open = (!checks && !leader.settings.empty()) || is_on("anonymousAllowed");
   if (is_open && !value_of(leader.settings, "bindAddress").starts_with("127.")) {
     out.push_back({kAdvice, "open-access", subject,
                    "Anybody who reaches it can read messages and delete topics.",

@@ -10,7 +10,8 @@
 
 namespace gantry::cli {
 
-// The error names the account or the line.
+// Each user may do what RocketMQ 4.9 allows it (docs/operations/access.md). An error names its
+// line.
 Result<ImportedUsers> parse_plain_acl(std::string_view yaml);
 
 }  // namespace gantry::cli

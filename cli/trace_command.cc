@@ -7,6 +7,7 @@
 #include <charconv>
 #include <map>
 
+#include "base/ascii.h"
 #include "cli/command_line.h"
 #include "cli/commands.h"
 #include "cli/find_messages.h"
@@ -50,7 +51,7 @@ std::int64_t number(std::string_view text) {
   return value;
 }
 
-std::string result_of(std::string_view success) { return success == "true" ? "ok" : "failed"; }
+std::string result_of(std::string_view success) { return is_true(success) ? "ok" : "failed"; }
 
 // Where a kind of line has its fields. A consumer writes two lines, which share a request id.
 std::optional<Step> read_line(const std::vector<std::string_view>& f, std::string_view id,

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/ascii.h"
 #include "json/fields.h"
 #include "json/parse.h"
 #include "kube/events.h"
@@ -37,7 +38,11 @@ Json object_in(const Json& json, const char* key) {
 Result<CustomResource> parse_custom_resource(const kube::Object& object) {
   const Json json = parse_json(object.json);
   if (!json.is_object()) return make_error(ErrorCode::kCorrupt, object.name + ": no JSON object");
-  const auto annotated = [&](const char* pointer) { return text_at(json, pointer) == "true"; };
+  // Both annotations hold changes back, so a value that is not understood counts as true.
+  const auto annotated = [&](const char* pointer) {
+    const std::string value = text_at(json, pointer);
+    return !value.empty() && parse_bool(value).value_or(true);
+  };
   return CustomResource{.name = object.name,
                         .uid = object.uid,
                         .created = text_at(json, "/metadata/creationTimestamp"),

@@ -9,6 +9,7 @@
 #include <charconv>
 #include <unordered_set>
 
+#include "base/ascii.h"
 #include "broker/core/request_needs.h"
 #include "protocol/compression.h"
 #include "protocol/group_topics.h"
@@ -167,7 +168,7 @@ void fill_system(wire::SystemProperties& system, std::string_view name, std::str
     set(*system.mutable_due(), number_in<std::int64_t>(value));
   } else if (name == property::kCheckImmunityTime) {
     set(*system.mutable_first_check(), std::int64_t{number_in<std::int32_t>(value)} * 1000);
-  } else if (name == property::kTranMsg && value == "true") {
+  } else if (name == property::kTranMsg && is_true(value)) {
     system.set_type(wire::TRANSACTION);
   }
 }

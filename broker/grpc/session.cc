@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/grpc/session.h"
 
+#include "base/ascii.h"
 #include "broker/grpc/handles.h"
 #include "broker/grpc/messages.h"
 #include "broker/grpc/relay_headers.h"
@@ -135,7 +136,8 @@ void Session::ask_report(const std::string& /*group*/, const std::string& /*clie
 void Session::ask_for_tool(Command question, WhenAnswered done) {
   if (question.code == protocol::to_int(RequestCode::kConsumeMessageDirectly))
     return ask_to_consume(question.body, std::move(done));
-  if (question.find("jstackEnable") != "true") return done(running_info(settings, since_ms_, {}));
+  if (!is_true(question.find("jstackEnable").value_or("")))
+    return done(running_info(settings, since_ms_, {}));
   wire::Telemetry command;
   command.mutable_print_stack();
   ask(std::move(command),

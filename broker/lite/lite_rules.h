@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/ascii.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/topic_config.h"
 
@@ -33,10 +34,10 @@ inline bool has_lites_alone(const protocol::SubscriptionGroupConfig& group) {
   return attribute(group.attributes, "lite.sub.model") == "Exclusive";
 }
 inline bool resets_for_successor(const protocol::SubscriptionGroupConfig& group) {
-  return attribute(group.attributes, "lite.sub.reset.offset.exclusive") == "true";
+  return is_true(attribute(group.attributes, "lite.sub.reset.offset.exclusive"));
 }
 inline bool resets_when_left(const protocol::SubscriptionGroupConfig& group) {
-  return attribute(group.attributes, "lite.sub.reset.offset.unsubscribe") == "true";
+  return is_true(attribute(group.attributes, "lite.sub.reset.offset.unsubscribe"));
 }
 // After how many minutes without a message a lite topic of it goes; -1: never.
 inline std::int64_t lite_expiration_minutes(const protocol::TopicConfig& topic) {

@@ -5,6 +5,7 @@
 
 #include <charconv>
 
+#include "base/ascii.h"
 #include "protocol/codes.h"
 
 namespace gantry::broker {
@@ -84,7 +85,7 @@ bool set_field(SendRequest& r, Field field, std::string_view value) {
     case kReconsume:
       return number(value, r.reconsume_times);
     case kUnitMode:
-      r.unit_mode = value == "true";
+      r.unit_mode = is_true(value);
       return true;
     case kMaxReconsume: {
       std::int32_t times = 0;
@@ -93,7 +94,7 @@ bool set_field(SendRequest& r, Field field, std::string_view value) {
       return true;
     }
     case kBatch:
-      r.batch = value == "true";
+      r.batch = is_true(value);
       return true;
     default:
       return true;

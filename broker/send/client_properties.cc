@@ -3,6 +3,7 @@
 
 #include <charconv>
 
+#include "base/ascii.h"
 #include "protocol/properties.h"
 #include "protocol/record.h"
 
@@ -38,7 +39,7 @@ std::optional<std::int32_t> priority_of(std::string_view text) {
 void note(Seen& seen, std::string_view name, std::string_view value, std::size_t value_at) {
   switch (name.size()) {
     case 4:
-      if (name == property::kWait) seen.result.wait = value != "false";
+      if (name == property::kWait) seen.result.wait = parse_bool(value).value_or(true);
       break;
     case 5:
       if (name == property::kDelay) {
@@ -51,7 +52,7 @@ void note(Seen& seen, std::string_view name, std::string_view value, std::size_t
         seen.uniq_key_at = value_at;
         seen.uniq_key_size = value.size();
       } else if (name == property::kTranMsg) {
-        seen.result.transaction = value == "true";
+        seen.result.transaction = is_true(value);
       }
       break;
     case 12:

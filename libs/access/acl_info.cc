@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "access/address_range.h"
-#include "access/any_case.h"
+#include "base/ascii.h"
 
 namespace gantry::access {
 namespace {
@@ -41,8 +41,8 @@ Result<Rule> rule_of(const protocol::AclRuleInfo& info) {
     if (!is_address_range(range)) return invalid("source", range, "an address, or one with /bits");
   }
   rule.sources = info.source_ips;
-  rule.allows = equal_in_any_case(info.decision, kAllow);
-  if (!rule.allows && !equal_in_any_case(info.decision, kDeny)) {
+  rule.allows = equal_ignoring_case(info.decision, kAllow);
+  if (!rule.allows && !equal_ignoring_case(info.decision, kDeny)) {
     return invalid("decision", info.decision, "Allow or Deny");
   }
   return rule;
@@ -58,8 +58,8 @@ std::string_view user_of_subject(std::string_view subject) {
 Result<std::vector<Rule>> rules_of(const protocol::AclInfo& info) {
   std::vector<Rule> rules;
   for (const protocol::AclPolicyInfo& policy : info.policies) {
-    const bool by_default = equal_in_any_case(policy.type, kDefault);
-    if (!by_default && !policy.type.empty() && !equal_in_any_case(policy.type, kCustom)) {
+    const bool by_default = equal_ignoring_case(policy.type, kDefault);
+    if (!by_default && !policy.type.empty() && !equal_ignoring_case(policy.type, kCustom)) {
       return invalid("policy", policy.type, "Custom or Default");
     }
     for (const protocol::AclRuleInfo& entry : policy.rules) {

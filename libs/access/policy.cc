@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "access/address_range.h"
-#include "access/any_case.h"
+#include "base/ascii.h"
 
 namespace gantry::access {
 namespace {
@@ -31,7 +31,7 @@ constexpr std::array<std::pair<std::string_view, Kind>, 4> kKindNames = {
 template <class Table>
 auto find(const Table& table, std::string_view name) {
   return std::ranges::find_if(
-      table, [&](const auto& entry) { return equal_in_any_case(entry.first, name); });
+      table, [&](const auto& entry) { return equal_ignoring_case(entry.first, name); });
 }
 
 bool covers(const Resource& resource, const Wanted& wanted) {

@@ -17,10 +17,10 @@ constexpr std::string_view kOldAccessControl =
 constexpr std::string_view kOwnReplication =
     "replicas of a broker set are kept by Gantry itself; remove the key";
 
-constexpr auto kRefused = std::to_array<RefusedValue>({
-    {"aclEnable", "true", kOldAccessControl},
-    {"enableDLegerCommitLog", "true", kOwnReplication},
-    {"enableControllerMode", "true", kOwnReplication},
+constexpr auto kRefused = std::to_array<RefusedSwitch>({
+    {"aclEnable", kOldAccessControl},
+    {"enableDLegerCommitLog", kOwnReplication},
+    {"enableControllerMode", kOwnReplication},
 });
 
 const Program<BrokerConfig>& broker_program() {

@@ -10,6 +10,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/ascii.h"
+
 namespace gantry::config {
 namespace {
 
@@ -19,13 +21,6 @@ std::string_view trim(std::string_view text) {
   const std::size_t first = text.find_first_not_of(kBlank);
   if (first == std::string_view::npos) return {};
   return text.substr(first, text.find_last_not_of(kBlank) - first + 1);
-}
-
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  return std::ranges::equal(a, b, [](char x, char y) {
-    return std::tolower(static_cast<unsigned char>(x)) ==
-           std::tolower(static_cast<unsigned char>(y));
-  });
 }
 
 struct Suffix {
@@ -200,8 +195,7 @@ Result<OptionValue> parse_option(const OptionSpec& spec, std::string_view raw) {
   };
   switch (spec.type) {
     case OptionType::kBool:
-      if (equal_ignoring_case(text, "true")) return true;
-      if (equal_ignoring_case(text, "false")) return false;
+      if (const auto value = parse_bool(text)) return *value;
       return refuse();
     case OptionType::kDouble: {
       const auto value = parse_whole<double>(text);

@@ -37,6 +37,15 @@ std::vector<Entry> parse_overrides(const std::vector<std::string>& overrides,
   return entries;
 }
 
+std::optional<std::string> refusal_of(std::span<const RefusedSwitch> switches, const Entry& entry) {
+  const auto refused = std::ranges::find(switches, entry.key, &RefusedSwitch::key);
+  if (refused == switches.end()) return std::nullopt;
+  const auto value = parse_option({.key = refused->key, .type = OptionType::kBool}, entry.value);
+  if (!value) return value.error().message;
+  if (!std::get<bool>(*value)) return std::nullopt;
+  return std::string(refused->reason);
+}
+
 std::string join_lines(const std::vector<std::string>& lines) {
   std::string text;
   for (const std::string& line : lines) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -94,12 +95,13 @@ constexpr Binding<Config> row(OptionSpec spec) {
           [](Config& to, const Config& from) { to.*Member = from.*Member; }};
 }
 
-// A value of a RocketMQ key that must not be ignored, because the operator relies on it.
-struct RefusedValue {
+// A boolean key of RocketMQ that must not be ignored when it is true, because users rely on it.
+struct RefusedSwitch {
   std::string_view key;
-  std::string_view value;
   std::string_view reason;
 };
+// Why `entry` is an error; nullopt if it is none of `switches`, or false.
+std::optional<std::string> refusal_of(std::span<const RefusedSwitch> switches, const Entry& entry);
 
 // A key whose value belongs to the data on the disk: changed in a running program, it would break
 // the next start, or let it begin with nothing.
@@ -117,7 +119,7 @@ struct Program {
   std::span<const Binding<Config>> options;
   KeyOwners accepted;  // RocketMQ's keys that may stand in the file
   KeyOwners shown;     // RocketMQ's keys that codes 26 and 319 list
-  std::span<const RefusedValue> refused;
+  std::span<const RefusedSwitch> refused;
   std::span<const FixedKey> fixed = {};
 
   const Binding<Config>* find(std::string_view key) const {
@@ -181,12 +183,10 @@ class Loader {
       report_unknown(where, entry.key);
       return;
     }
-    for (const RefusedValue& refused : program_.refused) {
-      if (refused.key == entry.key && refused.value == entry.value) {
-        errors.push_back(where + "key \"" + entry.key + "\" has the value \"" + entry.value +
-                         "\": " + std::string(refused.reason));
-        return;
-      }
+    if (const auto why = refusal_of(program_.refused, entry)) {
+      errors.push_back(where + "key \"" + entry.key + "\" has the value \"" + entry.value +
+                       "\": " + *why);
+      return;
     }
     if (may_be_shown(*known)) config_.kept.insert_or_assign(entry.key, entry.value);
     ignored.push_back(entry.line > 0 ? entry.key + " (line " + std::to_string(entry.line) + ")"
@@ -325,10 +325,8 @@ class Updater {
   Result<Updated> keep(const Entry& entry) {
     const RocketmqKey* known = find_rocketmq_key(entry.key, program_.accepted);
     if (known == nullptr) return Updated::kUnknown;
-    for (const RefusedValue& refused : program_.refused) {
-      if (refused.key == entry.key && refused.value == entry.value) {
-        return bad(entry, ErrorCode::kUnsupported, refused.reason);
-      }
+    if (const auto why = refusal_of(program_.refused, entry)) {
+      return bad(entry, ErrorCode::kUnsupported, *why);
     }
     if (may_be_shown(*known)) now_.kept.insert_or_assign(entry.key, entry.value);
     return Updated::kIgnored;

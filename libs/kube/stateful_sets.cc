@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/ascii.h"
 #include "json/fields.h"
 #include "json/parse.h"
 
@@ -31,7 +32,7 @@ Result<StatefulSet> parse_stateful_set(std::string_view text) {
   set.deleting = !text_at(json, "/metadata/deletionTimestamp").empty();
   set.restarts_pods = text_at(json, "/spec/updateStrategy/type") != "OnDelete";
   set.frees_lost_volumes =
-      text_at(json, "/metadata/annotations/gantry.dev~1free-lost-volumes") == "true";
+      is_true(text_at(json, "/metadata/annotations/gantry.dev~1free-lost-volumes"));
   const auto seen = number_at(json, "/status/observedGeneration");
   if (seen && *seen >= number_at(json, "/metadata/generation").value_or(0)) {
     set.update_revision = text_at(json, "/status/updateRevision");

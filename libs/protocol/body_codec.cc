@@ -3,6 +3,7 @@
 
 #include <limits>
 
+#include "base/ascii.h"
 #include "protocol/body_fields.h"
 
 namespace gantry::protocol {
@@ -24,14 +25,6 @@ bool is_scalar_text(JsonNode node) {
 template <class T>
 void read_whole(JsonNode node, T& out, ReadStatus& status, std::string_view what) {
   if (!is_scalar_text(node) || !parse_exactly(node.text(), out)) status.fail(what);
-}
-
-bool same_ignoring_case(std::string_view a, std::string_view lower) {
-  if (a.size() != lower.size()) return false;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    if ((a[i] | 0x20) != lower[i]) return false;
-  }
-  return true;
 }
 
 }  // namespace
@@ -57,9 +50,9 @@ void read(JsonNode node, std::string& out, ReadStatus& status) {
 void read(JsonNode node, bool& out, ReadStatus& status) {
   const std::string_view text = node.text();
   const bool number = node.kind() == JsonKind::kNumber;
-  if (number ? text == "1" : same_ignoring_case(text, "true")) {
+  if (number ? text == "1" : parse_bool(text) == true) {
     out = true;
-  } else if (number ? text == "0" : same_ignoring_case(text, "false")) {
+  } else if (number ? text == "0" : parse_bool(text) == false) {
     out = false;
   } else {
     status.fail("expected a boolean");

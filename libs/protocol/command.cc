@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "base/ascii.h"
 #include "base/bytes.h"
 #include "protocol/json_header.h"
 #include "protocol/rocketmq_header.h"
@@ -109,13 +110,7 @@ std::string_view ExtFields::get(std::string_view key) const {
 bool ExtFields::get_bool(std::string_view key, bool fallback) const {
   const ExtField* field = lookup(key);
   if (field == nullptr) return fallback;
-  // As Java's Boolean.parseBoolean: "true" in any case, everything else is false.
-  constexpr std::string_view kTrue = "true";
-  if (field->value.size() != kTrue.size()) return false;
-  for (std::size_t i = 0; i < kTrue.size(); ++i) {
-    if ((field->value[i] | 0x20) != kTrue[i]) return false;
-  }
-  return true;
+  return is_true(field->value);
 }
 
 std::optional<std::int32_t> ExtFields::get_int32(std::string_view key) const {

@@ -12,6 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/ascii.h"
+
 namespace gantry::state {
 namespace {
 
@@ -72,6 +74,7 @@ Result<void> check_value(const AttributeRule& rule, std::string_view value) {
     if (number >= rule.min && number <= rule.max) return {};
     return refuse(fmt::format("value is not in range({}, {})", rule.min, rule.max));
   }
+  if (rule.names.front() == "true" && parse_bool(value).has_value()) return {};
   std::string allowed;
   for (const std::string_view name : rule.names) {
     if (name.empty()) break;

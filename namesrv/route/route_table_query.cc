@@ -4,6 +4,7 @@
 #include <cctype>
 #include <utility>
 
+#include "base/ascii.h"
 #include "log/log.h"
 #include "namesrv/route/route_table.h"
 #include "protocol/command.h"
@@ -37,11 +38,6 @@ void show_acting_masters(protocol::TopicRouteData& route) {
     smallest.key() = protocol::kMasterBrokerId;
     addrs.insert(std::move(smallest));
   }
-}
-
-bool equals_ignoring_case(std::string_view a, std::string_view b) {
-  return std::ranges::equal(
-      a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
 
 bool matches(UnitFilter filter, std::int32_t flag) {
@@ -293,7 +289,7 @@ void keep_zone(protocol::TopicRouteData& route, std::string_view zone) {
   std::set<std::string, std::less<>> dropped;
   std::erase_if(route.broker_datas, [&](const protocol::BrokerData& broker) {
     if (!broker.broker_addrs.contains(protocol::kMasterBrokerId)) return false;
-    if (broker.zone_name && equals_ignoring_case(*broker.zone_name, zone)) return false;
+    if (broker.zone_name && equal_ignoring_case(*broker.zone_name, zone)) return false;
     for (const auto& [id, addr] : broker.broker_addrs) route.filter_server_table.erase(addr);
     dropped.insert(broker.broker_name);
     return true;

@@ -55,4 +55,5 @@ def prepare_quick():
     """Downloads and compiles the clients and servers of the quick tests."""
     install.python_packages()
     install.java_classes("java5", ["common", "v5"])
+    install.java_classes("java4", ["acl"])
     install.jars("apache")

@@ -143,7 +143,7 @@ accounts:
     EXPECT_THAT(imported.err, testing::AllOf(HasSubstr("globalWhiteRemoteAddresses"),
                                              HasSubstr("whiteRemoteAddress of root")));
     const json rules = json::parse(gantry({"--json", "acl", "list", "RocketMQ"}).out)["rules"];
-    EXPECT_EQ(rules.size(), 5U);
+    EXPECT_EQ(rules.size(), 6U) << "five of the file, and the right to send traces";
     EXPECT_EQ(rules[0]["resource"], "Group:groupA");
     EXPECT_EQ(rules[0]["decision"], "Deny");
     EXPECT_EQ(run_gantry({"--namesrv", namesrv, "acl", "allow", "ops", "publish", "Topic:T"}).code,

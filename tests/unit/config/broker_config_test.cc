@@ -148,6 +148,20 @@ TEST(BrokerConfig, values_that_must_not_be_ignored_are_refused) {
   EXPECT_EQ(mistake("aclEnable=false\nbrokerRole=SYNC_MASTER\n"), "accepted");
 }
 
+TEST(BrokerConfig, refused_switches_are_booleans_like_all_others) {
+  for (const std::string key : {"aclEnable", "enableDLegerCommitLog", "enableControllerMode"}) {
+    for (const char* on : {"TRUE", "True", "true ", "\ttRuE\t"}) {
+      EXPECT_THAT(mistake(key + "=" + on), HasSubstr("FILE:1: key \"" + key)) << on;
+      BrokerConfig config = load_broker_config({}, kHost)->config;
+      EXPECT_FALSE(update(config, key, on)) << key << on;
+    }
+    for (const char* other : {"yes", "1", "true # on", "\"true\"", ""}) {
+      EXPECT_THAT(mistake(key + "=" + other), HasSubstr("expected true or false")) << other;
+    }
+    EXPECT_EQ(mistake(key + "=FALSE "), "accepted");
+  }
+}
+
 TEST(BrokerConfig, access_control_and_tls_need_what_belongs_to_them) {
   EXPECT_THAT(mistake("authorizationEnabled=true"), HasSubstr("needs authenticationEnabled=true"));
   const std::string on = "authenticationEnabled=true\n";
