@@ -32,6 +32,7 @@ gantry_library(NAME broker_app
     core/memory_keeper.cc
     core/request_filters.cc
     core/request_needs.cc
+    core/retry_topics.cc
     core/stats.cc
     core/stats_item.cc
     group/feature_level.cc
@@ -91,12 +92,14 @@ gantry_library(NAME broker_app
     lite/lite_news.cc
     lite/lite_places.cc
     lite/lite_reader.cc
+    lite/lite_leases.cc
     lite/lite_subscribing.cc
     lock/lock_queues.cc
     lock/queue_locks.cc
     messaging.cc
     offset/consumer_offsets.cc
     offset/offset_by_time.cc
+    offset/recreated_topics.cc
     pop/held_pops.cc
     pop/pop_ages.cc
     pop/pop_alarms.cc
@@ -149,6 +152,7 @@ gantry_library(NAME broker_app
     schedule/timer_times.cc
     schedule/timer_window.cc
     send/client_properties.cc
+    send/destination.cc
     send/message_appender.cc
     send/message_returns.cc
     send/reply.cc

@@ -7,8 +7,10 @@
 
 #include "broker/client/client_manager.h"
 #include "broker/core/context.h"
+#include "broker/lite/lite_leases.h"
 #include "broker/lite/lites.h"
 #include "broker/lock/queue_locks.h"
+#include "broker/offset/recreated_topics.h"
 #include "broker/pop/pop_leftovers.h"
 #include "broker/pop/pop_service.h"
 #include "broker/pull/pull_service.h"
@@ -57,7 +59,9 @@ class Messaging final : private storage::RoleObserver {
   Transactions transactions_{context_, scheduler_};
   PopService pops_{context_, scheduler_};
   PopLeftovers leftovers_{context_};
-  Retention retention_{context_, {&transactions_, &timers_, &leftovers_}};
+  LiteLeases lite_leases_{context_};
+  Retention retention_{context_, {&transactions_, &delays_, &timers_, &leftovers_, &lite_leases_}};
+  RecreatedTopics recreated_topics_{context_};
   TagQueries tags_{context_};
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/client/client_manager.h"
+#include "broker/core/stats.h"
 #include "state/attribute_rules.h"
 #include "state/name_rules.h"
 #include "state/topic_rules.h"
@@ -71,7 +72,11 @@ void delete_group(BrokerContext& context, std::string_view group, state::CleanOf
       context.storage.proposals().find_group(group) == nullptr) {
     return done(std::nullopt);
   }
-  if (clean == state::CleanOffsets::kYes) context.clients->begin_anew(group);
+  // With its offsets kept, a group of the same name gets these messages again.
+  if (clean == state::CleanOffsets::kYes) {
+    context.stats.dropped_with_group += context.storage.state().pops().leases_of(group, {});
+    context.clients->begin_anew(group);
+  }
   context.storage.proposals().delete_group(group, clean, when_applied(std::move(done)));
 }
 

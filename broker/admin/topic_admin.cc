@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/client/client_manager.h"
+#include "broker/core/retry_topics.h"
 #include "broker/core/stats.h"
 #include "broker/offset/offset_by_time.h"
 #include "broker/route/namesrv_registrar.h"
@@ -69,11 +70,14 @@ void delete_topic(BrokerContext& context, const std::string& topic, WhenDone don
   if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
   std::vector<std::string> names = {topic};
   for (const std::string& group : context.storage.offsets().groups_of(topic)) {
-    for (const char* separator : {"_", "+"}) {
-      const std::string retry = state::retry_topic(group) + separator + topic;
-      if (context.storage.proposals().find_topic(retry) != nullptr) names.push_back(retry);
+    const state::Proposals& tables = context.storage.proposals();
+    for (std::string retry :
+         {state::pop_retry_topic(group, topic), state::pop_retry_topic_v2(group, topic)}) {
+      const bool is_shared = !retry.contains('+') && is_pop_retry_name_shared(tables, group, topic);
+      if (!is_shared && tables.find_topic(retry) != nullptr) names.push_back(std::move(retry));
     }
   }
+  context.stats.dropped_with_topic += context.storage.state().pops().leases_of({}, topic);
   // A command holds a limited number of names. The topic itself goes last, so a tool can try again.
   constexpr std::ptrdiff_t kPerCommand = 200;
   while (std::ssize(names) > kPerCommand) {

@@ -38,6 +38,7 @@ class NamesrvRegistrar;
 class PopService;
 class PullService;
 class QueueLocks;
+class RecreatedTopics;
 class Retention;
 class SendHandlers;
 class StoreHost;
@@ -72,6 +73,7 @@ struct BrokerContext {
   DelayDelivery* delays = nullptr;
   TimerDelivery* timers = nullptr;
   Transactions* transactions = nullptr;
+  RecreatedTopics* recreated_topics = nullptr;
   Retention* retention = nullptr;
   TagQueries* tags = nullptr;
   // Set by BrokerApp before any request comes.

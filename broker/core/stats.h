@@ -123,6 +123,8 @@ class BrokerStats {
   };
   const Day& day() const { return day_; }
 
+  // Delayed, half and unacknowledged messages whose topic or group was deleted.
+  std::uint64_t dropped_with_topic = 0, dropped_with_group = 0;
   std::uint64_t put_messages = 0, put_bytes = 0, put_failed = 0;
   std::uint64_t get_messages = 0, get_bytes = 0, get_found = 0, get_miss = 0;
   std::int64_t put_entire_time_max_ms = 0, get_entire_time_max_ms = 0;

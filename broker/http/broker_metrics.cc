@@ -129,6 +129,11 @@ void collect_own(const ScrapeTurn& turn) {
   static constexpr MetricSpec kQueues{.name = "gantry_consume_queues", .help = "Consume queues"};
   static constexpr MetricSpec kTimers{.name = "gantry_timers",
                                       .help = "Messages that wait for a time of their own"};
+  static constexpr MetricSpec kDropped{.name = "gantry_dropped_messages_total",
+                                       .type = MetricType::kCounter,
+                                       .help =
+                                           "Delayed, half and unacknowledged messages dropped "
+                                           "because their topic or group was deleted"};
   static constexpr MetricSpec kAnonymous{
       .name = "gantry_anonymous_requests_total",
       .type = MetricType::kCounter,
@@ -151,6 +156,9 @@ void collect_own(const ScrapeTurn& turn) {
   turn.sink.sample(kQueues, {}, number(storage.queues().queue_count()));
   turn.sink.sample(kTimers, {}, number(storage.timers().entries()));
   turn.sink.sample(kDiskFull, {}, log.disk_full() ? 1 : 0);
+  const BrokerStats& counted = turn.sources.context.stats;
+  turn.sink.sample(kDropped, {{"reason", "topic_deleted"}}, number(counted.dropped_with_topic));
+  turn.sink.sample(kDropped, {{"reason", "group_deleted"}}, number(counted.dropped_with_group));
   const AccessControl::Stats& access = turn.sources.context.access->stats();
   turn.sink.sample(kAnonymous, {}, number(access.anonymous));
   turn.sink.sample(kRefused, {{"reason", "user"}}, number(access.not_proved));

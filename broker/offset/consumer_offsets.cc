@@ -10,6 +10,7 @@
 #include "broker/client/subscription_keeper.h"
 #include "broker/core/groups.h"
 #include "broker/core/memory_shares.h"
+#include "broker/offset/recreated_topics.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -69,6 +70,7 @@ std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const Gr
                   "service not available now: this broker has no master at the moment that would "
                   "know whether the group has an offset");
   }
+  context.recreated_topics->note_restarted(queue);
   if (!may_begin)
     return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset, "Not found, set to zero");
   // A group should not begin where its progress cannot be kept.
@@ -108,6 +110,7 @@ std::expected<Committed, Refusal> commit_offset(BrokerContext& context, const Gr
         fmt::format("offset {} of topic {}, queue {}, is negative", offset.v, topic, queue_id));
   }
   if (find_or_create_group(context, group) == nullptr) return no_such_group();
+  if (context.recreated_topics->is_stale(queue, offset)) return Committed::kResetMeanwhile;
   switch (context.storage.offsets().commit(group, topic, queue_id, offset)) {
     case state::OffsetManager::CommitResult::kStored:
       return Committed::kStored;

@@ -54,8 +54,13 @@ void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
     if (queue == nullptr) return;
     const QueueOffset overdue =
         span == kAnySpan ? QueueOffset(0) : context_.pops->ages().overdue_before(of, now_us);
+    // Nobody reads a queue that its topic has lost, so its messages would not come back.
+    const auto* const topic = context_.storage.proposals().find_topic(of.topic);
+    const bool is_lost_queue = span != kAnySpan && topic != nullptr && topic->read_queue_nums > 0 &&
+                               of.queue_id >= topic->read_queue_nums;
     for (const auto& [offset, lease] : window.leases()) {
-      const bool spans = window.next() - offset > span;
+      const bool spans =
+          window.next() - offset > span || (is_lost_queue && lease.visible_ms <= passed_ms);
       const bool is_with_first_consumer = lease.returns == 0 && lease.visible_ms > passed_ms;
       if (offset < overdue && !spans && is_with_first_consumer) continue;  // it has asked for time
       const bool far_behind = spans || offset < overdue;
@@ -123,7 +128,7 @@ void PopLeftovers::move(Round round, WhenMoved done) {
                     .position = one.position,
                     .delay_level = kFirstLevel,
                     .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
-                    .must_move = true,
+                    .relocates = true,
                     .returns = one.returns};
   const std::string_view topic = popped_topic(one.of.topic, one.of.group);
   if (!reads_retry_topic(context_, one.of.group) && !protocol::is_retry_topic(topic)) {

@@ -10,12 +10,14 @@
 #include "base/saturating.h"
 #include "broker/core/memory_shares.h"
 #include "broker/core/queue_bounds.h"
+#include "broker/core/retry_topics.h"
 #include "broker/lite/lites.h"
 #include "broker/offset/consumer_offsets.h"
 #include "errors/cause.h"
 #include "log/log.h"
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
+#include "protocol/properties.h"
 #include "runtime/process_limits.h"
 #include "state/name_rules.h"
 #include "storage/record_facts.h"
@@ -35,6 +37,12 @@ LiteConsumer consumer_of(const PopRequest& request) {
 QueueOffset offset_in(std::string_view topic, const protocol::RecordView& record) {
   if (!protocol::is_lite_queue(topic)) return record.queue_offset;
   return QueueOffset(storage::RecordFacts::of(record.properties).lite_offset);
+}
+
+// In a retry topic whose name two groups share, the origin of a message tells whose it is.
+bool is_retry_of(std::string_view topic, const protocol::RecordView& record) {
+  return protocol::find_property(record.properties, protocol::property::kRetryTopic)
+             .value_or(topic) == topic;
 }
 
 // Of the last record in `records`.
@@ -294,6 +302,9 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
   }
   QueueOffset at =
       std::clamp(view.from ? *view.from : begin_of(pass.request, queue), stored->min, stored->max);
+  const bool is_shared =
+      queue.topic == PopTopic::kRetryV1 &&
+      is_pop_retry_name_shared(context_.storage.proposals(), group, pass.request.topic);
   for (int reads = 0; at < stored->max; ++reads) {
     if (reads == kReadsPerQueue || (reads > 0 && pass.budget.is_spent())) {
       pass.outcome.more = true;
@@ -311,16 +322,19 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
     at = read.next_begin;
     if (read.messages == 0) continue;
     std::string_view rest = read.records;
+    if (!is_shared) pass.batch.records.append(rest);
     while (const auto record = protocol::decode_record(rest)) {
-      const QueueOffset offset = offset_in(topic, *record);
-      queue.messages.push_back({offset, 0, record->total_size});
-      queue.take.fresh.push_back(offset);
       rest.remove_prefix(record->total_size);
+      if (!is_shared || is_retry_of(pass.request.topic, *record)) {
+        const QueueOffset offset = offset_in(topic, *record);
+        queue.messages.push_back({offset, 0, record->total_size});
+        queue.take.fresh.push_back(offset);
+        if (is_shared) pass.batch.records.append(record->bytes);
+        ++pass.batch.messages;
+      }
       if (rest.empty()) break;
     }
-    pass.batch.records.append(read.records);
-    pass.batch.messages += read.messages;
-    break;
+    if (!queue.take.fresh.empty()) break;
   }
   queue.take.to = at;
   pass.batch.left += stored->max - at;

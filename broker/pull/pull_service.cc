@@ -5,7 +5,9 @@
 
 #include "base/saturating.h"
 #include "broker/core/memory_shares.h"
+#include "broker/core/queue_bounds.h"
 #include "broker/core/stats.h"
+#include "broker/offset/recreated_topics.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -97,7 +99,9 @@ bool PullService::has_backlog(const PullRequest& request) const {
 // As a RocketMQ slave does, a follower leaves it: the client commits at the master as well.
 void PullService::commit_offset(const PullRequest& request) {
   if (request.has(PullRequest::kFlagCommitOffset) && request.commit_offset.v >= 0 &&
-      context_.storage.leading()) {
+      context_.storage.leading() &&
+      !context_.recreated_topics->is_stale({request.group, request.topic, request.queue_id},
+                                           request.commit_offset)) {
     context_.storage.offsets().commit(request.group, request.topic, request.queue_id,
                                       request.commit_offset);
   }
@@ -118,8 +122,12 @@ void PullService::execute(HeldPull pull, Pass pass) {
   const PullRequest& request = pull.request;
   state::OffsetManager& offsets = context_.storage.offsets();
   PullResult result;
-  if (const auto reset =
-          offsets.take_pending_reset(request.group, request.topic, request.queue_id)) {
+  auto reset = offsets.take_pending_reset(request.group, request.topic, request.queue_id);
+  if (!reset && context_.recreated_topics->is_stale(
+                    {request.group, request.topic, request.queue_id}, request.offset)) {
+    reset = queue_bounds(context_, request.topic, request.queue_id).value_or(QueueBounds()).min;
+  }
+  if (reset) {
     result.status = PullStatus::kOffsetReset;
     result.next_begin = *reset;
     if (const auto* queue = context_.storage.queues().find(request.topic, request.queue_id)) {

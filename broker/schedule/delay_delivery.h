@@ -7,11 +7,12 @@
 #include <vector>
 
 #include "broker/core/context.h"
+#include "broker/retention/log_user.h"
 #include "broker/schedule/delay_level.h"
 
 namespace gantry::broker {
 
-class DelayDelivery final : private storage::CommitObserver {
+class DelayDelivery final : private storage::CommitObserver, public LogUser {
  public:
   DelayDelivery(BrokerContext& context, Scheduler& scheduler);
   ~DelayDelivery() override;
@@ -22,10 +23,20 @@ class DelayDelivery final : private storage::CommitObserver {
   };
   std::vector<LevelStatus> status() const;  // levels that have a queue
 
+  // LogUser: messages that wait. They become timers.
+  std::string_view needs() const override { return "delayed messages and retries"; }
+  std::optional<LogPosition> needed_before(LogPosition limit) const override;
+  void make_way(LogPosition limit, std::move_only_function<void()> done) override {
+    relocate_from(0, limit, std::move(done));
+  }
+
  private:
   void on_message(const protocol::RecordView& record, std::int64_t deliver_ms) override;
+  void add_levels_up_to(std::int32_t level);
+  void relocate_from(std::size_t index, LogPosition limit, std::move_only_function<void()> done);
 
   BrokerContext& context_;
+  Scheduler& scheduler_;
   std::vector<std::unique_ptr<DelayLevel>> levels_;  // level 1 is the first
 };
 

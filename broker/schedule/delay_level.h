@@ -21,7 +21,12 @@ class DelayLevel final : private Scheduler::Source {
 
   std::int32_t level() const { return level_; }
   QueueOffset next() const { return next_; }
-  const store::ConsumeQueue* queue() const;  // null: nobody has used the level
+  store::ConsumeQueue* queue() const;  // null: nobody has used the level
+
+  // The position of the first message that waits, if it is below `limit`.
+  std::optional<LogPosition> needed_before(LogPosition limit) const;
+  // Turns the messages that wait below `limit` into timers with the same delivery time.
+  void relocate(LogPosition limit, std::move_only_function<void()> done);
 
  private:
   // What is known of a stored message without reading all of it.
@@ -40,11 +45,21 @@ class DelayLevel final : private Scheduler::Source {
   std::optional<Wait> deliver(const protocol::RecordView& record);
   std::chrono::milliseconds due_in(const Stored& message) const;
   Wait fetch(const store::QueueEntry& entry);
+  void skip() {
+    ++next_;
+    has_skipped_ = true;
+  }
+  void save_progress();
+  void correct_offset_beyond_end();
+  bool make_timer(const store::QueueEntry& entry, std::string_view bytes);
 
   BrokerContext& context_;
   const std::int32_t level_;
   QueueOffset next_;
   bool fetching_ = false;
+  bool is_correcting_ = false;  // the committed offset is still beyond the end
+  bool has_skipped_ = false;    // the log does not know `next_`
+  std::unique_ptr<runtime::Timer> relocate_timer_;
 };
 
 }  // namespace gantry::broker

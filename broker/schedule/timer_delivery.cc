@@ -10,6 +10,7 @@
 
 #include "broker/lite/lite_places.h"
 #include "broker/schedule/timer_times.h"
+#include "broker/send/destination.h"
 #include "log/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
@@ -55,6 +56,11 @@ TimerDelivery::~TimerDelivery() { context_.storage.remove_observer(*this); }
 std::int64_t TimerDelivery::out_ms_in(std::int64_t wait_ms) const {
   const std::int64_t deliver_ms = context_.storage.store_time().passed_ms() + wait_ms;
   return std::max(timer_out_ms(context_.config, deliver_ms), newest_.out_ms + 1);
+}
+
+std::int64_t TimerDelivery::exact_out_ms_in(std::int64_t wait_ms) const {
+  const std::int64_t deliver_ms = context_.storage.store_time().passed_ms() + wait_ms;
+  return std::max(deliver_ms - kTimerOutBeforeMs, newest_.out_ms + 1);
 }
 
 Result<Appended> TimerDelivery::append(const OutgoingMessage& timer, std::int64_t out_ms) {
@@ -109,6 +115,7 @@ bool TimerDelivery::waits(const TimerEntry& timer) const {
 }
 
 Scheduler::Source::Next TimerDelivery::run() {
+  if (context_.storage.is_importing()) return kRetryTimersAfter;
   newest_ = std::max(newest_, context_.storage.state().timers().delivered());  // an import ends
   uncommitted_from_ms_ = kNever;
   uncommitted_.each([this](std::int64_t out_ms) {
@@ -230,6 +237,11 @@ std::int64_t TimerDelivery::too_early_ms(const protocol::RecordView& stored) con
 Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
                                           const storage::RealTarget& target,
                                           const state::TimerKey& timer) {
+  const auto destination = find_destination(context_, target);
+  if (!destination) {
+    count_dropped(context_, target.topic);
+    return {};
+  }
   OutgoingMessage message = written_again(stored);
   std::string properties(message.properties);
   if (properties.contains(property::kTimerPostponedMs)) {
@@ -244,7 +256,7 @@ Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
                               std::to_string(context_.storage.log().store_time_ms()));
   }
   message.topic = target.topic;
-  message.queue_id = target.queue_id;
+  message.queue_id = destination->queue_id;
   message.properties = properties;
   message.step = storage::TimerStep{timer.position};
   message.lite = lite_of(context_, message.topic, message.properties);
@@ -370,6 +382,7 @@ bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
     message.topic = state::kTimerTopic;
     message.queue_id = kTimerQueue;
     message.step = storage::TimerMove{timer.key.position};
+    message.kind = replog::AppendKind::kRelocated;
     const auto appended = context_.appender->append(message);
     if (!appended) return false;
     uncommitted_.add(appended->end, timer.key.out_ms);

@@ -44,6 +44,8 @@ class TimerDelivery final : private Scheduler::Source,
 
   // The TIMER_OUT_MS of a message that comes now and waits so long.
   std::int64_t out_ms_in(std::int64_t wait_ms) const;
+  // The same, but not rounded up to timerPrecisionMs.
+  std::int64_t exact_out_ms_in(std::int64_t wait_ms) const;
   // Whether one with this TIMER_OUT_MS, if there is one, can still be kept from its topic.
   bool can_recall(std::int64_t out_ms) const { return out_ms > newest_.out_ms; }
   // Puts a timer, or a recall, into the log. `out_ms` is what out_ms_in() said.

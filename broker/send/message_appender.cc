@@ -21,6 +21,7 @@ OutgoingMessage written_again(const protocol::RecordView& record) {
   message.reconsume_times = stored.reconsume_times;
   message.body = stored.body;
   message.properties = stored.properties;
+  message.kind = replog::AppendKind::kStoredAgain;
   return message;
 }
 
@@ -100,7 +101,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
     return make_error(ErrorCode::kInvalidArgument, "properties are longer than 32767 bytes");
   }
   const std::size_t size = protocol::encoded_size(fields);
-  const auto place = log.reserve(size);
+  const auto place = log.reserve(size, message.kind);
   if (!place) {
     ++context_.stats.put_failed;
     return std::unexpected(place.error());

@@ -31,6 +31,7 @@ struct OutgoingMessage {
   std::string_view properties;  // final; ends with 0x02 unless empty
   MessageType type = MessageType::kNormal;
   std::string_view lite{};  // the lite topic that it is for; empty: none
+  replog::AppendKind kind = replog::AppendKind::kMessage;
 };
 
 // A stored message as one that is stored again: as its sender made it, without topic, queue and

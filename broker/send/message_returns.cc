@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/saturating.h"
@@ -58,8 +59,7 @@ std::expected<MessageReturns::Rules, Refusal> MessageReturns::rules_for(const Gi
   }
   const bool popped = !message.popped_topic.empty();
   Rules rules{.deliveries_max = message.max_reconsume_times.value_or(config->retry_max_times),
-              .topic = popped ? state::pop_retry_topic(message.group, message.popped_topic)
-                              : state::retry_topic(message.group),
+              .topic = {},
               .queues = popped ? 1 : config->retry_queue_nums};
   if (rules.queues <= 0) return rules;
   const auto found = popped ? topics_.pop_retry_topic(message.group, message.popped_topic)
@@ -70,6 +70,9 @@ std::expected<MessageReturns::Rules, Refusal> MessageReturns::rules_for(const Gi
     return refuse(ResponseCode::kNoPermission, Cause::kNotWritable,
                   fmt::format("the topic[{}] sending message is forbidden", topic->topic_name));
   }
+  // The topic keeps its queues when the group's retryQueueNums changes.
+  rules.topic = topic->topic_name;
+  rules.queues = std::clamp(topic->read_queue_nums, 1, rules.queues);
   return rules;
 }
 
@@ -135,9 +138,13 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
     properties.set(property::kDelay, std::to_string(level));
     text = properties.text();
     delay(context_.storage, level, target, text);
-    if (message.must_move && !properties_fit(text)) {
-      return store({.group = message.group, .position = message.position, .delay_level = -1}, rules,
-                   record, std::move(done));
+    if (!properties_fit(text)) {
+      return store({.group = message.group,
+                    .position = message.position,
+                    .delay_level = -1,
+                    .relocates = message.relocates,
+                    .returns = message.returns},
+                   rules, record, std::move(done));
     }
   }
   OutgoingMessage again = written_again(record);
@@ -145,6 +152,7 @@ void MessageReturns::store(const GivenBack& message, const Rules& rules,
   again.queue_id = target.queue_id;
   again.type = target.type;
   again.properties = text;
+  if (message.relocates) again.kind = replog::AppendKind::kRelocated;
   again.reconsume_times = saturating_add(again.reconsume_times, message.returns + 1);
   const auto appended = context_.appender->append(again);
   if (!appended)

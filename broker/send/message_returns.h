@@ -26,8 +26,7 @@ struct GivenBack {
   // it again.
   std::string popped_topic{};
   TopicCheck check{};
-  // It becomes a dead letter if its properties have no room for those of a retry.
-  bool must_move = false;
+  bool relocates = false;    // its log file is to be deleted, so it is also stored on a full disk
   std::int32_t returns = 0;  // how often it has come back by POP, which its record does not say
 };
 
@@ -36,10 +35,17 @@ class MessageReturns {
   explicit MessageReturns(BrokerContext& context)
       : context_(context), topics_(context, TopicResolver::For::kReturnedMessage) {}
 
-  // Done as well when the group wants no retries.
+  // Done as well when the group wants no retries. A message whose properties have no room for
+  // those of a retry becomes a dead letter.
   void take(GivenBack message, WhenDone done);
   // Makes a dead letter of it, whatever the group says about retries.
   void bury(std::string group, LogPosition position, TopicCheck check, WhenDone done);
+  // The same for a message whose log file is to be deleted.
+  void dead_letter_old(std::string group, LogPosition position, WhenDone done) {
+    read_and_store(
+        {.group = std::move(group), .position = position, .delay_level = -1, .relocates = true}, {},
+        std::move(done));
+  }
 
  private:
   struct Rules {

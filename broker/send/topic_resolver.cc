@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "broker/core/retry_topics.h"
 #include "log/log.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
@@ -86,7 +87,7 @@ TopicResolver::Resolved TopicResolver::retry_topic(std::string_view group, std::
 
 TopicResolver::Resolved TopicResolver::pop_retry_topic(std::string_view group,
                                                        std::string_view topic) {
-  std::string name = state::pop_retry_topic(group, topic);
+  std::string name = own_pop_retry_topic(context_.storage.proposals(), group, topic);
   if (const auto* found = context_.storage.proposals().find_topic(name)) return found;
   protocol::TopicConfig config = state::make_retry_topic(group, 1, 0);
   config.topic_name = std::move(name);

@@ -7,6 +7,7 @@
 
 #include "broker/client/client_manager.h"
 #include "broker/retention/log_user.h"
+#include "broker/send/destination.h"
 #include "log/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
@@ -117,7 +118,7 @@ void CheckService::act(const std::shared_ptr<Slice>& slice) {
   std::vector<LogPosition> asked;
   for (const Due& due : *slice) {
     if (ender_.find(due.half) == nullptr) continue;  // has ended meanwhile
-    if (due.verdict == CheckVerdict::kAsk) {
+    if (due.verdict == CheckVerdict::kAsk && !has_lost_its_topic(due.half)) {
       asked.push_back(due.half);
     } else if (const auto half = protocol::decode_record(due.bytes)) {
       give_up(*half);
@@ -178,7 +179,17 @@ ClientSession* CheckService::producer(std::string_view group, std::string_view t
   return nullptr;
 }
 
+bool CheckService::has_lost_its_topic(LogPosition half) const {
+  return !context_.storage.is_importing() &&
+         context_.storage.proposals().find_topic(ender_.find(half)->topic) == nullptr;
+}
+
 void CheckService::give_up(const protocol::RecordView& half) {
+  if (has_lost_its_topic(half.position)) {
+    const std::string topic = ender_.find(half.position)->topic;
+    if (ender_.end(half, TransactionEnd::kRollback)) count_dropped(context_, topic);
+    return;
+  }
   const auto done = ender_.end(half, TransactionEnd::kGiveUp);
   static RateLimit limit(10000);
   if (done) {

@@ -51,6 +51,7 @@ class CheckService final : private Scheduler::Source {
   void give_up_from(LogPosition from, LogPosition limit, std::move_only_function<void()> done);
   void act(const std::shared_ptr<Slice>& slice);
   void ask(const std::shared_ptr<Slice>& slice, std::size_t first);
+  bool has_lost_its_topic(LogPosition half) const;  // `half` is open
   void give_up(const protocol::RecordView& half);
   CheckLimits limits() const;
   ClientSession* producer(std::string_view group, std::string_view topic);

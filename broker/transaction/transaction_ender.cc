@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/lite/lite_places.h"
+#include "broker/send/destination.h"
 #include "metrics/rocketmq_metrics.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
@@ -67,13 +68,15 @@ Result<Appended> TransactionEnder::end(const protocol::RecordView& half, Transac
 Result<Appended> TransactionEnder::append_final(const protocol::RecordView& half,
                                                 OutgoingMessage message) {
   const auto target = storage::real_target(half.properties);
-  if (!target || context_.storage.proposals().find_topic(target->topic) == nullptr) {
+  const auto* const topic =
+      target ? context_.storage.proposals().find_topic(target->topic) : nullptr;
+  if (topic == nullptr) {
     return make_error(ErrorCode::kNotFound,
                       fmt::format("topic[{}] of the half message at {} does not exist",
                                   target ? target->topic : "", half.position.v));
   }
   message.topic = target->topic;
-  message.queue_id = target->queue_id;
+  message.queue_id = readable_queue(*topic, target->queue_id);
   message.type = MessageType::kTransaction;
   message.sys_flag |= protocol::sys_flag::kTransactionCommit;
   message.lite = lite_of(context_, message.topic, message.properties);
@@ -92,6 +95,7 @@ Result<Appended> TransactionEnder::append_op(const protocol::RecordView& half,
   message.born_timestamp_ms = context_.clock.wall_ms();
   message.born_host = context_.store_host;
   message.body = body;
+  message.kind = replog::AppendKind::kRelocated;
   message.properties = properties;
   return context_.appender->append(message);
 }
@@ -105,6 +109,7 @@ Result<Appended> TransactionEnder::append_given_up(const protocol::RecordView& h
   const std::string properties = storage::properties_with_checks(half, find(half.position)->checks);
   message.topic = state::kTransCheckMaxTimeTopic;
   message.queue_id = 0;
+  message.kind = replog::AppendKind::kRelocated;
   message.properties = properties;
   return context_.appender->append(message);
 }

@@ -47,7 +47,7 @@ void Log::die(std::string_view what, const Error& error) {
 Result<void> Log::roll(AppendKind kind) {
   const LogPosition next = files_->file_start(end_) + files_->file_bytes();
   // A message may only go into the next file when a further one is there as the reserve.
-  const LogPosition needed = next + (kind == AppendKind::kMessage ? 2 : 1) * files_->file_bytes();
+  const LogPosition needed = next + (kind == AppendKind::kInternal ? 1 : 2) * files_->file_bytes();
   while (files_->end() < needed) GANTRY_TRY(files_->extend());
   const std::int64_t left = next - end_;
   char* blank = cache_.reserve(end_, protocol::kBlankHeaderBytes);
@@ -63,15 +63,19 @@ Result<Reservation> Log::reserve(std::size_t size, AppendKind kind) {
     return make_error(ErrorCode::kUnavailable, "this member is not the leader of its broker set");
   }
   const auto bytes = static_cast<std::int64_t>(size);
-  if (bytes > options_.record_bytes_max ||
+  const bool is_new = kind == AppendKind::kMessage || kind == AppendKind::kInternal;
+  const std::int64_t bytes_max = is_new ? options_.record_bytes_max : options_.stored_bytes_max();
+  if (bytes > bytes_max ||
       bytes + static_cast<std::int64_t>(protocol::kBlankHeaderBytes) > options_.file_bytes) {
     return make_error(ErrorCode::kInvalidArgument,
                       fmt::format("record of {} bytes, limit {}", size,
-                                  std::min(options_.record_bytes_max, options_.file_bytes - 8)));
+                                  std::min(bytes_max, options_.file_bytes - 8)));
   }
-  if (kind == AppendKind::kMessage) {
+  if (kind != AppendKind::kInternal) {
     if (!accepting_) return make_error(ErrorCode::kUnavailable, std::string(kNotAccepting));
-    if (disk_full_) return make_error(ErrorCode::kDiskFull, "the disk of the CommitLog is full");
+    if (disk_full_ && kind != AppendKind::kRelocated) {
+      return make_error(ErrorCode::kDiskFull, "the disk of the CommitLog is full");
+    }
     if (end_ - committed_ > options_.uncommitted_bytes_max) {
       return make_error(ErrorCode::kBusy, "too many bytes wait for commit");
     }
@@ -309,7 +313,8 @@ void Log::apply_from_files(LogPosition to) {
   const LogPosition enough = applied_ + kBytesPerTurn;
   ScanOptions options;
   options.from = applied_;
-  options.to = std::min(to, enough + options_.record_bytes_max);
+  options.to = std::min(to, enough + options_.stored_bytes_max());
+  options.record_bytes_max = options_.stored_bytes_max();
   options.resynchronise = false;
   EpochTable epochs = epochs_;
   const auto scan =
@@ -392,7 +397,7 @@ Result<std::string> Log::read_record_blocking(LogPosition position) {
   auto n = files_->read(position, bytes);
   if (!n) return std::unexpected(n.error());
   const auto size = *n >= 8 ? load_be<std::uint32_t>(bytes.data()) : 0;
-  if (size < protocol::kRecordBytesMin || size > options_.record_bytes_max ||
+  if (size < protocol::kRecordBytesMin || size > options_.stored_bytes_max() ||
       position + size > applied_) {
     return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));
   }
@@ -410,7 +415,7 @@ Result<protocol::RecordView> Log::find_record(LogPosition position,
   if (!head) return std::unexpected(head.error());
   const auto size = load_be<std::uint32_t>(head->data());
   const LogPosition file_end = files_->file_start(position) + files_->file_bytes();
-  if (size < protocol::kRecordBytesMin || size > options_.record_bytes_max ||
+  if (size < protocol::kRecordBytesMin || size > options_.stored_bytes_max() ||
       position + size > std::min(applied_, file_end)) {
     return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));
   }

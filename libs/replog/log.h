@@ -82,7 +82,11 @@ struct LogOptions {
   std::size_t tail_cache_bytes = 128U << 20;
   std::size_t block_cache_bytes = 16U << 20;
   std::int64_t uncommitted_bytes_max = 64 << 20;
-  std::int64_t record_bytes_max = 8 << 20;
+  std::int64_t record_bytes_max = 8 << 20;  // of new records
+  // Stored records may date from a higher limit, or come from a leader that has one.
+  std::int64_t stored_bytes_max() const {
+    return std::max<std::int64_t>(record_bytes_max, 17 << 20);
+  }
   std::string new_member_uuid = make_member_uuid();  // of a store that is new
   // Called with the last words when the process must not go on (a failed write or sync of the log,
   // a record that cannot be applied); must not return. Default: logs and exits with 70.
@@ -98,7 +102,12 @@ struct RecoveredLog {
   std::string loss;
 };
 
-enum class AppendKind : std::uint8_t { kMessage, kInternal };  // kInternal may use the reserve file
+enum class AppendKind : std::uint8_t {
+  kMessage,
+  kStoredAgain,  // accepted earlier, possibly under a higher size limit
+  kRelocated,    // the same, so that its file can be deleted: also after set_disk_full(true)
+  kInternal,     // may use the reserve file
+};
 
 struct Reservation {
   LogPosition position;

@@ -70,7 +70,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   ScanOptions options;
   // The files may end before that: a snapshot was being installed in their place.
   options.from = std::min(std::max(from, files_->begin()), files_->end());
-  options.record_bytes_max = std::max<std::int64_t>(options_.record_bytes_max, 16 << 20);
+  options.record_bytes_max = options_.stored_bytes_max();
   if (last_checkpoint()) options.durable = last_checkpoint()->durable;
   options.on_damage = [&](const DamagedRange& d) {
     kLog.warn("the log is damaged from={} to={} reason={}", d.from.v, d.to.v, d.reason);

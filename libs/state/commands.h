@@ -146,8 +146,8 @@ EncodedCommand clone_offsets_command(const CommandStamp& stamp, std::string_view
                                      std::string_view target_group, std::string_view topic);
 EncodedCommand set_forbidden_command(const CommandStamp& stamp,
                                      std::span<const ForbiddenEntry> entries);
-// Sets delay progress outright. Only for administration; normal progress is carried by the
-// delivered messages (StateMachine::apply_delay_step).
+// Sets delay progress outright. For corrections and dropped messages; normal progress is carried by
+// the delivered messages (StateMachine::apply_delay_step).
 EncodedCommand set_delay_offsets_command(const CommandStamp& stamp,
                                          std::span<const DelayOffsetEntry> offsets);
 // Raises the replicated feature level; lower values have no effect.

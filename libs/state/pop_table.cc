@@ -2,6 +2,9 @@
 #include "state/pop_table.h"
 
 #include <algorithm>
+#include <cassert>
+
+#include "protocol/lite.h"
 
 namespace gantry::state {
 
@@ -75,6 +78,7 @@ std::optional<QueueOffset> PopTable::apply(const PopStep& step,
     window->hide(std::get<PopHide>(step.what));
   }
   leases_ += window->leases_.size();
+  assert(window->by_time_.size() == window->leases_.size());
   const QueueOffset begin = window->begin();
   if (window->leases_.empty()) tree_.erase(group, topic, queue_id);
   return begin;
@@ -105,6 +109,18 @@ void PopTable::restore(PopHeld held) {
   window.attempt_ = std::move(held.attempt);
   for (const auto& [offset, lease] : held.leases) window.put(offset, lease);
   leases_ += window.leases_.size();
+}
+
+std::size_t PopTable::leases_of(std::string_view group, std::string_view topic) const {
+  std::size_t leases = 0;
+  tree_.for_each(
+      [&](const std::string& its_group, const std::string& its_topic, const Tree::Queues& queues) {
+        const auto lite = protocol::split_lite_queue(its_topic);
+        if (!group.empty() && its_group != group) return;
+        if (!topic.empty() && (lite ? lite->topic : std::string_view(its_topic)) != topic) return;
+        for (const auto& queue : queues) leases += queue.second.leases_.size();
+      });
+  return leases;
 }
 
 void PopTable::count() {

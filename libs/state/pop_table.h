@@ -57,6 +57,8 @@ class PopTable {
   }
   const Tree& tree() const { return tree_; }
   std::size_t leases() const { return leases_; }  // of all windows
+  // An empty name means any. Lite topics count for the topic that they are in.
+  std::size_t leases_of(std::string_view group, std::string_view topic) const;
 
  private:
   friend class StateMachine;

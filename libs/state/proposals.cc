@@ -321,6 +321,10 @@ void Proposals::trim_log(LogPosition position, Done done) {
   append(trim_log_command(stamp(), position), std::move(done));
 }
 
+void Proposals::set_delay_offset(const DelayOffsetEntry& entry, Done done) {
+  append(set_delay_offsets_command(stamp(), {&entry, 1}), std::move(done));
+}
+
 void Proposals::compare_state(Done done) {
   append(compare_state_command(stamp(), machine_.last_digest()), std::move(done));
 }

@@ -74,6 +74,7 @@ class Proposals {
   // What commands may be written at: the applied level, or one that is on its way.
   std::int32_t feature_level() const;
   void trim_log(LogPosition position, Done done);
+  void set_delay_offset(const DelayOffsetEntry& entry, Done done);
   // Members compare their state with this one's as of the last comparison.
   void compare_state(Done done);
   // The caller has decided that `client` may own them, and keeps the leader's view of the locks.

@@ -53,6 +53,28 @@ std::vector<state::OpenTransaction> open_transactions(Parts& parts,
   return open;
 }
 
+// RocketMQ saves its progress apart from the log, so a crash or a copy can leave it ahead of the
+// queue. The next messages of that queue would be skipped.
+void limit_to_queue_ends(store::QueueStore& queues, state::ImportedState& import) {
+  for (state::DelayOffsetEntry& entry : import.delay_offsets) {
+    const store::ConsumeQueue* const queue = queues.find(state::kScheduleTopic, entry.level - 1);
+    const QueueOffset end = queue == nullptr ? QueueOffset(0) : queue->max();
+    if (entry.next <= end) continue;
+    kLog.warn("the offset of delay level {} is corrected from {} to the end of its queue, {}",
+              entry.level, entry.next.v, end.v);
+    entry.next = end;
+  }
+  std::size_t corrected = 0;
+  for (state::OffsetEntry& entry : import.offsets) {
+    const store::ConsumeQueue* const queue = queues.find(entry.topic, entry.queue_id);
+    if (queue == nullptr || entry.offset <= queue->max()) continue;
+    entry.offset = queue->max();
+    ++corrected;
+  }
+  if (corrected > 0)
+    kLog.warn("{} consumer offsets are corrected to the ends of their queues", corrected);
+}
+
 }  // namespace
 
 Result<state::ImportedState> read_apache_import(Parts& parts) {
@@ -64,6 +86,7 @@ Result<state::ImportedState> read_apache_import(Parts& parts) {
               parts.config.store_path_root_dir, parts.config.broker_name);
   }
   state::ImportedState import = std::move(read->state);
+  limit_to_queue_ends(parts.queues, import);
   import.transactions = open_transactions(parts, import);
   auto timers = read_apache_timers(parts);
   if (!timers) return std::unexpected(timers.error());

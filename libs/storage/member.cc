@@ -95,6 +95,7 @@ void Member::import_from_apache() {
   proposals_.import(*import_, lifetime_.guard([this](const Result<void>& done) {
     if (!done)
       return kLog.error("importing RocketMQ's configuration failed: {}", done.error().message);
+    is_importing_ = false;
     topic_begins_.find();
     queue_ends_.note_soon();
   }));

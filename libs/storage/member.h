@@ -37,6 +37,7 @@ class Member final : private replog::ReplicaListener {
   state::Proposals& proposals() { return proposals_; }
   QueueEnds& queue_ends() { return queue_ends_; }
   StoreTime& store_time() { return store_time_; }
+  bool is_importing() const { return is_importing_; }
 
  private:
   void on_leading(Term term) override;
@@ -55,6 +56,7 @@ class Member final : private replog::ReplicaListener {
   Parts& parts_;
   Checkpoints& checkpoints_;
   std::optional<state::ImportedState> import_;  // not proposed yet
+  bool is_importing_ = import_.has_value();
   state::OffsetManager offsets_;
   state::Proposals proposals_;
   StoreTime store_time_;

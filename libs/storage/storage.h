@@ -61,6 +61,10 @@ class Storage final {
   bool leading() const { return member_ && member_->replica().leading(); }
   // ... and is not handing over.
   bool accepting() const { return member_ && member_->replica().accepting(); }
+  // A store of Apache RocketMQ is being taken over: topics and groups are still missing.
+  bool is_importing() const {
+    return (member_ && member_->is_importing()) || parts_.state.import_open();
+  }
   state::StateMachine& state() { return parts_.state; }
   Result<io::Spool> spool_state() const { return parts_.spool_state(); }
   store::QueueStore& queues() { return parts_.queues; }

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who owns a retry topic. RocketMQ's names are ambiguous: %RETRY%shop_refunds is the retry topic of
+// the group shop_refunds, and also the POP retry topic of the group shop for the topic refunds.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "state/proposals.h"
+
+namespace gantry::broker {
+
+// Some existing group may own it.
+bool retry_topic_has_group(const state::Proposals& tables, std::string_view retry_topic);
+// Another existing group may own %RETRY%group_topic.
+bool is_pop_retry_name_shared(const state::Proposals& tables, std::string_view group,
+                              std::string_view topic);
+// Where POP retries are written: %RETRY%group_topic, which all clients can acknowledge, unless that
+// name is shared. Then it is %RETRY%group+topic.
+std::string own_pop_retry_topic(const state::Proposals& tables, std::string_view group,
+                                std::string_view topic);
+
+}  // namespace gantry::broker
