@@ -6,6 +6,7 @@
 #include <atomic>
 #include <functional>
 #include <future>
+#include <thread>
 
 #include "broker/access/access_control.h"
 #include "broker/access/first_user.h"
@@ -19,6 +20,7 @@
 #include "broker/core/request_filters.h"
 #include "broker/core/requests.h"
 #include "broker/core/stats.h"
+#include "broker/group/client_connections.h"
 #include "broker/group/feature_level.h"
 #include "broker/group/group_members.h"
 #include "broker/group/group_peers.h"
@@ -85,6 +87,11 @@ class Serving final : private storage::RoleObserver {
   void hand_over(std::function<void()> done);
   void unregister(std::function<void()> done) { registrar_.unregister(std::move(done)); }
   config::Reread reread(config::BrokerConfig read);
+  // For how long clients may still come here for the leader; 0: they do not, or cannot be helped.
+  std::chrono::milliseconds forward_time() const;
+  // Closes the store, and forwards all requests.
+  void only_forward();
+  grpc::Port& grpc() { return grpc_; }
   // The clean end of a broker that has served.
   void stop();
 
@@ -93,6 +100,7 @@ class Serving final : private storage::RoleObserver {
    public:
     Listener(Serving& broker, bool fast) : broker_(broker), fast_(fast) {}
     void on_request(net::Connection& connection, protocol::CommandView& request) override {
+      broker_.client_connections_.note(connection.id(), request);
       Exchange exchange(broker_.hooks_, connection, request, fast_);
       broker_.requests_.dispatch(exchange);
     }
@@ -109,6 +117,7 @@ class Serving final : private storage::RoleObserver {
   void on_following() override;
   void on_group_changed() override;
   void note_serving();
+  void close_store();
 
   std::unique_ptr<net::SocketThreads> make_socket_threads();
   net::RemotingServerOptions server_options();
@@ -121,6 +130,7 @@ class Serving final : private storage::RoleObserver {
   std::unique_ptr<runtime::Timer> sample_stats();
   Result<void> begin();
   void on_close(net::ConnectionId id) {
+    client_connections_.forget(id);
     access_.on_connection_closed(id);
     gate_.on_connection_closed(id);
     grpc_.on_remoting_closed(id);
@@ -134,7 +144,8 @@ class Serving final : private storage::RoleObserver {
   runtime::Shard& shard_ = ground_.shard;
   const Security& security_ = ground_.security;
   const std::unique_ptr<storage::Storage> storage_;
-  bool is_serving_ = false;
+  bool is_serving_ = false, has_handed_over_ = false, is_store_closed_ = false;
+  ClientConnections client_connections_;
   ConnectionDirectory connections_;
   BrokerStats stats_;
   // Answers that come later refer to it, so it outlives all parts.
@@ -348,15 +359,34 @@ void Serving::on_group_changed() {
   registrar_.on_role_changed();
 }
 
-void Serving::stop() {
-  server_->stop_accepting();
-  fast_server_->stop_accepting();
+std::chrono::milliseconds Serving::forward_time() const {
+  const bool helps = has_handed_over_ && client_connections_.count() > 0 &&
+                     config_.leader_advertised_address.empty() &&
+                     !peers_.leader_client_address().empty();
+  return std::chrono::milliseconds(helps ? config_.forward_after_stop_ms : 0);
+}
+
+void Serving::only_forward() {
+  close_store();
+  ground_.http.detach();
+  peers_.close();
+  gate_.forward_everything();
+}
+
+void Serving::close_store() {
+  if (std::exchange(is_store_closed_, true)) return;
   messaging_.leave();
   if (const auto stopped = storage_->stop(); !stopped) {
     kLog.error("the store was not closed cleanly: {}", stopped.error().message);
   }
   sends_.refuse_waiting("the broker is stopping");
   messaging_.stop();
+}
+
+void Serving::stop() {
+  server_->stop_accepting();
+  fast_server_->stop_accepting();
+  close_store();
   grpc_.close();
   server_->close_all("the broker is stopping");
   fast_server_->close_all("the broker is stopping");
@@ -375,7 +405,8 @@ void Serving::hand_over(std::function<void()> done) {
   const bool others =
       storage_->leading() && storage_->replica().core().membership().voter_count() > 1;
   if (!others) return done();
-  members_.leave([done = std::move(done)](const Result<raft::MemberId>& leader) {
+  members_.leave([this, done = std::move(done)](const Result<raft::MemberId>& leader) {
+    has_handed_over_ = leader.has_value();
     if (leader) {
       kLog.info("leadership handed over to member {}", *leader);
     } else {
@@ -393,7 +424,7 @@ class BrokerApp::Impl {
       : config_(std::move(config)), surroundings_(std::move(surroundings)), shard_("broker") {}
 
   Result<void> start();
-  void stop();
+  void stop(const Interrupted& interrupted = {});
   Result<config::Reread> reread(config::BrokerConfig read);
   int socket_threads() const { return count_socket_threads(config_); }
   std::uint16_t remoting_port() const { return serving_ ? serving_->remoting_port() : 0; }
@@ -406,6 +437,18 @@ class BrokerApp::Impl {
  private:
   // Runs it on the shard, and waits without a limit until it says that it is done.
   void complete(const std::function<void(std::function<void()> done)>& task);
+  // The result of `question`, which runs on the shard.
+  template <class Question>
+  auto ask(Question question) {
+    decltype(question()) result{};
+    complete([&](const std::function<void()>& done) {
+      result = question();
+      done();
+    });
+    return result;
+  }
+  void forward_for_clients(const Interrupted& interrupted);
+  void drain_grpc();
 
   config::BrokerConfig config_;
   const BrokerSurroundings surroundings_;
@@ -461,11 +504,44 @@ Result<void> BrokerApp::Impl::start() {
   return result;
 }
 
-void BrokerApp::Impl::stop() {
+// Remoting clients fetch routes every 30 s, and not after an error.
+void BrokerApp::Impl::forward_for_clients(const Interrupted& interrupted) {
+  const std::chrono::milliseconds time = ask([this] { return serving_->forward_time(); });
+  if (time.count() == 0) return;
+  complete([this](const std::function<void()>& done) {
+    serving_->only_forward();
+    done();
+  });
+  kLog.info(
+      "the store is closed; forwarding to the new leader for up to {} ms, or until a second signal",
+      time.count());
+  const auto end = std::chrono::steady_clock::now() + time;
+  while (std::chrono::steady_clock::now() < end &&
+         ask([this] { return serving_->forward_time().count() > 0; })) {
+    if (interrupted(std::chrono::milliseconds(100))) return;
+  }
+}
+
+// Clients repeat a call that began after GOAWAY by themselves, but not one that was cut off.
+void BrokerApp::Impl::drain_grpc() {
+  constexpr int kLooksMax = 100;
+  complete([this](const std::function<void()>& done) {
+    serving_->grpc().go_away();
+    done();
+  });
+  for (int i = 0; i < kLooksMax && ask([this] { return serving_->grpc().has_short_calls(); });
+       ++i) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+}
+
+void BrokerApp::Impl::stop(const Interrupted& interrupted) {
   if (!serving_) return;
   phase_ = BrokerPhase::kStopping;
   complete([this](std::function<void()> done) { serving_->hand_over(std::move(done)); });
   complete([this](std::function<void()> done) { serving_->unregister(std::move(done)); });
+  if (interrupted) forward_for_clients(interrupted);
+  drain_grpc();
   complete([this](const std::function<void()>& done) {
     serving_->stop();
     serving_.reset();
@@ -494,7 +570,7 @@ BrokerApp::BrokerApp(config::BrokerConfig config, BrokerSurroundings surrounding
     : impl_(std::make_unique<Impl>(std::move(config), std::move(surroundings))) {}
 BrokerApp::~BrokerApp() { impl_->stop(); }
 Result<void> BrokerApp::start() { return impl_->start(); }
-void BrokerApp::stop() { impl_->stop(); }
+void BrokerApp::stop(const Interrupted& interrupted) { impl_->stop(interrupted); }
 Result<config::Reread> BrokerApp::reread(config::BrokerConfig read) {
   return impl_->reread(std::move(read));
 }

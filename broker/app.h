@@ -3,7 +3,8 @@
 // gantry-broker and, in-process, by `gantry up` and by tests.
 //
 // Start: HTTP (so that probes answer during recovery) -> storage -> handlers -> listeners ->
-// registration. Stop: unregister -> stop accepting -> answer what waits -> storage -> HTTP.
+// registration. Stop: transfer leadership -> unregister -> storage -> forward for clients with an
+// old route -> GOAWAY -> listeners -> HTTP.
 #pragma once
 
 #include <chrono>
@@ -49,8 +50,11 @@ class BrokerApp {
   int socket_threads() const;
   // Blocks until the broker serves, or says what has to change. Any thread.
   Result<void> start();
-  // A clean stop. Idempotent. Any thread.
-  void stop();
+  // Waits for that long. True: the stop is to be cut short.
+  using Interrupted = std::function<bool(std::chrono::milliseconds)>;
+  // A clean stop. With `interrupted`, a leader may go on forwarding for forwardAfterStopMillis.
+  // Idempotent. Any thread.
+  void stop(const Interrupted& interrupted = {});
   // After start(): takes over what can change in a running broker of a configuration that was read
   // again.
   Result<config::Reread> reread(config::BrokerConfig read);

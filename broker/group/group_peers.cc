@@ -346,7 +346,18 @@ std::string GroupPeers::problem_at(const std::string& address) const {
   return it == transport_.problems().end() ? std::string() : it->second;
 }
 
+void GroupPeers::close() {
+  last_leader_address_ = leader_client_address();
+  lifetime_.end();
+  secrets_timer_.reset();
+  invited_.clear();
+  storage_.log().store_clock().judge_by({});
+  storage_.remove_role_observer(*this);
+  transport_.close();
+}
+
 std::string GroupPeers::leader_client_address() const {
+  if (last_leader_address_) return *last_leader_address_;
   const std::string& leader = storage_.replica().core().leader();
   if (leader.empty() || leader == self().member_uuid) return {};
   const auto hello = hello_of(leader);

@@ -39,6 +39,8 @@ class GroupPeers final : private storage::RoleObserver {
   // Listens from now on, also if this member is alone: somebody is to join it.
   Result<void> open();
 
+  // After the store is closed. The leader's address stays as it is now.
+  void close();
   replog::PeerTransport& transport() { return transport_; }
   const peer::Hello& self() const { return transport_.self(); }
   // What a connected member, or one that wants to be, says of itself.
@@ -101,7 +103,8 @@ class GroupPeers final : private storage::RoleObserver {
   std::map<std::string, std::unique_ptr<runtime::Timer>> invited_;  // addresses, until when
   std::map<raft::MemberId, std::int64_t> arrived_us_;               // of all who are connected
   std::unique_ptr<peer::Formation> formation_;
-  raft::Membership known_;  // what the transport was told
+  std::optional<std::string> last_leader_address_;  // from close() on
+  raft::Membership known_;                          // what the transport was told
   bool started_ = false;
   std::vector<std::pair<const void*, std::function<void()>>> watchers_;
   Lifetime lifetime_;

@@ -32,6 +32,16 @@ std::int64_t hops_of(const protocol::Command& request) {
   return hops;
 }
 
+// For how long the leader may hold a long poll.
+std::chrono::milliseconds poll_time_of(const protocol::Command& request) {
+  constexpr std::int64_t kPollMaxMs = 60'000;
+  const std::string_view text =
+      request.find("suspendTimeoutMillis").value_or(request.find("pollTime").value_or(""));
+  std::int64_t ms = 0;
+  std::from_chars(text.data(), text.data() + text.size(), ms);
+  return std::chrono::milliseconds(std::clamp<std::int64_t>(ms, 0, kPollMaxMs));
+}
+
 std::size_t bytes_of(const protocol::Command& request) {
   std::size_t bytes = request.body.size() + (request.remark ? request.remark->size() : 0);
   for (const auto& field : request.ext)
@@ -109,21 +119,37 @@ void LeaderGate::move_consumers_later() {
 bool LeaderGate::admit(const Row& row, Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
   if (!waiting_.empty()) settle_waiting();  // what came first goes first
-  if (context_.storage.accepting() || row.traits.decides == Decides::kAnyMember) return true;
+  if (context_.storage.accepting() || is_served_here(row)) return true;
   const std::string leader = leader_address_();
   const bool asks = row.traits.decides == Decides::kLeaderIfThereIsOne;
-  if (may_wait()) {
+  if (!asks && row.traits.decides != Decides::kAnyMember && is_after_stall()) {
+    refuse_after_stall(exchange.late());
+  } else if (may_wait()) {
     wait(row, exchange);
   } else if (may_forward(leader, request.ext.get_int64(kForwardHops).value_or(0)) &&
-             (asks || leader_has_address() || context_.clock.steady_us() < forward_until_us_)) {
+             (asks || leader_has_address() || forwards_everything_ ||
+              context_.clock.steady_us() < forward_until_us_)) {
     forward(leader, to_pass_on(exchange, context_.member), exchange.late());
-  } else if (asks) {
+  } else if (asks && !forwards_everything_) {
     return true;
   } else {
     ++stats_.refused;
     exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal(leader));
   }
   return false;
+}
+
+// Without a store, only the requests that concern a client's own connection are served, and gRPC
+// calls, which find the leader by themselves.
+bool LeaderGate::is_served_here(const Row& row) const {
+  using enum protocol::RequestCode;
+  if (!forwards_everything_) return row.traits.decides == Decides::kAnyMember;
+  return row.code == kHeartBeat || row.code == kUnregisterClient || row.code == kGrpcCall;
+}
+
+void LeaderGate::refuse_after_stall(const LateReply& late) {
+  ++stats_.refused;
+  late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, std::string(kAfterStallRemark));
 }
 
 // A leader that may decide in a moment or hands over, or a member whose leader has gone just now.
@@ -161,6 +187,7 @@ void LeaderGate::settle_waiting() {
 }
 
 void LeaderGate::settle(Waiting entry, const std::string& leader) {
+  if (!entry.asks && is_after_stall()) return refuse_after_stall(entry.late);
   if (context_.storage.accepting()) return serve(entry);
   if (may_forward(leader, hops_of(entry.request))) {
     return forward(leader, std::move(entry.request), entry.late);
@@ -214,7 +241,8 @@ void LeaderGate::forward(const std::string& address, protocol::Command request,
     return close_if_passed_on(late);
   }
   ++in_flight_;
-  client_.call(address, std::move(request), kForwardTimeout,
+  const auto timeout = kForwardTimeout + poll_time_of(request);
+  client_.call(address, std::move(request), timeout,
                lifetime_.guard([this, late, address](Result<protocol::Command> reply) {
                  --in_flight_;
                  passed_on_.answered(late.connection_id());

@@ -6,7 +6,8 @@
 // leader has an address of its own, clients have nowhere else to try: they are served until they
 // have dialled that address again (see PassedOn). While a leader hands over, until the next one is
 // known, and until that may decide, they wait, so that a planned change costs a client some
-// milliseconds and no error. Log shard only.
+// milliseconds and no error. After a stall nothing is forwarded for a moment: a request that has
+// waited in its socket may have been sent again, and newer ones after it. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +19,7 @@
 #include "base/lifetime.h"
 #include "broker/core/requests.h"
 #include "broker/group/passed_on.h"
+#include "broker/group/stall_detector.h"
 #include "net/remoting_client.h"
 
 namespace gantry::broker {
@@ -26,6 +28,9 @@ namespace gantry::broker {
 inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
 // How often it has been forwarded: leadership may have gone on meanwhile, but not for ever.
 inline constexpr std::string_view kForwardHops = "gantryForwardHops";
+inline constexpr std::string_view kAfterStallRemark =
+    "service not available now: this broker was stalled, and does not forward requests that may be "
+    "outdated";
 
 class LeaderGate {
  public:
@@ -44,6 +49,9 @@ class LeaderGate {
   bool admit(const Row& row, Exchange& exchange);
   // The role, the leader or the readiness to take appends is another one.
   void on_group_changed();
+  // The store is closed: from now on the leader also serves the requests that any member could.
+  void forward_everything() { forwards_everything_ = true; }
+  bool is_after_stall() const { return stalls_.is_after_stall(); }
   void on_connection_closed(net::ConnectionId id) { passed_on_.forget(id); }
 
   struct Stats {
@@ -60,6 +68,8 @@ class LeaderGate {
     bool asks;  // any member may answer in the end
   };
 
+  bool is_served_here(const Row& row) const;
+  void refuse_after_stall(const LateReply& late);
   void move_consumers_later();
   bool may_wait() const;
   bool may_forward(const std::string& leader, std::int64_t hops) const;
@@ -84,7 +94,10 @@ class LeaderGate {
   net::RemotingClient client_;
   raft::MemberId leader_;  // the last one that was known
   bool leader_is_gone_ = false;
-  std::int64_t leader_gone_us_ = 0;
+  bool forwards_everything_ = false;
+  // A member that has just started will hear of the leader in a moment.
+  std::int64_t leader_gone_us_ = context_.clock.steady_us();
+  StallDetector stalls_{context_.loop, system_clock()};  // timers follow this clock
   std::int64_t forward_until_us_ = 0;
   std::size_t in_flight_ = 0;
   PassedOn passed_on_;

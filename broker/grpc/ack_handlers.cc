@@ -148,6 +148,15 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
   const auto ignore = [](const auto&) {};
   wire::KeepResponse response;
   response.mutable_status()->set_code(wire::OK);
+  // Behind a proxy a client's calls reach any broker, but all announce it to the leader.
+  constexpr std::int64_t kSilentMaxMs = 86'400'000;
+  const std::int64_t heard_us =
+      call->began_us - std::clamp<std::int64_t>(request.silent_ms(), 0, kSilentMaxMs) * 1000;
+  if (request.invisible_ms() > 0 && request.silent_ms() > 0 &&
+      !service.clients.is_alive(call->caller.key(), heard_us)) {
+    response.set_is_client_gone(true);
+    return call->answer(response);
+  }
   for (const std::string& text : request.receipts()) {
     const auto receipt = Receipt::parse(text);
     const state::QueueKey of = receipt ? receipt->queue(group, topic) : state::QueueKey();

@@ -17,7 +17,7 @@ constexpr Logger kLog("grpc");
 constexpr std::int64_t kBetweenHeartbeatsUs = 1'000'000;
 
 void leave(Service& service, const std::shared_ptr<Session>& session) {
-  service.clients.remove(session);
+  service.clients.note_left(session);
   service.clients.announce(session);
 }
 
@@ -171,7 +171,7 @@ void on_announcement(Service& service, const CallPtr& call, wire::Announcement& 
         (session->is_open() && session->via != call->via && !request.is_reachable());
     if (request.is_reachable()) clients.reach_via(*session, call->via);
     if (!request.has_settings()) {
-      if (!knows_better) clients.remove(session);
+      if (!knows_better) clients.note_left(session);
     } else if (const auto problem = knows_better
                                         ? clients.note_alive(session)
                                         : clients.set_settings(session, request.settings())) {

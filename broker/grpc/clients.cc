@@ -23,6 +23,9 @@ constexpr std::chrono::seconds kSweepPeriod{10};
 constexpr std::chrono::milliseconds kAnnouncePause{10};
 constexpr std::size_t kLookupsMax = 4096;
 constexpr std::size_t kAnnouncedAtOnce = 100;
+constexpr std::size_t kLeftMax = 4096;
+// Clients send a heartbeat every 10 s, Rust's every 30 s.
+constexpr std::int64_t kSilentMaxMs = 75'000;
 
 Problem no_room() {
   return {wire::TOO_MANY_REQUESTS, "more gRPC clients do not fit into the memory of this broker"};
@@ -68,6 +71,7 @@ Clients::Clients(Service& service)
     remove_if([&](const Session& session) {
       return session.stream == nullptr && session.heard_us / 1000 < limit_ms;
     });
+    std::erase_if(left_us_, [&](const auto& left) { return left.second / 1000 < limit_ms; });
   });
 }
 
@@ -172,6 +176,30 @@ void Clients::remove(const std::shared_ptr<Session>& session) {
   session->fail_questions();
   bytes_ -= std::exchange(session->memory, 0);
   sessions_.erase(session->caller.key());
+}
+
+// Without an entry, a client counts as gone when it has been silent for long enough.
+void Clients::note_left(const std::shared_ptr<Session>& session) {
+  if (left_us_.size() < kLeftMax)
+    left_us_[session->caller.key()] = service_.context.clock.steady_us();
+  remove(session);
+}
+
+std::int64_t Clients::last_heard_us(const std::string& key, std::int64_t heard_us) const {
+  const auto session = find(key);
+  return session == nullptr ? heard_us : std::max(heard_us, session->heard_us);
+}
+
+bool Clients::has_left(const std::string& key, std::int64_t heard_us) const {
+  const auto left = left_us_.find(key);
+  return left != left_us_.end() && left->second >= last_heard_us(key, heard_us);
+}
+
+bool Clients::is_alive(const std::string& key, std::int64_t heard_us) const {
+  const BrokerContext& context = service_.context;
+  const std::int64_t silent_ms = (context.clock.steady_us() - last_heard_us(key, heard_us)) / 1000;
+  return silent_ms < std::min(kSilentMaxMs, context.config.channel_expired_timeout_ms) &&
+         !has_left(key, heard_us);
 }
 
 void Clients::remove_if(const std::function<bool(const Session&)>& is_gone) {

@@ -37,6 +37,12 @@ class Clients {
   // Commands for the client go to the broker at the other end of that connection.
   void reach_via(Session& session, net::ConnectionId id);
   void remove(const std::shared_ptr<Session>& session);
+  // The same for a client whose Telemetry stream has ended, or which has said that it stops.
+  void note_left(const std::shared_ptr<Session>& session);
+  // The client has left, and has not been heard since. `heard_us`: when the caller last heard it.
+  bool has_left(const std::string& key, std::int64_t heard_us) const;
+  // It has not left, and its heartbeats or other calls have not stopped.
+  bool is_alive(const std::string& key, std::int64_t heard_us) const;
 
   // Tells the leaders that the client is online or, if it has been removed, that it has left.
   void announce(const std::shared_ptr<Session>& session);
@@ -46,6 +52,7 @@ class Clients {
  private:
   void announce_to(const std::string& set, const std::string& topic, const Session& session);
   void announce_some();
+  std::int64_t last_heard_us(const std::string& key, std::int64_t heard_us) const;
   void remove_if(const std::function<bool(const Session&)>& is_gone);
 
   Service& service_;
@@ -55,6 +62,7 @@ class Clients {
   std::size_t lookups_ = 0;  // of routes, for which announcements wait
   SessionId last_id_;
   StringMap<std::shared_ptr<Session>> sessions_;
+  StringMap<std::int64_t> left_us_;  // by key, for channelExpiredTimeout
   std::set<net::ConnectionId> relays_;
   std::deque<std::weak_ptr<Session>> unannounced_;  // to the new leader
   std::unique_ptr<runtime::Timer> sweep_timer_, announce_timer_;

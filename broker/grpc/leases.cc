@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/grpc/leases.h"
 
+#include <algorithm>
+
 #include "broker/core/memory_shares.h"
 #include "broker/grpc/handles.h"
 #include "broker/grpc/service.h"
@@ -15,6 +17,18 @@ constexpr std::size_t kLeaseBytes = 768;
 constexpr std::chrono::milliseconds kPeriod{250};
 // A consumer that stops still acknowledges what it is working on.
 constexpr std::int64_t kAfterFarewellMs = 1000;
+// The messages of an unconfirmed response come back after this time.
+constexpr std::int64_t kUnconfirmedMaxUs = 120'000'000;
+// A client that makes a call this long after a response was not paused when that arrived.
+constexpr std::int64_t kArrivalUs = 500'000;
+// The client's deadline began when it sent its request.
+constexpr std::int64_t kDeadlineMarginUs = 250'000;
+
+std::string queue_of(const wire::ReceiveRequest& request) {
+  constexpr std::size_t kNameBytesMax = 256;
+  return request.queue().broker().name().substr(0, kNameBytesMax) + ' ' +
+         std::to_string(request.queue().id());
+}
 
 std::string consumer_of(const Caller& caller, const std::string& group) {
   return group + ' ' + caller.key();
@@ -39,27 +53,62 @@ Leases::Leases(Service& service)
       count_max_(grpc_share_bytes(runtime::process_limits().memory_bytes) / kLeaseBytes) {}
 
 void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
-  if (call.stream == nullptr || std::exchange(call.is_watched, true)) return;
+  if (std::exchange(call.is_watched, true)) return;
+  const std::string &group = request.group().name(), &topic = request.queue().topic().name();
+  // A push consumer asks a queue again when it has taken the last response.
+  confirm_if(call, [&, queue = queue_of(request)](const Batch& batch) {
+    return batch.queue == queue && batch.topic == topic && batch.group == group;
+  });
   call.on_answer =
-      lifetime_.guard([this, send = std::move(call.on_answer), group = request.group().name(),
-                       topic = request.queue().topic().name(), renews = request.auto_renew()](
+      lifetime_.guard([this, send = std::move(call.on_answer), group, topic,
+                       queue = queue_of(request), renews = request.auto_renew()](
                           Call& answered, wire::Code status, std::string frames) mutable {
-        if (status == wire::OK) {
+        // A forwarded call is renewed by the broker that the client has called.
+        if (status == wire::OK && (answered.stream != nullptr || answered.is_cancelled())) {
           const std::int64_t now_us = service_.context.clock.steady_us();
           const auto batch =
-              std::make_shared<Batch>(Batch{answered.caller, group, topic, answered.stream->peer(),
-                                            now_us, now_us, messages_in(frames)});
+              std::make_shared<Batch>(Batch{.caller = answered.caller,
+                                            .group = group,
+                                            .topic = topic,
+                                            .queue = queue,
+                                            .began_us = now_us,
+                                            .renewed_us = now_us,
+                                            .held_us = now_us,
+                                            .deadline_us = answered.deadline_us - kDeadlineMarginUs,
+                                            .messages = messages_in(frames)});
           if (answered.is_cancelled()) return keep(batch, 0);
-          answered.stream->on_end = lifetime_.guard([this, batch, renews](bool complete) {
-            if (!complete) return keep(batch, 0);
-            if (renews) add(batch);
-          });
+          batch->is_confirmed = answered.stream->header("grpc-timeout").empty();
+          answered.stream->on_end =
+              lifetime_.guard([this, batch, renews, asked_us = answered.began_us](bool complete) {
+                if (!complete) return keep(batch, 0);
+                if (renews) add(batch, asked_us);
+              });
         }
         send(answered, status, std::move(frames));
       });
 }
 
-void Leases::add(const BatchPtr& batch) {
+void Leases::note_heard(const Call& call) {
+  confirm_if(call,
+             [&](const Batch& batch) { return call.began_us >= batch.began_us + kArrivalUs; });
+}
+
+// Only a call that comes before the deadline of a batch can show that its response was in time.
+void Leases::confirm_if(const Call& call, const std::function<bool(const Batch&)>& is_proof) {
+  if (count_ == 0 || call.stream == nullptr) return;
+  const auto found = holders_.find(call.caller.key());
+  const auto holder = found == holders_.end() ? nullptr : found->second.lock();
+  if (holder == nullptr) return;
+  holder->heard_us = std::max(holder->heard_us, call.began_us);
+  std::erase_if(holder->unconfirmed, [&](const std::weak_ptr<Batch>& each) {
+    const BatchPtr batch = each.lock();
+    if (batch == nullptr || call.began_us >= batch->deadline_us) return true;
+    if (call.began_us >= batch->began_us && is_proof(*batch)) batch->is_confirmed = true;
+    return batch->is_confirmed;
+  });
+}
+
+void Leases::add(const BatchPtr& batch, std::int64_t asked_us) {
   if (!ceiling_.has_room(count_max_, count_)) {
     static RateLimit limit(10000);
     kLog.warn(
@@ -68,6 +117,11 @@ void Leases::add(const BatchPtr& batch) {
         count_);
     return;
   }
+  std::weak_ptr<Holder>& known = holders_[batch->caller.key()];
+  batch->holder = known.lock();
+  if (batch->holder == nullptr) known = batch->holder = std::make_shared<Holder>();
+  batch->holder->heard_us = std::max(batch->holder->heard_us, asked_us);
+  if (!batch->is_confirmed) batch->holder->unconfirmed.push_back(batch);
   const std::string consumer = consumer_of(batch->caller, batch->group);
   for (const auto& [receipt, id] : batch->messages) {
     if (consumers_[consumer].emplace(receipt, batch).second) ++count_;
@@ -76,7 +130,14 @@ void Leases::add(const BatchPtr& batch) {
 }
 
 void Leases::forget(const Call& call, const std::string& group, const std::string& receipt) {
-  if (count_ > 0) forget(consumer_of(call.caller, group), receipt);
+  if (count_ == 0) return;
+  const std::string consumer = consumer_of(call.caller, group);
+  if (const auto held = consumers_.find(consumer);
+      held != consumers_.end() && call.stream != nullptr) {
+    const auto lease = held->second.find(receipt);
+    if (lease != held->second.end()) lease->second->is_confirmed = true;
+  }
+  forget(consumer, receipt);
 }
 
 void Leases::forget(const std::string& consumer, const std::string& receipt) {
@@ -109,6 +170,7 @@ void Leases::release(const Call& call, const std::string& group) {
   const std::string consumer = consumer_of(call.caller, group);
   while (consumers_.contains(consumer)) {
     const BatchPtr batch = consumers_.at(consumer).begin()->second;
+    batch->holder = nullptr;  // this last step does not depend on the client being alive
     keep(batch, kAfterFarewellMs);
     forget_all(*batch);
   }
@@ -118,20 +180,41 @@ void Leases::release(const Call& call, const std::string& group) {
 void Leases::renew_due() {
   const config::BrokerConfig& config = service_.context.config;
   const std::int64_t now_us = service_.context.clock.steady_us();
+  const std::int64_t third_us = config.default_invisible_time_ms * 1000 / 3;
   std::vector<BatchPtr> due;
   for (const auto& [consumer, held] : consumers_) {
     for (const auto& [receipt, batch] : held) {
-      if (now_us < batch->renewed_us + config.default_invisible_time_ms * 1000 / 3) continue;
+      const std::int64_t period_us =
+          batch->is_confirmed ? third_us : std::min(third_us, kUnconfirmedMaxUs / 3);
+      if (now_us < batch->renewed_us + period_us) continue;
       batch->renewed_us = now_us;
       due.push_back(batch);
     }
   }
-  for (const BatchPtr& batch : due) {
-    const bool goes_on =
-        batch->peer->is_connected && now_us < batch->began_us + config.renew_max_time_ms * 1000;
-    goes_on ? keep(batch, config.default_invisible_time_ms) : forget_all(*batch);
-  }
+  for (const BatchPtr& batch : due) renew(batch, now_us);
+  due.clear();
+  std::erase_if(holders_, [](const auto& entry) { return entry.second.expired(); });
   if (count_ == 0) timer_.reset();
+}
+
+// A client that seems gone may be heard again before its messages become visible: proxies end idle
+// Telemetry streams.
+void Leases::renew(const BatchPtr& batch, std::int64_t now_us) {
+  const config::BrokerConfig& config = service_.context.config;
+  const std::int64_t invisible_ms =
+      batch->is_confirmed ? config.default_invisible_time_ms
+                          : std::min(config.default_invisible_time_ms,
+                                     (batch->began_us + kUnconfirmedMaxUs - now_us) / 1000);
+  const bool has_lapsed =
+      batch->is_client_gone && now_us >= batch->held_us + config.default_invisible_time_ms * 1000;
+  if (invisible_ms <= 0 || has_lapsed ||
+      now_us >= batch->began_us + config.renew_max_time_ms * 1000)
+    return forget_all(*batch);
+  if (service_.clients.has_left(batch->caller.key(), batch->holder->heard_us)) {
+    batch->is_client_gone = true;
+    return;
+  }
+  keep(batch, invisible_ms);
 }
 
 void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
@@ -142,11 +225,14 @@ void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
   request.mutable_group()->set_name(batch->group);
   request.mutable_topic()->set_name(batch->topic);
   request.set_invisible_ms(invisible_ms);
+  if (batch->holder != nullptr) {
+    request.set_silent_ms((service_.context.clock.steady_us() - batch->holder->heard_us) / 1000);
+  }
   for (const auto& [receipt, id] : batch->messages) request.add_receipts(receipt);
   const CallPtr call = service_.make_own_call("Keep", any->set, batch->caller, request);
   // The consumer may have acknowledged them through another broker.
   call->on_answer = lifetime_.guard(
-      [this, group = batch->group](Call& kept, wire::Code status, std::string_view frames) {
+      [this, batch, group = batch->group](Call& kept, wire::Code status, std::string_view frames) {
         if (status != wire::OK) {
           static RateLimit limit(10000);
           kLog.warn(limit,
@@ -156,6 +242,8 @@ void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
         }
         wire::KeepResponse response;
         if (!parse(http2::take_frame(frames).value_or(""), response)) return;
+        batch->is_client_gone = response.is_client_gone();
+        if (status == wire::OK && !batch->is_client_gone) batch->held_us = kept.began_us;
         for (const std::string& receipt : response.over()) forget(kept, group, receipt);
       });
   service_.serve(call);

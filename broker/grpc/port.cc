@@ -58,15 +58,25 @@ Result<void> Port::listen() {
   return {};
 }
 
+void Port::go_away() {
+  listener_->sockets.stop_accepting();
+  listener_->server.go_away();
+}
+
+bool Port::has_short_calls() const { return service_->has_short_calls(); }
+
 void Port::close() {
+  service_->end_receives();
   admin_listener_.reset();
   listener_.reset();
 }
 
 void Port::on_group_changed() {
   const raft::MemberId& leader = context_.storage.replica().core().leader();
-  if (std::exchange(leader_, leader) != leader && !leader.empty())
+  if (std::exchange(leader_, leader) != leader && !leader.empty()) {
     service_->clients.on_leader_changed();
+    service_->relay.on_leader_changed();
+  }
 }
 
 void Port::on_remoting_closed(net::ConnectionId id) { service_->clients.on_connection_closed(id); }

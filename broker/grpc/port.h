@@ -27,6 +27,9 @@ class Port {
   // Does nothing if the configuration has no port.
   Result<void> listen();
   std::uint16_t number() const { return number_; }  // 0: none
+  // Accepts no more connections, and tells clients to make their next calls elsewhere.
+  void go_away();
+  bool has_short_calls() const;
   // Ends all calls and connections.
   void close();
 

@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "broker/group/leader_gate.h"
 #include "broker/grpc/methods.h"
 #include "broker/grpc/relay_headers.h"
 #include "broker/grpc/service.h"
@@ -57,6 +58,12 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
   }
   const bool is_own = set == context.config.broker_name;
   if (is_own && context.storage.accepting()) return true;
+  // Its client may have sent it again elsewhere, and newer messages after it.
+  if (call->method.name == "SendMessage" &&
+      (context.gate->is_after_stall() || context.clock.steady_us() >= call->deadline_us)) {
+    call->refuse({wire::INTERNAL_SERVER_ERROR, std::string(kAfterStallRemark), Cause::kNoLeader});
+    return false;
+  }
   Route::Set to{set};
   if (!is_own) {
     const Route* const route = route_for(call, topic);
@@ -68,6 +75,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
     }
   } else if (!context.storage.replica().core().leading()) {
     to.address = leader_address_();
+    if (!to.address.empty()) own_leaders_.insert(to.address);
   }
   if (to.address.empty() || call->hops >= kHopsMax) {
     if (is_own) avoid(set);
@@ -92,6 +100,19 @@ void Relay::again(const CallPtr& call, const Problem& problem) {
   waiting_timer_ = service_.context.loop.after(kPause, [this] {
     waiting_orders_.clear();
     for (const CallPtr& waited : std::exchange(waiting_, {})) service_.serve(waited);
+  });
+}
+
+// A leader whose host is lost closes no connection, and a long poll would wait for its timeout.
+// One that has transferred its leadership answers the short calls well within the delay.
+void Relay::on_leader_changed() {
+  constexpr std::chrono::milliseconds kDelay{500};
+  former_leaders_timer_ = service_.context.loop.after(kDelay, [this] {
+    const std::string leader = leader_address_();
+    for (const std::string& address : std::exchange(own_leaders_, {})) {
+      if (address != leader) client_.close(address, "another member leads");
+    }
+    if (!leader.empty()) own_leaders_.insert(leader);
   });
 }
 

@@ -37,6 +37,9 @@ class Relay final : private net::ConnectionHandler {
   bool answers(const Route::Set& set) const;
   bool own_leader_answers() const;
 
+  // Calls that still wait at the former leader of this set move to the new one.
+  void on_leader_changed();
+
   // A call that another broker passes on.
   void on_call(Exchange& exchange);
 
@@ -51,6 +54,8 @@ class Relay final : private net::ConnectionHandler {
   const std::function<std::string()> leader_address_;
   std::vector<CallPtr> waiting_;
   StringSet waiting_orders_;
+  StringSet own_leaders_;  // the addresses to which calls for this set have gone
+  std::unique_ptr<runtime::Timer> former_leaders_timer_;
   std::unique_ptr<runtime::Timer> waiting_timer_;
   StringMap<std::size_t> passed_bytes_;       // of requests without an answer, by set
   StringMap<std::int64_t> avoided_until_us_;  // by set

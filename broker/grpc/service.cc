@@ -53,7 +53,11 @@ void Service::on_request(const Method& method, const std::shared_ptr<GrpcStream>
   const CallPtr call = make_call(method, caller_of(*stream), std::string(request),
                                  timeout_ms.value_or(kTimeoutMaxMs));
   call->stream = stream;
-  call->on_answer = [&broker = context](Call& answered, wire::Code status, std::string frames) {
+  leases.note_heard(*call);
+  const bool waits = method.name == "ReceiveMessage";
+  if (waits) note_waiting(call);
+  call->on_answer = [&broker = context, counted = waits ? nullptr : short_calls_](
+                        Call& answered, wire::Code status, std::string frames) {
     const auto number = static_cast<std::int32_t>(&answered.method - methods().data());
     broker.stats.grpc.record({number, status, answered.is_watched},
                              broker.clock.steady_us() - answered.began_us);
@@ -63,6 +67,21 @@ void Service::on_request(const Method& method, const std::shared_ptr<GrpcStream>
       answered.stream->finish(GrpcStatus::kInvalidArgument, wire::Code_Name(status));
   };
   start(call);
+}
+
+void Service::note_waiting(const CallPtr& call) {
+  if (receives_.size() == receives_.capacity()) {
+    std::erase_if(receives_, [](const std::weak_ptr<Call>& each) { return each.expired(); });
+    receives_.reserve(2 * receives_.size());
+  }
+  receives_.push_back(call);
+}
+
+void Service::end_receives() {
+  for (const std::weak_ptr<Call>& each : std::exchange(receives_, {})) {
+    const CallPtr call = each.lock();
+    if (call != nullptr) call->refuse({wire::MESSAGE_NOT_FOUND, "there is no new message"});
+  }
 }
 
 CallPtr Service::make_call(const Method& method, Caller caller, std::string request,

@@ -40,6 +40,11 @@ class Service {
   // For what the core runs later: it outlives the service.
   auto guard(auto function) const { return lifetime_.guard(std::move(function)); }
 
+  // For a stop. Calls of clients that do not wait for messages are not answered yet.
+  bool has_short_calls() const { return short_calls_.use_count() > 1; }
+  // Ends the long polls without an error, after which clients would pause.
+  void end_receives();
+
   std::string any_set(const Route& route) { return route.sets[random() % route.sets.size()].name; }
 
   BrokerContext& context;
@@ -52,7 +57,10 @@ class Service {
  private:
   void on_request(const Method& method, const std::shared_ptr<http2::GrpcStream>& stream,
                   std::string_view request);
+  void note_waiting(const CallPtr& call);
 
+  const std::shared_ptr<bool> short_calls_ = std::make_shared<bool>();  // each holds a copy
+  std::vector<std::weak_ptr<Call>> receives_;
   const std::size_t call_bytes_max_;
   room::Ceiling ceiling_{room::Holds::kOfConnections};
   const CallBytes call_bytes_ = std::make_shared<std::size_t>(0);

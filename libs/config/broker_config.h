@@ -57,6 +57,7 @@ struct BrokerConfig {
   bool grpc_admin_server_auth_enable = false;
   int grpc_admin_server_port = 8088;
   bool enable_topic_message_type_check = true;
+  std::int64_t forward_after_stop_ms = 35'000;  // clients fetch routes every 30 s
   std::int64_t default_invisible_time_ms = 60'000;
   std::int64_t renew_max_time_ms = 10'800'000;
 

@@ -144,6 +144,18 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .description = "`host:port` that the leader registers instead of its own address, e.g. a "
                         "Kubernetes Service.",
          .gantry_only = true}),
+    row<&B::forward_after_stop_ms>({.key = "forwardAfterStopMillis",
+                                    .type = OptionType::kDuration,
+                                    .description =
+                                        "A leader that is stopped forwards its clients' requests "
+                                        "to its successor for at most this long, "
+                                        "until they have fetched the new route. Not with "
+                                        "leaderAdvertisedAddress. 0: it exits at once.",
+                                    .change = Change::kLive,
+                                    .unit = TimeUnit::kMillis,
+                                    .min = 0,
+                                    .max = 80'000,
+                                    .gantry_only = true}),
     row<&B::leader_external_address>(
         {.key = "leaderExternalAddress",
          .type = OptionType::kString,

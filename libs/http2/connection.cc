@@ -21,6 +21,9 @@ constexpr std::int32_t kStreamWindowBytes = 1 << 20, kWindowBytes = 8 << 20;
 constexpr std::size_t kSliceBytes = 2048;
 constexpr std::size_t kWriteBytes = 64U << 10;
 constexpr std::size_t kWritesPerTurn = 16;
+// Too many headers fail their own call. Only a flood of them closes the connection, which a proxy
+// may share between clients.
+constexpr std::size_t kExcessHeaderBytesMax = 1U << 20, kHeaderOverheadBytes = 32;
 // Estimates of what others hold for a connection.
 constexpr std::size_t kSessionBytes = 16U << 10;
 constexpr std::size_t kQueuedFrameBytes = 256;
@@ -72,9 +75,10 @@ struct Connection::Callbacks {
                        std::size_t value_size, std::uint8_t /*flags*/, void* self) {
     GrpcStream* const stream = stream_of(self, frame->hd.stream_id);
     if (stream == nullptr || !begins_call(*frame)) return 0;
-    return stream->add_header(text_of(name, name_size), text_of(value, value_size))
-               ? 0
-               : NGHTTP2_ERR_CALLBACK_FAILURE;
+    if (!stream->add_header(text_of(name, name_size), text_of(value, value_size))) {
+      stream->excess_header_bytes_ += name_size + value_size + kHeaderOverheadBytes;
+    }
+    return stream->excess_header_bytes_ > kExcessHeaderBytesMax ? NGHTTP2_ERR_CALLBACK_FAILURE : 0;
   }
 
   static int on_data(nghttp2_session* /*session*/, std::uint8_t /*flags*/, std::int32_t id,
@@ -92,6 +96,10 @@ struct Connection::Callbacks {
     if (stream == nullptr) return 0;
     if (begins_call(*frame)) {
       of(self).count(*stream);
+      if (stream->excess_header_bytes_ > 0) {
+        stream->finish(GrpcStatus::kResourceExhausted, "the headers are too large");
+        return 0;
+      }
       of(self).server_.on_call_(std::shared_ptr(of(self).streams_.at(stream->id_)));
     }
     if (is_last(*frame) && stream->is_open() && stream->on_last_message) stream->on_last_message();
@@ -305,6 +313,14 @@ void Connection::close(std::string_view why) {
   for (auto& [id, stream] : std::exchange(streams_, {})) retire(std::move(stream));
   std::string().swap(output_);
   note_memory();
+  touch();
+}
+
+void Connection::go_away() {
+  if (!is_open() || std::exchange(has_said_go_away_, true)) return;
+  nghttp2_submit_goaway(session_, NGHTTP2_FLAG_NONE,
+                        nghttp2_session_get_last_proc_stream_id(session_), NGHTTP2_NO_ERROR,
+                        nullptr, 0);
   touch();
 }
 

@@ -26,6 +26,7 @@ class Connection final : private net::BufferHolder,
   void start();
   bool end_turn();  // false: it is closed, and will not use the server again
   void sweep();
+  void go_away();
   void close(std::string_view why);
 
   // For its streams.
@@ -63,6 +64,7 @@ class Connection final : private net::BufferHolder,
   Time moved_{};        // when a request or an answer has last made progress
   int silent_sweeps_ = 0;
   bool is_touched_ = false;
+  bool has_said_go_away_ = false;
   bool waits_to_write_ = false;
 };
 

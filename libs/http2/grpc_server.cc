@@ -26,6 +26,7 @@ GrpcServer::GrpcServer(runtime::Loop& loop, GrpcServerOptions options, OnCall on
 }
 
 GrpcServer::~GrpcServer() {
+  go_away();
   on_turn_end();
   for (const auto& connection : connections_) connection->close("the server shuts down");
   while (!touched_.empty()) on_turn_end();
@@ -36,6 +37,10 @@ void GrpcServer::adopt(std::unique_ptr<net::ByteStream> stream, net::HostPort pe
   const auto connection = std::make_shared<Connection>(*this, std::move(stream), std::move(peer));
   connections_.insert(connection);
   connection->start();
+}
+
+void GrpcServer::go_away() {
+  for (const auto& connection : connections_) connection->go_away();
 }
 
 void GrpcServer::touch(std::shared_ptr<Connection> connection) {

@@ -38,6 +38,8 @@ class GrpcServer final : private runtime::TurnHook {
   ~GrpcServer() override;
 
   void adopt(std::unique_ptr<net::ByteStream> stream, net::HostPort peer);
+  // Sends GOAWAY: calls that have begun go on, and clients make new ones elsewhere.
+  void go_away();
   std::size_t connections() const { return connections_.size(); }
 
  private:

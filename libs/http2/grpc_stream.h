@@ -67,9 +67,10 @@ class GrpcStream {
   std::string header_text_;  // names and values, one after the other
   std::string input_;        // the beginning of a message
   std::string output_;
-  std::size_t taken_ = 0;    // of output_
-  std::size_t counted_ = 0;  // what the connection believes memory() to be
-  int silent_sweeps_ = 0;    // since its input or output has moved
+  std::size_t taken_ = 0;                // of output_
+  std::size_t counted_ = 0;              // what the connection believes memory() to be
+  std::size_t excess_header_bytes_ = 0;  // of headers that were not kept
+  int silent_sweeps_ = 0;                // since its input or output has moved
   bool has_responded_ = false;
   bool is_finished_ = false;
   bool is_complete_ = false;

@@ -60,23 +60,31 @@ std::vector<std::shared_ptr<const Object>> ObjectCopy::take_deleted() {
 void ObjectCopy::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "object-copy");
   std::minstd_rand random{std::random_device{}()};
-  for (int failures = 0; !stop.stop_requested();) {
+  // A proxy or an API server that shuts down may end each watch at once, and without an error.
+  const auto short_watch =
+      std::min<std::chrono::milliseconds>(options_.watch_max / 2, std::chrono::seconds(5));
+  for (int failures = 0, short_watches = 0; !stop.stop_requested();) {
     const std::string before = version_;
+    const auto began = std::chrono::steady_clock::now();
     const auto followed = follow(stop);
     if (stop.stop_requested()) return;
-    if (followed) continue;
-    if (version_ != before) failures = 0;
-    if (followed.error().is_status(kHttpGone)) {
+    const bool is_over = followed || followed.error().is_status(kHttpGone);
+    const bool was_short = is_over && std::chrono::steady_clock::now() - began < short_watch;
+    short_watches = was_short ? short_watches + 1 : 0;
+    if (followed || version_ != before) failures = 0;
+    if (followed) {
+      if (short_watches <= 1) continue;
+    } else if (followed.error().is_status(kHttpGone)) {
       kLog.info("the API server has forgotten version {}: all {} are listed again", version_,
                 kind_.plural);
       version_.clear();
-      if (failures++ == 0) continue;
+      if (failures++ == 0 && short_watches <= 1) continue;
     } else {
       note(followed.error());
       ++failures;
     }
     const double spread = std::uniform_real_distribution<double>(0.0, 1.0)(random);
-    pause(backoff(options_.pauses, failures, spread), stop);
+    pause(backoff(options_.pauses, std::max(failures, short_watches - 1), spread), stop);
   }
 }
 

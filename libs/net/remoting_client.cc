@@ -61,6 +61,7 @@ class Core final : public ConnectionHandler, public std::enable_shared_from_this
   void send(const std::string& address, protocol::Command request, milliseconds timeout,
             Connection::Reply reply);
   void leave(const std::string& address);
+  void close(const std::string& address, std::string_view reason);
   void close_all(std::string_view reason);
   void shut_down();
   bool unresolved(const std::string& address) const { return unresolved_.contains(address); }
@@ -210,6 +211,12 @@ void Core::leave(const std::string& address) {
   if (peer != peers_.end() && peer->second.dialer == nullptr) peers_.erase(peer);
 }
 
+void Core::close(const std::string& address, std::string_view reason) {
+  const auto peer = peers_.find(address);
+  if (peer == peers_.end() || peer->second.dialer != nullptr) return;  // a dial has its own timeout
+  if (Connection* const connection = set_->find(peer->second.connection)) connection->close(reason);
+}
+
 void Core::close_all(std::string_view reason) {
   set_->close_all(reason);
   std::list<Waiting> waiting;
@@ -251,6 +258,10 @@ void RemotingClient::send_oneway(const std::string& address, protocol::Command r
 }
 
 void RemotingClient::leave(const std::string& address) { impl_->core->leave(address); }
+
+void RemotingClient::close(const std::string& address, std::string_view reason) {
+  impl_->core->close(address, reason);
+}
 
 void RemotingClient::close_all() { impl_->core->close_all("closed by the client"); }
 

@@ -35,6 +35,8 @@ class RemotingClient {
   // Shard only. Later requests dial the address again, which may lead elsewhere by then; answers
   // that are on their way still come.
   void leave(const std::string& address);
+  // Shard only. The calls that are on their way to that address fail.
+  void close(const std::string& address, std::string_view reason);
   void close_all();
   // Shard only: whether the last attempt to connect to that address has failed because its name
   // could not be resolved.

@@ -40,6 +40,8 @@ StreamServer::StreamServer(runtime::Shard& shard, StreamServerOptions options, A
 
 StreamServer::~StreamServer() { listener_->close(); }
 
+void StreamServer::stop_accepting() { listener_->close(); }
+
 Result<std::uint16_t> StreamServer::listen(const std::string& address, std::uint16_t port) {
   auto bound = listener_->open(address, port, backlog_);
   if (bound) listener_->accept();

@@ -37,6 +37,8 @@ class StreamServer {
 
   // Port 0 picks a free port; returns the bound port. kConflict names the port when it is in use.
   Result<std::uint16_t> listen(const std::string& address, std::uint16_t port);
+  // Accepted streams stay open.
+  void stop_accepting();
 
  private:
   const int backlog_;

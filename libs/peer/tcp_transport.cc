@@ -40,8 +40,11 @@ TcpTransport::TcpTransport(runtime::Shard& shard, Callbacks callbacks, net::Fram
       endpoint_(std::make_unique<net::FrameEndpoint>(shard, static_cast<net::FrameHandler&>(*this),
                                                      options)) {}
 
-TcpTransport::~TcpTransport() {
+TcpTransport::~TcpTransport() { close(); }
+
+void TcpTransport::close() {
   closing_ = true;
+  clock_timer_.reset();
   endpoint_.reset();
 }
 

@@ -82,6 +82,8 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   bool requires_proofs() const { return proofs_required_; }
   // Then: what this member says of itself. Connections before it are closed.
   void start(Hello self);
+  // Closes the port and all connections. Afterwards it may only be destroyed.
+  void close();
 
   // The group this member belongs to, empty: none yet. Its addresses are dialled, and the others
   // hear of it; who must not be talked to any more is refused. `given_up`: it has recovered without

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "process/server.h"
 
+#include <poll.h>
 #include <unistd.h>
 
 #include <cstdio>
+#include <tuple>
 
 #include "log/log.h"
 
@@ -76,7 +78,18 @@ void Server::say_ready(const std::string& address, std::uint16_t port) const {
   std::fflush(stdout);
 }
 
-void Server::end_after(std::chrono::seconds time) { ::alarm(static_cast<unsigned>(time.count())); }
+// With a handler, because the kernel drops a signal without one if this is process 1.
+void Server::end_after(std::chrono::seconds time) {
+  std::signal(SIGALRM, [](int) {
+    constexpr std::string_view kLastWords = "the stop takes too long, so the process exits\n";
+    // The log may be a full pipe.
+    pollfd output{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
+    if (::poll(&output, 1, 0) == 1)
+      std::ignore = ::write(STDERR_FILENO, kLastWords.data(), kLastWords.size());
+    ::_exit(128 + SIGALRM);
+  });
+  ::alarm(static_cast<unsigned>(time.count()));
+}
 
 Server::Asked Server::next_signal(const sigset_t& signals) {
   const int signal = wait_for_signal(signals);

@@ -60,7 +60,7 @@ class Server {
       if (is_first) say_ready(host, std::invoke(port, *app));
       Asked asked = next_signal(signals);
       for (; asked == Asked::kReadAgain; asked = next_signal(signals)) read_again(*app, load());
-      stop(*app);
+      stop(*app, asked);
       if (asked == Asked::kEnd) return 0;
       end_after(std::chrono::seconds(0));
       loaded = load();
@@ -83,8 +83,11 @@ class Server {
     }
   }
   template <class App>
-  static void stop(App& app) {
+  static void stop(App& app, Asked asked) {
     if constexpr (requires { App::kStopMax; }) end_after(App::kStopMax);
+    if constexpr (requires { app.stop(wait_for_stop_signal); }) {
+      if (asked == Asked::kEnd) return app.stop(wait_for_stop_signal);
+    }
     app.stop();
   }
   template <class App, class Config>
@@ -107,7 +110,7 @@ class Server {
   static void tell(const config::Reread& reread);
   static void tell_not_read(const std::string& why);
   void say_ready(const std::string& address, std::uint16_t port) const;
-  // The process ends by SIGALRM then, whatever its threads do. 0 takes that back.
+  // The process exits with status 142 then, whatever its threads do. 0 takes that back.
   static void end_after(std::chrono::seconds time);
   static Asked next_signal(const sigset_t& signals);
 

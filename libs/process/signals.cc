@@ -23,6 +23,15 @@ int wait_for_signal(const sigset_t& signals) {
   return signal;
 }
 
+bool wait_for_stop_signal(std::chrono::milliseconds time) {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGTERM);
+  sigaddset(&set, SIGINT);
+  const timespec limit{.tv_sec = time.count() / 1000, .tv_nsec = time.count() % 1000 * 1'000'000};
+  return sigtimedwait(&set, nullptr, &limit) > 0;
+}
+
 void ask_to_start_again() { ::kill(::getpid(), SIGRTMIN); }
 
 }  // namespace gantry::process

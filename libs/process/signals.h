@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Signals that Gantry's processes act on: stop (SIGTERM, SIGINT), read the configuration again
 // (SIGHUP), and start the server again (SIGRTMIN, from the process itself). One thread takes them
-// with sigwait(); there are no signal handlers.
+// with sigwait(); only the stop timer has a signal handler.
 #pragma once
 
+#include <chrono>
 #include <csignal>
 
 namespace gantry::process {
@@ -12,6 +13,8 @@ namespace gantry::process {
 sigset_t block_signals();
 // Blocks until one of them comes, and says which.
 int wait_for_signal(const sigset_t& signals);
+// False: neither SIGTERM nor SIGINT has come within that time.
+bool wait_for_stop_signal(std::chrono::milliseconds time);
 // Any thread. Server::run() stops its server, and makes and starts another one.
 void ask_to_start_again();
 

@@ -15,9 +15,11 @@ struct ProcessLimits {
 
 ProcessLimits process_limits();
 
-// `machine`, or what the cgroup whose files lie below `root` leaves of it. Files that are not there
-// or say nothing that can be read limit nothing. A cgroup that has files of version 2 is not asked
-// for those of version 1.
-ProcessLimits within_cgroup(ProcessLimits machine, const std::string& root);
+// `machine`, or what the cgroups that are mounted at `root` leave of it. `own` is the text of
+// /proc/self/cgroup: the lowest limit of that cgroup and its ancestors counts. Files that are not
+// there or say nothing that can be read limit nothing. A cgroup that has files of version 2 is not
+// asked for those of version 1.
+ProcessLimits within_cgroup(ProcessLimits machine, const std::string& root,
+                            const std::string& own = {});
 
 }  // namespace gantry::runtime
