@@ -39,7 +39,7 @@ struct NamesrvConfig {
   std::string inner_client_authentication_credentials;  // JSON
 
   // Process.
-  int shards = 0;  // 0: from the CPUs the process may use
+  int shards = 0;  // accepted for configurations of earlier releases
   std::string log_level = "info";
   std::string log_format = "text";
 

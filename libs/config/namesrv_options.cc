@@ -94,12 +94,14 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
          .gantry_only = true,
          .secret = true}),
     // Process.
-    row<&N::shards>({.key = "shards",
-                     .type = OptionType::kInt,
-                     .description = "Event loops. 0: from the CPUs that the process may use.",
-                     .min = 0,
-                     .max = 256,
-                     .gantry_only = true}),
+    row<&N::shards>(
+        {.key = "shards",
+         .type = OptionType::kInt,
+         .description =
+             "Has no effect: a NameServer has one event loop. A value above 1 gives a warning.",
+         .min = 0,
+         .max = 256,
+         .gantry_only = true}),
     row<&N::log_level>({.key = "logLevel",
                         .type = OptionType::kEnum,
                         .description = "Least severe level that is logged.",

@@ -3,7 +3,6 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -18,12 +17,13 @@ Result<std::unique_ptr<DirectoryLock>> DirectoryLock::acquire(const std::string&
     return make_error(ErrorCode::kIo, fmt::format("open {}: {}", path, std::strerror(errno)));
   }
   std::unique_ptr<DirectoryLock> lock(new DirectoryLock(fd));
-  // Java's FileChannel.lock is a POSIX record lock, so take that kind too: a RocketMQ broker and
-  // Gantry then exclude each other. flock also excludes two instances inside one process.
+  // An open file description lock conflicts with the POSIX record lock of a RocketMQ broker, and
+  // with another one in the same process. flock() must not be added: on NFS and SMB it is a record
+  // lock too, and the two would conflict.
   struct flock range{};
   range.l_type = F_WRLCK;
   range.l_whence = SEEK_SET;
-  if (::flock(fd, LOCK_EX | LOCK_NB) != 0 || ::fcntl(fd, F_SETLK, &range) != 0) {
+  if (::fcntl(fd, F_OFD_SETLK, &range) != 0) {
     if (errno == EWOULDBLOCK || errno == EACCES || errno == EAGAIN) {
       return make_error(ErrorCode::kConflict,
                         fmt::format("store directory {} is in use by another process: stop it, or "
@@ -32,7 +32,9 @@ Result<std::unique_ptr<DirectoryLock>> DirectoryLock::acquire(const std::string&
     }
     return make_error(ErrorCode::kIo, fmt::format("lock {}: {}", path, std::strerror(errno)));
   }
-  if (::ftruncate(fd, 0) != 0 || ::pwrite(fd, "lock", 4, 0) != 4) {
+  // RocketMQ's content. Nobody reads it, so a full disk is no obstacle.
+  if (::lseek(fd, 0, SEEK_END) == 0 && ::pwrite(fd, "lock", 4, 0) != 4 && errno != ENOSPC &&
+      errno != EDQUOT) {
     return make_error(ErrorCode::kIo, fmt::format("write {}: {}", path, std::strerror(errno)));
   }
   return lock;

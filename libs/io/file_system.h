@@ -4,6 +4,8 @@
 // thread-safe as the kernel: different threads may call the same File at the same time.
 #pragma once
 
+#include <array>
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -31,7 +33,7 @@ class File {
   virtual Result<void> write_at(std::int64_t offset, std::span<const Slice> slices) = 0;
   // Fewer bytes than asked for only at the end of the file.
   virtual Result<std::size_t> read_at(std::int64_t offset, std::span<char> out) = 0;
-  // As read_at, but nullopt instead of waiting for the disk.
+  // As read_at, but nullopt instead of waiting for the disk, or if the file system cannot tell.
   virtual Result<std::optional<std::size_t>> try_read_at(std::int64_t offset,
                                                          std::span<char> out) = 0;
   // fdatasync. Of concurrent calls on one File only one hears of a failure: see reopen().
@@ -66,6 +68,8 @@ struct DiskSpace {
   std::int64_t available_bytes = 0;  // to this process
 };
 
+using VolatileWords = std::array<std::atomic<std::int64_t>, 2>;
+
 class FileSystem {
  public:
   virtual ~FileSystem() = default;
@@ -83,9 +87,17 @@ class FileSystem {
   virtual Result<std::shared_ptr<void>> lock_directory(const std::string& /*directory*/) {
     return std::shared_ptr<void>();
   }
-  // Names the life of the cache that writes go through: while it stays the same, what was written
-  // is there, synced or not. Empty: unknown.
+  // While a store directory is locked, its writes get some space that was set aside when the disk
+  // is full. allocate() does not. This call sets it aside, as far as there is room.
+  virtual void refill_space_reserve(const std::string& /*directory*/) {}
+  // Names the life of the kernel: when it changes, what was not synced may be lost. A volume can
+  // also lose that by itself. Empty: unknown.
   virtual std::string boot_id() { return {}; }
+  // Memory that outlives the process, and is independent of the volumes. New words are 0.
+  virtual Result<std::shared_ptr<VolatileWords>> open_volatile(const std::string& /*name*/) {
+    return make_error(ErrorCode::kUnsupported, "this file system has no shared memory");
+  }
+  virtual void remove_volatile(const std::string& /*name*/) {}
 };
 
 FileSystem& posix_file_system();

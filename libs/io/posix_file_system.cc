@@ -2,9 +2,13 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/uio.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +19,8 @@
 
 #include "io/directory_lock.h"
 #include "io/file_system.h"
+#include "io/space_reserve.h"
+#include "io/volatile_words.h"
 
 namespace gantry::io {
 namespace {
@@ -24,6 +30,28 @@ std::unexpected<Error> io_error(std::string_view what, const std::string& path, 
                          : error == ENOENT                  ? ErrorCode::kNotFound
                                                             : ErrorCode::kIo;
   return make_error(code, fmt::format("{} {}: {}", what, path, std::strerror(error)));
+}
+
+// True: the call that has failed with `error` is worth repeating. Leaves errno as it is.
+bool frees_space(const std::string& path, int error) {
+  if (error != ENOSPC && error != EDQUOT) return false;
+  const auto reserve = SpaceReserve::of(path);
+  const bool has_freed = reserve != nullptr && reserve->release_part();
+  errno = error;
+  return has_freed;
+}
+
+// Repeats a system call that finds the disk full while the store's reserve lasts.
+int with_reserve(const std::string& path, const auto& call) {
+  int result = call();
+  while (result < 0 && frees_space(path, errno)) result = call();
+  return result;
+}
+
+bool is_on(int fd, std::uint32_t file_system_type) {
+  struct statfs volume{};
+  return ::fstatfs(fd, &volume) == 0 &&
+         static_cast<std::uint32_t>(volume.f_type) == file_system_type;
 }
 
 class PosixFile final : public File {
@@ -50,7 +78,7 @@ class PosixFile final : public File {
       const int count = static_cast<int>(std::min<std::size_t>(vectors.size() - first, IOV_MAX));
       const ssize_t n = ::pwritev(fd_, vectors.data() + first, count, offset);
       if (n < 0) {
-        if (errno == EINTR) continue;
+        if (errno == EINTR || frees_space(path_, errno)) continue;
         return io_error("write", path_, errno);
       }
       offset += n;
@@ -93,9 +121,11 @@ class PosixFile final : public File {
       if (offset + n >= *bytes) return static_cast<std::size_t>(n);
       return std::optional<std::size_t>{};
     }
-    if (errno == EAGAIN) return std::optional<std::size_t>{};
-    if (errno == EOPNOTSUPP || errno == ENOSYS || errno == EINTR) {
-      auto all = read_at(offset, out);  // a file system without the flag: wait
+    if (errno == EAGAIN || errno == EINTR) return std::optional<std::size_t>{};
+    if (errno == EOPNOTSUPP || errno == ENOSYS || errno == EINVAL || errno == EPERM) {
+      // NFS, FUSE, or a kernel or sandbox without the flag. Only tmpfs is known not to wait.
+      if (!is_on(fd_, TMPFS_MAGIC)) return std::optional<std::size_t>{};
+      auto all = read_at(offset, out);
       if (!all) return std::unexpected(all.error());
       return *all;
     }
@@ -117,23 +147,32 @@ class PosixFile final : public File {
   }
 
   Result<void> allocate(std::int64_t bytes) override {
-    int error = 0;
-    do {
-      error = ::posix_fallocate(fd_, 0, bytes);
-    } while (error == EINTR);
+    // Otherwise btrfs needs new blocks to overwrite allocated ones. It accepts this for empty
+    // files.
+    if (int flags = 0;
+        is_on(fd_, BTRFS_SUPER_MAGIC) && ::ioctl(fd_, FS_IOC_GETFLAGS, &flags) == 0) {
+      flags |= FS_NOCOW_FL;
+      ::ioctl(fd_, FS_IOC_SETFLAGS, &flags);
+    }
+    // An attempt that fails takes all free blocks for a moment, which other writes need.
+    int error = has_room_for(bytes) ? EINTR : ENOSPC;
+    while (error == EINTR) error = ::posix_fallocate(fd_, 0, bytes);
     if (error != 0) return io_error(fmt::format("allocate {} bytes for", bytes), path_, error);
     return {};
   }
 
   Result<void> truncate(std::int64_t bytes) override {
-    if (::ftruncate(fd_, bytes) != 0) return io_error("truncate", path_, errno);
+    if (with_reserve(path_, [&] { return ::ftruncate(fd_, bytes); }) != 0)
+      return io_error("truncate", path_, errno);
     return {};
   }
 
   Result<void> zero(std::int64_t offset, std::int64_t bytes) override {
     if (bytes <= 0) return {};
     if (::fallocate(fd_, FALLOC_FL_ZERO_RANGE, offset, bytes) == 0) return {};
-    if (errno != EOPNOTSUPP) return io_error("zero", path_, errno);
+    // xfs wants free blocks for that call, but none to overwrite the old ones.
+    if (errno != EOPNOTSUPP && errno != ENOSPC && errno != EDQUOT)
+      return io_error("zero", path_, errno);
     static const std::vector<char> zeros(1U << 20);
     while (bytes > 0) {
       const auto n = std::min<std::int64_t>(bytes, static_cast<std::int64_t>(zeros.size()));
@@ -145,6 +184,16 @@ class PosixFile final : public File {
   }
 
  private:
+  bool has_room_for(std::int64_t bytes) const {
+    struct statvfs volume{};
+    struct stat file{};
+    if (::fstatvfs(fd_, &volume) != 0 || volume.f_blocks == 0 || ::fstat(fd_, &file) != 0)
+      return true;
+    const auto available = ::geteuid() == 0 ? volume.f_bfree : volume.f_bavail;
+    return static_cast<std::int64_t>(available * volume.f_frsize) + file.st_blocks * S_BLKSIZE >=
+           bytes;
+  }
+
   const int fd_;
   const std::string path_;
 };
@@ -156,7 +205,7 @@ class PosixFileSystem final : public FileSystem {
     if (mode == OpenMode::kRead) flags |= O_RDONLY;
     if (mode == OpenMode::kReadWrite) flags |= O_RDWR;
     if (mode == OpenMode::kCreate) flags |= O_RDWR | O_CREAT;
-    const int fd = ::open(path.c_str(), flags, 0644);
+    const int fd = with_reserve(path, [&] { return ::open(path.c_str(), flags, 0644); });
     if (fd < 0) return io_error("open", path, errno);
     return std::make_unique<PosixFile>(fd, path);
   }
@@ -186,7 +235,9 @@ class PosixFileSystem final : public FileSystem {
 
   Result<void> create_directories(const std::string& path) override {
     std::error_code error;
-    std::filesystem::create_directories(path, error);
+    do {
+      std::filesystem::create_directories(path, error);
+    } while (error && frees_space(path, error.value()));
     if (error) return io_error("create directory", path, error.value());
     return {};
   }
@@ -204,7 +255,8 @@ class PosixFileSystem final : public FileSystem {
   }
 
   Result<void> rename(const std::string& from, const std::string& to) override {
-    if (::rename(from.c_str(), to.c_str()) != 0) return io_error("rename to", to, errno);
+    if (with_reserve(to, [&] { return ::rename(from.c_str(), to.c_str()); }) != 0)
+      return io_error("rename to", to, errno);
     return {};
   }
 
@@ -231,8 +283,18 @@ class PosixFileSystem final : public FileSystem {
   Result<std::shared_ptr<void>> lock_directory(const std::string& directory) override {
     auto lock = DirectoryLock::acquire(directory);
     if (!lock) return std::unexpected(lock.error());
-    return std::shared_ptr<DirectoryLock>(std::move(*lock));
+    using Held = std::pair<std::unique_ptr<DirectoryLock>, std::shared_ptr<SpaceReserve>>;
+    return std::make_shared<Held>(std::move(*lock), SpaceReserve::open(directory));
   }
+
+  void refill_space_reserve(const std::string& directory) override {
+    if (const auto reserve = SpaceReserve::of(directory)) reserve->refill();
+  }
+
+  Result<std::shared_ptr<VolatileWords>> open_volatile(const std::string& name) override {
+    return map_volatile_words(name);
+  }
+  void remove_volatile(const std::string& name) override { unlink_volatile_words(name); }
 
   std::string boot_id() override {
     std::ifstream file("/proc/sys/kernel/random/boot_id");

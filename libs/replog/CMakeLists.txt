@@ -19,5 +19,5 @@ gantry_library(NAME replog
     snapshot_sender.cc
     store_clock.cc
     tail_cache.cc
-    zero_ahead.cc
+    write_mark.cc zero_ahead.cc
   DEPS base log io runtime protocol raft)

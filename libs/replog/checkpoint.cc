@@ -25,6 +25,7 @@ Result<std::unique_ptr<CheckpointFile>> CheckpointFile::open(io::FileSystem& fs,
   c.index_from = LogPosition(text.get_int("indexFrom", 0));
   c.apache_from = LogPosition(text.get_int("apacheFrom", -1));
   c.boot_id = text.get("bootId");
+  c.run = text.get_int("run", 0);
   c.clean = text.get("clean") == "true";
   c.async_flush = text.get("asyncFlush") == "true";
   c.last_store_time_ms = text.get_int("lastStoreTime", 0);
@@ -68,6 +69,7 @@ Result<void> CheckpointFile::write(const Checkpoint& c) {
   text.set("indexFrom", c.index_from.v);
   text.set("apacheFrom", c.apache_from.v);
   text.set("bootId", c.boot_id);
+  text.set("run", c.run);
   text.set("clean", c.clean ? "true" : "false");
   text.set("asyncFlush", c.async_flush ? "true" : "false");
   text.set("lastStoreTime", c.last_store_time_ms);

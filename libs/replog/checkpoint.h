@@ -24,6 +24,7 @@ struct Checkpoint {
   // and no snapshot knows that yet.
   LogPosition apache_from{-1};
   std::string boot_id;                  // of the file system when it was written
+  std::int64_t run = 0;                 // names the WriteMark that belongs to it; 0: none
   bool clean = false;                   // written by a clean stop: `durable` is the log's end
   bool async_flush = false;             // the group's flush mode when written
   std::int64_t last_store_time_ms = 0;  // of the last committed record; 0: not known

@@ -191,6 +191,7 @@ void Log::write_pending() {
     }
     ++stats_.writes;
     written_ = to;
+    mark_.set(written_);
   }
   if (flush_due()) request_flush();
   if (files_->end() - written_ < files_->file_bytes() + files_->file_bytes() / 2)
@@ -506,6 +507,7 @@ Checkpoint Log::make_checkpoint(LogPosition queues_applied, LogPosition index_ap
   c.index_applied = std::min(index_applied, durable_);
   c.index_from = index_from;
   c.boot_id = fs_.boot_id();
+  c.run = run_;
   c.clean = clean;
   c.async_flush = flush_mode_ == FlushMode::kAsync;
   c.committed = std::min(applied_, durable_);

@@ -43,6 +43,7 @@
 #include "replog/recovery_scan.h"
 #include "replog/store_clock.h"
 #include "replog/tail_cache.h"
+#include "replog/write_mark.h"
 #include "replog/zero_ahead.h"
 #include "runtime/loop.h"
 
@@ -125,8 +126,10 @@ class Log final : public CommandLog, private runtime::TurnHook {
   Result<void> open();
   bool created() const { return created_; }  // the store was empty of Gantry's files
   const std::optional<Checkpoint>& last_checkpoint() const { return checkpoint_->value(); }
-  // The kernel has not restarted since the checkpoint was written: the page cache survived.
-  bool same_boot() const { return same_boot_; }
+  // As far as is known before recover(), the page cache has survived the last stop.
+  bool cache_survived() const { return marked_end_.has_value() && !mark_is_ahead_; }
+  // After the checkpoint of a clean stop.
+  void remove_write_mark() { mark_.remove(fs_); }
   // Verifies [from, end of the log), cuts a torn tail, and replays to `listener` what is committed:
   // everything below `known_committed`, and all that was written while this member was the only
   // voter. `epochs` and `membership`: as known from the state snapshot, or the membership that the
@@ -291,6 +294,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   void prepare_next_file();
   Result<LogPosition> append_internal(InternalRecord kind, std::string_view body);
   void fail_commands(const Error& error);
+  void read_write_mark();
   std::string possible_loss(const ScanResult& scan) const;
   std::optional<LogPosition> unit_end(LogPosition position) const;
   std::int64_t store_time_at_end() const;
@@ -313,6 +317,10 @@ class Log final : public CommandLog, private runtime::TurnHook {
   protocol::RecordHost store_host_;
   FlushMode flush_mode_;
 
+  WriteMark mark_;
+  std::int64_t run_ = 0;
+  std::optional<LogPosition> marked_end_;  // left by the last process, in this boot
+  bool mark_is_ahead_ = false;             // the log has nothing just below it
   bool created_ = false, same_boot_ = false, leading_ = false, accepting_ = false;
   bool stopping_ = false;
   bool disk_full_ = false;

@@ -50,6 +50,7 @@ void Log::accept(LogPosition from, LogPosition to, const LogRange& range) {
 Result<void> Log::cut(LogPosition position) {
   kLog.info("cutting the log from={} to={}", end_.v, position.v);
   ++cuts_;
+  mark_.set(std::min(written_, position));
   GANTRY_TRY(checkpoint_->cut(position));
   GANTRY_TRY(files_->cut(position));
   cache_.cut(position);
@@ -68,6 +69,7 @@ Result<void> Log::cut(LogPosition position) {
 
 Result<void> Log::restart_at(LogPosition begin, EpochTable epochs) {
   ++cuts_;
+  mark_.set(LogPosition(0));
   GANTRY_TRY(checkpoint_->cut(begin));
   GANTRY_TRY(files_->restart_at(begin));
   cache_.cut(LogPosition(0));

@@ -24,7 +24,19 @@ Result<void> Log::open() {
   checkpoint_ = std::move(*checkpoint);
   const std::string boot_id = fs_.boot_id();
   same_boot_ = last_checkpoint() && !boot_id.empty() && last_checkpoint()->boot_id == boot_id;
+  read_write_mark();
   return {};
+}
+
+void Log::read_write_mark() {
+  mark_.open(fs_, member_uuid(), options_.commit_log_directory);
+  run_ = hard_state_->state().starts + 1;
+  if (same_boot_) marked_end_ = mark_.left_by(last_checkpoint()->run);
+  // A record ends with a separator. A blank, which ends with its file, does not.
+  if (!marked_end_ || marked_end_->v % options_.file_bytes == 0) return;
+  char last = 0;
+  const auto read = files_->read(*marked_end_ - 1, {&last, 1});
+  mark_is_ahead_ = !read || last == 0;
 }
 
 namespace {
@@ -36,7 +48,7 @@ bool only_voter(const raft::Membership& membership, const std::string& uuid) {
 }  // namespace
 
 // Rule 2. What a member acknowledged is in its page cache (ASYNC_FLUSH) or on its disk; the former
-// survives the process, the latter the machine.
+// survives the process if the volume stays attached, the latter survives the machine.
 std::string Log::possible_loss(const ScanResult& scan) const {
   const auto& checkpoint = last_checkpoint();
   const LogPosition known = checkpoint ? checkpoint->durable : LogPosition(0);
@@ -50,10 +62,16 @@ std::string Log::possible_loss(const ScanResult& scan) const {
   // Torn by the end of the process, or rotten: only the former was never acknowledged.
   if (scan.garbage_behind_end)
     return fmt::format("the log's end does not verify ({})", scan.end_reason);
-  if (created_ || same_boot_ || (checkpoint && checkpoint->clean)) return {};
+  if (created_ || (checkpoint && checkpoint->clean)) return {};
   if (!checkpoint && scan.end == files_->begin()) return {};
   if (checkpoint && !checkpoint->async_flush) return {};
-  return "the machine went down without a clean stop";
+  if (!same_boot_) return "the machine went down without a clean stop";
+  if (!marked_end_)
+    return "the stop was not clean, and nothing proves that the volume has kept all writes";
+  if (scan.end >= *marked_end_) return {};
+  return fmt::format(
+      "the log ends at {} although {} was written: the volume has lost its page cache", scan.end.v,
+      marked_end_->v);
 }
 
 Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
@@ -77,7 +95,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
     // Others can be asked: nothing behind a hole counts.
     if (!always_alone) stopped = behind_hole = true;
   };
-  options.writes_lost = !same_boot_;
+  options.writes_lost = !cache_survived() && !(same_boot_ && last_checkpoint()->clean);
   LogPosition applied = options.from;
   auto scan =
       scan_log(*files_, options, epochs_, [&](const protocol::RecordView& record) -> Result<void> {
@@ -104,7 +122,13 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   result.loss = possible_loss(*scan);
   LogPosition end = scan->records_end;  // a blank with nothing behind it belongs to no term yet
   if (!always_alone && !scan->damaged.empty()) end = scan->damaged.front().from;
-  if (scan->garbage_behind_end || end < scan->end) {
+  const bool has_lost_writes = marked_end_ && scan->end < *marked_end_;
+  if (marked_end_ && result.loss.empty()) {
+    // The mark stays valid whenever this start is interrupted.
+    run_ = last_checkpoint()->run;
+    mark_.set(end);
+  }
+  if (scan->garbage_behind_end || end < scan->end || has_lost_writes) {
     kLog.warn("cutting the torn end of the log at={} reason={}", end.v,
               scan->end_reason.empty() ? "nothing complete behind it" : scan->end_reason);
     GANTRY_TRY(files_->cut(end));
@@ -135,6 +159,8 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
 }
 
 Result<void> Log::start(LogDriver& driver) {
+  // Only now, when a possible loss is in the hard state.
+  mark_.begin(run_, written_);
   // The current file and one in reserve.
   while (files_->end() < files_->file_start(end_) + 2 * files_->file_bytes()) {
     if (auto extended = files_->extend(); !extended) {

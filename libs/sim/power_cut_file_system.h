@@ -56,6 +56,17 @@ class PowerCutFileSystem final : public io::FileSystem {
     return next;
   }
 
+  // The volume is detached and attached again. The machine, with its shared memory, runs on.
+  std::unique_ptr<PowerCutFileSystem> after_losing_the_page_cache(std::uint32_t seed) const {
+    auto next = after_power_cut(seed);
+    next->boot_ = boot_;
+    for (const auto& [name, words] : volatile_) {
+      const auto& copy = next->volatile_[name] = std::make_shared<io::VolatileWords>();
+      for (std::size_t i = 0; i < words->size(); ++i) (*copy)[i] = (*words)[i].load();
+    }
+    return next;
+  }
+
   // The bytes that a reader sees now; nullopt when there is no such file.
   std::optional<std::string> bytes(const std::string& path) const {
     const std::lock_guard lock(mutex_);
@@ -80,6 +91,12 @@ class PowerCutFileSystem final : public io::FileSystem {
   }
 
   std::string boot_id() override { return "boot-" + std::to_string(boot_); }
+  Result<std::shared_ptr<io::VolatileWords>> open_volatile(const std::string& name) override {
+    auto& words = volatile_[name];
+    if (words == nullptr) words = std::make_shared<io::VolatileWords>();
+    return words;
+  }
+  void remove_volatile(const std::string& name) override { volatile_.erase(name); }
 
   Result<std::unique_ptr<io::File>> open(const std::string& path, io::OpenMode mode) override {
     if (mode == io::OpenMode::kCreate && !exists_now(path)) {
@@ -357,7 +374,8 @@ class PowerCutFileSystem final : public io::FileSystem {
 
   mutable std::mutex mutex_;
   int boot_ = 1;
-  Directories directories_{{"/", {}}};  // what everybody sees
+  std::map<std::string, std::shared_ptr<io::VolatileWords>> volatile_;  // on the log's shard only
+  Directories directories_{{"/", {}}};                                  // what everybody sees
   Directories synced_{{"/", {}}};
   std::map<std::string, std::vector<Change>> unsynced_;
 };

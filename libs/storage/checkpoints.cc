@@ -101,7 +101,9 @@ Result<void> Checkpoints::run(Work& work) {
     }
   }
   if (work.snapshot) GANTRY_TRY(parts_.snapshots.save(*std::move(work.snapshot)));
-  return log.save_checkpoint(work.record);
+  GANTRY_TRY(log.save_checkpoint(work.record));
+  parts_.files.refill_space_reserve(store_directory_);
+  return {};
 }
 
 void Checkpoints::end(const Work& work) {

@@ -47,6 +47,7 @@ class Checkpoints final : private state::StateMachine::Listener {
   void on_trim(LogPosition position) override;
 
   Parts& parts_;
+  const std::string store_directory_ = parts_.config.store_path_root_dir;  // for the upkeep thread
   WriteBack& write_back_;
   Lifetime lifetime_;
   std::unique_ptr<runtime::Timer> timer_;

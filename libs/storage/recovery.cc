@@ -156,7 +156,7 @@ Result<void> load_derived(Parts& parts, Found& found) {
   const replog::Log& log = *parts.log;
   const auto& checkpoint = log.last_checkpoint();
   const bool writes_lost =
-      !log.same_boot() && !(checkpoint && checkpoint->clean) && !found.queues_whole;
+      !log.cache_survived() && !(checkpoint && checkpoint->clean) && !found.queues_whole;
   GANTRY_TRY(parts.queues.load(log.begin(), found.queues_end, writes_lost));
   GANTRY_TRY(parts.timers.load(log.begin(), found.queues_end, writes_lost));
   if (writes_lost || found.queues_end < parts.state.applied()) remove_outdated_queues(parts);

@@ -65,6 +65,7 @@ Result<void> Storage::start(const protocol::RecordHost& store_host,
                                      std::move(import));
   GANTRY_TRY(member_->start(recovered_.log));
   started_ = true;
+  parts_.files.refill_space_reserve(parts_.config.store_path_root_dir);
   write_back_timer_ = parts_.loop.every(kWriteBackPeriod, [this] { write_back_.begin_round(); });
   index_timer_ = parts_.loop.every(kIndexPeriod, [this] { parts_.index.pump(*parts_.log); });
   return {};
@@ -114,6 +115,7 @@ Result<void> Storage::stop() {
     }
   }
   GANTRY_TRY(checkpoints_.take_last());
+  parts_.log->remove_write_mark();
   GANTRY_TRY(parts_.apache.write(parts_.state, *parts_.log));
   return parts_.apache.mark_stopped();
 }

@@ -19,7 +19,6 @@ CASES = [
     ("too-little-memory", ["broker.resources.limits.memory=63Mi", "broker.resources.requests.memory=63Mi"], ["63Mi is too little", "at least 64Mi"]),
     ("too-little-memory-for-the-sidecar", ["sidecar.resources.limits.memory=512m"], ["sidecar.resources.limits.memory: 512m"]),
     ("too-little-memory-for-the-operator", ["operator.resources.limits.memory=512"], ["operator.resources.limits.memory: 512"]),
-    ("no-time-to-wait-for-a-turn", ["broker.terminationGracePeriodSeconds=200"], ["200 s leave a pod no time", "at least 240"]),
     ("request-above-the-limit", ["broker.resources.limits.memory=512Mi"], ["broker.resources.requests.memory: 1Gi is more than the limit, 512Mi"]),
     ("cpu-request-above-the-limit", ["namesrv.resources.limits.cpu=0.04"], ["namesrv.resources.requests.cpu: 50m"]),
     ("cpu", ["sidecar.resources.requests.cpu=one"], ["/sidecar/resources/requests/cpu", "one"]),

@@ -4,6 +4,11 @@
 {{- max 0 (sub (int $values.terminationGracePeriodSeconds) (mul 2 (int $values.drain.timeoutSeconds))) -}}
 {{- end -}}
 
+{{/* Not empty: it is too little. In the last 90 s of its wait a pod stops whatever the others say (sidecar/departure_rules.cc). */}}
+{{- define "gantry.broker.cannotWait" -}}
+{{- if and .Values.broker.drain.enabled (eq (include "gantry.set.restartedBySidecar" .) "true") (lt (int (include "gantry.broker.waitSeconds" .)) 120) }}yes{{ end -}}
+{{- end -}}
+
 {{/* The broker's container: (dict "root" $ "set" N). */}}
 {{- define "gantry.container.broker" -}}
 {{- $values := .root.Values.broker -}}
@@ -34,10 +39,14 @@
     - {name: raft, containerPort: {{ include "gantry.port.raft" . }}}
     - {name: http, containerPort: {{ include "gantry.port.brokerHttp" . }}}
     - {name: grpc, containerPort: {{ include "gantry.port.grpc" . }}}
+  {{- /* The pod's grace period lets a healthy broker wait for its turn. One that fails a probe must not use it. */}}
+  {{- $killAfter := min 30 (int $values.terminationGracePeriodSeconds) }}
   startupProbe:
     {{- include "gantry.probe" (dict "probe" $values.probes.startup "path" "/startupz" "port" "http") | nindent 4 }}
+    terminationGracePeriodSeconds: {{ $killAfter }}
   livenessProbe:
     {{- include "gantry.probe" (dict "probe" $values.probes.liveness "path" "/livez" "port" "http") | nindent 4 }}
+    terminationGracePeriodSeconds: {{ $killAfter }}
   readinessProbe:
     {{- include "gantry.probe" (dict "probe" $values.probes.readiness "path" "/readyz" "port" "http") | nindent 4 }}
   {{- if $values.drain.enabled }}

@@ -53,11 +53,6 @@
 {{- if and .Values.broker.drain.enabled (gt (mul 2 $drain) $grace) -}}
 {{- include "gantry.refuse" (printf "broker.drain.timeoutSeconds: %d s are more than half of broker.terminationGracePeriodSeconds (%d s); the other half is for the broker's own end" $drain $grace) -}}
 {{- end -}}
-{{/* In the last 90 s of its wait a pod goes whatever the others say (sidecar/departure_rules.cc). */}}
-{{- $least := add (mul 2 $drain) 120 -}}
-{{- if and .Values.broker.drain.enabled (eq (include "gantry.set.restartedBySidecar" .) "true") (lt $grace $least) -}}
-{{- include "gantry.refuse" (printf "broker.terminationGracePeriodSeconds: %d s leave a pod no time to wait until the others can spare it; expected at least %d, or a smaller broker.drain.timeoutSeconds" $grace $least) -}}
-{{- end -}}
 {{- end -}}
 
 {{- define "gantry.validate.lostVolumes" -}}

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if include "gantry.tls.served" . }}
 {{- $values := .Values.security.tls }}
 {{- $certificates := include "gantry.tls.certificates" . | fromJson }}

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- $growing := include "gantry.growing" . | fromJsonArray }}
 {{- if $growing }}
 {{- $names := list }}

@@ -24,6 +24,8 @@ tests:
     asserts:
       - equal: {path: "spec.template.spec.containers[0].startupProbe.httpGet.path", value: /startupz}
       - equal: {path: "spec.template.spec.containers[0].livenessProbe.httpGet.path", value: /livez}
+      - equal: {path: "spec.template.spec.containers[0].startupProbe.terminationGracePeriodSeconds", value: 30}
+      - equal: {path: "spec.template.spec.containers[0].livenessProbe.terminationGracePeriodSeconds", value: 30}
       - equal: {path: "spec.template.spec.containers[0].readinessProbe.httpGet.path", value: /readyz}
   - it: drains before it stops
     template: templates/broker/statefulsets.yaml

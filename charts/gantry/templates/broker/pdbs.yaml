@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if and .Values.broker.pdb.enabled (gt (int .Values.broker.replicas) 1) }}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}
 {{- $ctx := dict "root" $ "set" (int $set) }}

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}
 {{- $ctx := dict "root" $ "set" (int $set) }}
 ---

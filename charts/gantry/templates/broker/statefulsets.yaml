@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- $values := .Values.broker }}
 {{- include "gantry.validate.shrink" . }}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}

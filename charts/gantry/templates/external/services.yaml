@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.external.enabled }}
 {{- $external := .Values.external }}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}

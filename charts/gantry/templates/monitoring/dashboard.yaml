@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- with .Values.monitoring.dashboard }}
 {{- if .enabled }}
 apiVersion: v1

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- include "gantry.validate" . -}}
 {{- if .Values.namesrv.enabled }}
 apiVersion: v1

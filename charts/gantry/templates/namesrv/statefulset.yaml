@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.namesrv.enabled }}
 {{- $values := .Values.namesrv }}
 {{- include "gantry.validate.volumes" (dict "root" . "name" (include "gantry.namesrv.name" .) "what" "namesrv.persistence" "persistence" $values.persistence "claim" "data" "instead" (printf "delete StatefulSet %s, and its claims data-%s-N with the key-value table if there are any, and upgrade again" (include "gantry.namesrv.name" .) (include "gantry.namesrv.name" .))) }}

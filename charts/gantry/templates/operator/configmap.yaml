@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.operator.enabled }}
 # The GantryCluster belongs to it, and so goes with the release.
 apiVersion: v1

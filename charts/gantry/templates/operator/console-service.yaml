@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if include "gantry.console.runs" . }}
 apiVersion: v1
 kind: Service

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.autoscaling }}
 {{- if not .Values.operator.enabled }}
 {{- include "gantry.refuse" "autoscaling: it is the operator that scales consumers; set operator.enabled=true" }}

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.operator.enabled }}
 {{- $values := .Values.operator }}
 apiVersion: apps/v1

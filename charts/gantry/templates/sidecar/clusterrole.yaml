@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if and .Values.sidecar.freeLostVolumes .Values.rbac.create }}
 {{- $name := printf "%s-%s-lost-volumes" .Release.Namespace (include "gantry.fullname" .) }}
 # The leader's sidecar checks that the node of a volume is gone, and keeps the volume before it deletes the claim.

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.sidecar.enabled }}
 apiVersion: v1
 kind: ConfigMap

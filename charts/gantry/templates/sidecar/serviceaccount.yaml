@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount

@@ -1,3 +1,4 @@
+{{- include "gantry.values.complete" . -}}
 {{- if .Values.tests.enabled }}
 # helm test: what a client does first. Sends through the NameServers' Service to the leader of every
 # broker set, and reads the same messages back.
