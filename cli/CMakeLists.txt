@@ -11,7 +11,7 @@ gantry_library(NAME cli
                     latency_histogram.cc lite_commands.cc log_commands.cc
                     mirror.cc mirror_command.cc mirror_queue.cc mirror_topic.cc
                     members_commands.cc message_commands.cc new_password.cc message_output.cc offline_log.cc places.cc
-                    plain_acl.cc plain_acl_file.cc
+                    plain_acl.cc plain_acl_file.cc escaped_output.cc
                     pop_load.cc produce_command.cc produce_load.cc progress.cc pull_loop.cc recover_command.cc
                     recovery_plan.cc replier.cc request_load.cc reset_offset.cc rocksdb_values.cc run.cc stored_acl.cc table.cc text.cc
                     timer_commands.cc top_command.cc top_data.cc top_view.cc topic_commands.cc topic_data.cc

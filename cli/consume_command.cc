@@ -173,7 +173,7 @@ class Consume {
   void print(const Message& message, const MessageQueue& queue) {
     ++printed_;
     if (options_.body_only) {
-      context_.env.out << message.body << '\n';
+      context_.env.body_out() << message.body << '\n';
     } else if (context_.options.json) {
       Json json = message_json(message, context_.options.body_bytes_max);
       json["broker"] = queue.broker_name;

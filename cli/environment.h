@@ -26,6 +26,11 @@ struct Environment {
   std::function<std::unique_ptr<Screen>()> open_screen{};
   std::stop_token stop{};  // the user wants to stop (SIGINT, SIGTERM)
   const Clock& clock = system_clock();
+  bool out_is_tty = false;
+  std::ostream* raw_out = nullptr;  // set by run(): `out` without its escaping
+
+  // For message bodies: the bytes as they are, unless a terminal would act on them.
+  std::ostream& body_out() const { return raw_out == nullptr || out_is_tty ? out : *raw_out; }
 };
 
 }  // namespace gantry::cli

@@ -53,7 +53,8 @@ Result<ScanResult> scan(Context& context, const OfflineLog& log, const LogOption
   Progress progress(context.env);
   replog::ScanOptions scan_options;
   scan_options.from = LogPosition(options.from);
-  scan_options.to = LogPosition(options.to);
+  scan_options.to =
+      std::min(LogPosition(options.to), log.live_end().value_or(LogPosition(options.to)));
   // All of it: damage can be anywhere, and behind it records that matter.
   scan_options.durable = log.files().end();
   replog::EpochTable epochs = log.epochs();
@@ -132,8 +133,12 @@ std::string verify_text(const OfflineLog& log, const ScanResult& result) {
 Outcome verify(Context& context, const LogOptions& options) {
   const auto log = open_log(context, options);
   if (!log) return std::unexpected(log.error());
-  const auto result = scan(context, **log, options, {});
+  auto result = scan(context, **log, options, {});
   if (!result) return fail(ExitCode::kFailed, cause_of(result.error()), result.error().message);
+  if ((*log)->live_end()) {  // its last record may be half written
+    result->garbage_behind_end = false;
+    result->end_reason.clear();
+  }
   if (context.options.json) {
     print_json(context, verify_json(**log, *result));
   } else {

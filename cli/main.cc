@@ -84,6 +84,7 @@ int main(int argc, char** argv) {
         return value;
       },
       .stop = stop.get_token(),
+      .out_is_tty = ::isatty(STDOUT_FILENO) != 0,
   };
   if (on_terminal) {
     environment.open_screen = [stop_fd] {

@@ -114,7 +114,7 @@ Outcome get_message(Context& context, const GetOptions& options) {
       options.id.empty() ? get_by_place(context, options) : get_by_id(context, options);
   if (!message) return std::unexpected(message.error());
   if (options.body_only) {
-    context.env.out << message->body;
+    context.env.body_out() << message->body;
   } else if (context.options.json) {
     print_json(context, message_json(*message, context.options.body_bytes_max));
   } else {

@@ -105,6 +105,11 @@ Result<std::unique_ptr<OfflineLog>> OfflineLog::open(const std::string& director
   for (const std::string& path : self->fs_.left_alone()) {
     self->remarks_.push_back(fmt::format("{} is not of full size and is left out", path));
   }
+  if (self->live_end_) {
+    const auto end = self->end_of_written();
+    if (!end) return std::unexpected(end.error());
+    self->live_end_ = *end;
+  }
   self->load_epochs(root + "/raft");
   return self;
 }
@@ -123,11 +128,30 @@ Result<void> OfflineLog::lock(const std::string& root, bool live) {
     return {};
   }
   if (live) {
+    live_end_.emplace();
     remarks_.emplace_back("a broker is using the store: the end of the log may move");
     return {};
   }
   return make_error(ErrorCode::kConflict, Cause::kInUse,
                     fmt::format("a broker is using the store {}", root));
+}
+
+// Behind the last byte that is not zero. The search goes backward, so the writer cannot outrun it.
+Result<LogPosition> OfflineLog::end_of_written() const {
+  constexpr std::int64_t kPieceBytes = 256 << 10;
+  const std::string zeros(kPieceBytes, '\0');
+  std::string piece;
+  for (LogPosition end = log_->end(); end > log_->begin();) {
+    const LogPosition from = std::max(end - kPieceBytes, log_->file_start(end - 1));
+    piece.resize(static_cast<std::size_t>(end - from));
+    const auto read = log_->read(from, piece);
+    if (!read) return std::unexpected(read.error());
+    piece.resize(*read);
+    if (!zeros.starts_with(piece))
+      return from + static_cast<std::int64_t>(piece.find_last_not_of('\0') + 1);
+    end = from;
+  }
+  return log_->begin();
 }
 
 void OfflineLog::load_epochs(const std::string& raft_directory) {

@@ -47,12 +47,16 @@ class OfflineLog {
   const replog::LogFiles& files() const { return *log_; }
   // What the newest valid snapshot knows of the terms; the scan adds those it meets.
   replog::EpochTable epochs() const { return epochs_; }
+  // Set if a broker is using the store: how far it had written when the log was opened. This may
+  // be inside a record.
+  std::optional<LogPosition> live_end() const { return live_end_; }
   // What the user should know: snapshots that cannot be read, files that are left out.
   const std::vector<std::string>& remarks() const { return remarks_; }
 
  private:
   OfflineLog();
   Result<void> lock(const std::string& root, bool live);
+  Result<LogPosition> end_of_written() const;
   void load_epochs(const std::string& raft_directory);
 
   ReadOnlyFileSystem fs_;
@@ -60,6 +64,7 @@ class OfflineLog {
   std::unique_ptr<replog::LogFiles> log_;
   replog::EpochTable epochs_;
   std::vector<std::string> remarks_;
+  std::optional<LogPosition> live_end_;
 };
 
 }  // namespace gantry::cli

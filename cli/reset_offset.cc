@@ -72,9 +72,10 @@ std::expected<std::vector<Change>, Failure> plan(Context& context, const ResetOp
 Outcome apply_to_broker(Context& context, const ResetOptions& options, const std::string& address,
                         std::vector<Change*> changes, const Place& place) {
   client::Broker broker = context.broker(address);
-  const bool single = !options.queue.empty() || place.kind == Place::Kind::kOffset;
+  bool single = !options.queue.empty() || place.kind == Place::Kind::kOffset;
   std::map<MessageQueue, std::int64_t> offsets;
   for (const Change* change : changes) {
+    if (offsets.contains(change->at.queue)) continue;
     client::Broker::Reset reset;
     reset.group = options.group;
     reset.topic = options.topic;
@@ -97,12 +98,18 @@ Outcome apply_to_broker(Context& context, const ResetOptions& options, const std
       return {};
     }
     offsets.merge(*done);
-    if (!single) break;  // one request moved them all
+    // Apache RocketMQ's request for all queues leaves out those that are only read.
+    single = true;
   }
   for (Change* change : changes) {
-    if (const auto found = offsets.find(change->at.queue); found != offsets.end()) {
-      change->after = found->second;
+    const auto found = offsets.find(change->at.queue);
+    if (found == offsets.end()) {
+      return fail(ExitCode::kFailed, Cause::kNoQueue,
+                  fmt::format("broker {} has not moved queue {}; other queues may have been moved",
+                              change->at.queue.broker_name, change->at.queue.queue_id),
+                  fmt::format("See the offsets with: gantry group describe {}", options.group));
     }
+    change->after = found->second;
   }
   return {};
 }

@@ -5,6 +5,7 @@
 
 #include "cli/command_line.h"
 #include "cli/commands.h"
+#include "cli/escaped_output.h"
 #include "cli/text.h"
 
 namespace gantry::cli {
@@ -87,7 +88,7 @@ void report(Environment& environment, const Failure& failure) {
   const Cause cause = cause_in(text).value_or(failure.cause);
   environment.err << "gantry: " << printable(text) << '\n';
   if (!failure.hint.empty()) {
-    environment.err << failure.hint << '\n';
+    environment.err << escaped_lines(failure.hint) << '\n';
   } else if (cause != Cause::kBadUsage) {
     environment.err << "See: gantry explain " << number_of(cause) << '\n';
   }
@@ -134,7 +135,19 @@ int parse_and_run(const std::vector<std::string>& arguments, Context& context,
 }  // namespace
 
 int run(const std::vector<std::string>& arguments, Environment& environment) {
-  Context context(environment);
+  EscapedOutput out(environment.out);
+  Environment escaped{.in = environment.in,
+                      .out = out,
+                      .err = environment.err,
+                      .in_is_tty = environment.in_is_tty,
+                      .err_is_tty = environment.err_is_tty,
+                      .variable = environment.variable,
+                      .open_screen = environment.open_screen,
+                      .stop = environment.stop,
+                      .clock = environment.clock,
+                      .out_is_tty = environment.out_is_tty,
+                      .raw_out = &environment.out};
+  Context context(escaped);
   return parse_and_run(arguments, context, [&] { return context.read_security(); });
 }
 

@@ -62,8 +62,8 @@ std::string Table::text() const {
   return out;
 }
 
-void Fields::add(std::string name, std::string value) {
-  fields_.emplace_back(std::move(name), printable(value));
+void Fields::add(std::string_view name, std::string_view value) {
+  fields_.emplace_back(printable(name), printable(value));
 }
 
 std::string Fields::text() const {

@@ -32,7 +32,7 @@ class Table {
 // "Name:   value" lines, values aligned.
 class Fields {
  public:
-  void add(std::string name, std::string value);
+  void add(std::string_view name, std::string_view value);
   std::string text() const;
 
  private:

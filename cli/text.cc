@@ -11,6 +11,7 @@
 #include <optional>
 #include <span>
 
+#include "base/unsafe_text.h"
 #include "protocol/topic_config.h"
 #include "protocol/utf8.h"
 
@@ -139,11 +140,7 @@ std::string printable(std::string_view text) {
   const char* const end = p + text.size();
   while (p != end) {
     const std::size_t size = protocol::utf8_sequence_size(p, end);
-    const auto byte = static_cast<unsigned char>(*p);
-    // C1 controls (U+0080 to U+009F) steer terminals too.
-    const bool control = byte < 0x20 || byte == 0x7F ||
-                         (size == 2 && byte == 0xC2 && static_cast<unsigned char>(p[1]) < 0xA0);
-    if (size == 0 || control) {
+    if (size == 0 || is_unsafe_to_show(code_point_of({p, size}))) {
       const std::size_t bytes = size == 0 ? 1 : size;
       for (std::size_t i = 0; i < bytes; ++i) {
         out += fmt::format("\\x{:02X}", static_cast<unsigned char>(p[i]));

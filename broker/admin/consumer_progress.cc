@@ -116,7 +116,8 @@ std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(BrokerContext&
                   fmt::format("topic[{}] not exist", topic));
   }
   protocol::QueryConsumeTimeSpan spans;
-  for (std::int32_t id = 0; id < config->write_queue_nums; ++id) {
+  for (std::int32_t id = 0; id < std::max(config->read_queue_nums, config->write_queue_nums);
+       ++id) {
     spans.consume_time_span_set.push_back(time_span(context, lookup, topic, group, id));
   }
   return spans;

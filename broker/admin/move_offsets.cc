@@ -50,12 +50,14 @@ std::expected<std::vector<Target>, Refusal> targets_of(BrokerContext& context, L
     return std::unexpected(
         no_group(context, move.group, fmt::format("Group {} not exist!", move.group)));
   }
-  if (move.queue_id >= topic->write_queue_nums) {
+  // A topic that is being shrunk has queues that are only read.
+  const std::int32_t queues = std::max(topic->read_queue_nums, topic->write_queue_nums);
+  if (move.queue_id >= queues) {
     return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
                   fmt::format("topic {} has no queue {}", move.topic, move.queue_id));
   }
   std::vector<Target> targets;
-  for (std::int32_t id = 0; id < topic->write_queue_nums; ++id) {
+  for (std::int32_t id = 0; id < queues; ++id) {
     if (move.queue_id >= 0 && id != move.queue_id) continue;
     auto offset = target_of(context, lookup, move, id);
     if (!offset) return std::unexpected(std::move(offset).error());

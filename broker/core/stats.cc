@@ -5,6 +5,8 @@
 #include <numeric>
 #include <utility>
 
+#include "protocol/group_topics.h"
+
 namespace gantry::broker {
 
 void BrokerStats::limit(std::size_t bytes) {
@@ -152,6 +154,7 @@ void BrokerStats::count_get(std::string_view topic, std::string_view group, std:
   if (!is_system_topic_(topic)) day_.get_now += messages;
   get_bytes += bytes;
   get_entire_time_max_ms = std::max(get_entire_time_max_ms, spent_ms);
+  if (group == protocol::kToolsGroup) return;
   GroupTopicStats& entry = group_topic(topic, group);
   ++entry.get_rpcs;
   entry.get_messages += messages;

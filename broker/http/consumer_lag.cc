@@ -5,6 +5,7 @@
 
 #include "broker/client/client_manager.h"
 #include "broker/offset/offset_by_time.h"
+#include "protocol/group_topics.h"
 
 namespace gantry::broker {
 namespace {
@@ -53,7 +54,8 @@ bool has_lag(const MetricSources& sources, const std::string& group) {
   const ConsumerGroup* online = sources.clients.consumers(group);
   const bool alone =
       online != nullptr && online->message_model == protocol::MessageModel::kBroadcasting;
-  return !alone && sources.context.storage.state().groups().find(group) != nullptr;
+  return !alone && group != protocol::kToolsGroup &&
+         sources.context.storage.state().groups().find(group) != nullptr;
 }
 
 std::int64_t messages_behind(const BrokerContext& context, const std::string& group,

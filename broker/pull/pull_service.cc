@@ -8,6 +8,7 @@
 #include "broker/core/queue_bounds.h"
 #include "broker/core/stats.h"
 #include "broker/offset/recreated_topics.h"
+#include "protocol/group_topics.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -167,7 +168,9 @@ void PullService::execute(HeldPull pull, Pass pass) {
     }
     return;
   }
-  offsets.commit_pull_offset(request.group, request.topic, request.queue_id, result.next_begin);
+  if (request.group != protocol::kToolsGroup) {
+    offsets.commit_pull_offset(request.group, request.topic, request.queue_id, result.next_begin);
+  }
   count_answer(pull, result);
   reader_.share(result);
   answer(pull, result, code);

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts that pages are made of. Names and messages come from strangers, so text never becomes markup.
 
+// Controls, above all bidirectional overrides, would change how the text around them is shown.
+const UNSAFE = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
+function shown(child) {
+  if (typeof child !== 'string') return child;
+  return child.replace(UNSAFE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
 // Attributes whose names start with "on" are event handlers.
 export function element(tag, attributes = {}, ...children) {
   const isDrawing = ['svg', 'polyline', 'polygon'].includes(tag);
@@ -9,7 +16,7 @@ export function element(tag, attributes = {}, ...children) {
     if (name.startsWith('on')) node[name] = value;
     else if (value !== false) node.setAttribute(name, value);
   }
-  node.append(...children.flat());
+  node.append(...children.flat().map(shown));
   return node;
 }
 

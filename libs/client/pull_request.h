@@ -10,12 +10,13 @@
 
 #include "base/result.h"
 #include "protocol/command.h"
+#include "protocol/group_topics.h"
 #include "protocol/message_queue.h"
 
 namespace gantry::client {
 
 // Tools pull in the name of this group, which every broker has.
-inline constexpr std::string_view kToolsGroup = "TOOLS_CONSUMER";
+using protocol::kToolsGroup;
 
 struct PullOptions {
   std::string group = std::string(kToolsGroup);

@@ -6,6 +6,8 @@
 #include <chrono>
 #include <cstddef>
 
+#include "base/unsafe_text.h"
+
 namespace gantry::log {
 namespace {
 
@@ -21,9 +23,7 @@ void append_time(std::string& out, std::int64_t wall_us) {
                  time.seconds().count(), time.subseconds().count());
 }
 
-bool is_control(unsigned char c) { return c < 0x20 || c == 0x7F; }
-
-void append_escaped_control(std::string& out, unsigned char c) {
+void append_escaped_control(std::string& out, char32_t c) {
   switch (c) {
     case '\n':
       out += "\\n";
@@ -63,11 +63,11 @@ std::size_t utf8_length(std::string_view s, std::size_t i) {
 void append_json_string(std::string& out, std::string_view s) {
   out += '"';
   for (std::size_t i = 0; i < s.size();) {
-    const auto c = static_cast<unsigned char>(s[i]);
     const std::size_t n = utf8_length(s, i);
+    const char32_t c = n == 0 ? 0 : code_point_of(s.substr(i, n));
     if (n == 0) {
       out += "\\ufffd";
-    } else if (is_control(c)) {
+    } else if (is_unsafe_to_show(c)) {
       append_escaped_control(out, c);
     } else if (c == '"' || c == '\\') {
       out += '\\';
@@ -85,12 +85,17 @@ void append_json_string(std::string& out, std::string_view s) {
 void append_text(std::string& out, const Line& line) {
   append_time(out, line.wall_us);
   fmt::format_to(std::back_inserter(out), " {:<5} {}: ", to_string(line.level), line.module);
-  for (const char c : line.message) {
-    if (is_control(static_cast<unsigned char>(c))) {
-      append_escaped_control(out, static_cast<unsigned char>(c));
+  const std::string_view text = line.message;
+  for (std::size_t i = 0; i < text.size();) {
+    const std::size_t n = utf8_length(text, i);
+    if (n == 0) {
+      fmt::format_to(std::back_inserter(out), "\\x{:02X}", static_cast<unsigned char>(text[i]));
+    } else if (const char32_t c = code_point_of(text.substr(i, n)); is_unsafe_to_show(c)) {
+      append_escaped_control(out, c);
     } else {
-      out += c;
+      out += text.substr(i, n);
     }
+    i += n == 0 ? 1 : n;
   }
 }
 

@@ -11,7 +11,7 @@
 // never message bodies, message keys or credentials.
 //
 // Every function here may be called from every thread and before `init_logging`. Lines go to
-// stderr, one write each; bytes below space are escaped, so data from a peer cannot forge a line.
+// stderr, one write each; control characters are escaped, so data from a peer cannot forge a line.
 #pragma once
 
 #include <fmt/core.h>

@@ -11,6 +11,9 @@ namespace gantry::protocol {
 inline constexpr std::string_view kRetryTopicPrefix = "%RETRY%";
 inline constexpr std::string_view kDlqTopicPrefix = "%DLQ%";
 
+// Tools read with this group. It has no progress, so it gets no metrics.
+inline constexpr std::string_view kToolsGroup = "TOOLS_CONSUMER";
+
 inline bool is_retry_topic(std::string_view topic) { return topic.starts_with(kRetryTopicPrefix); }
 inline bool is_dlq_topic(std::string_view topic) { return topic.starts_with(kDlqTopicPrefix); }
 inline std::string retry_topic(std::string_view group) {

@@ -3,6 +3,7 @@ gantry_library(NAME raft
   SRCS
     core.cc
     election.cc
+    invariants.cc
     epoch_table.cc
     following.cc
     leading.cc

@@ -133,6 +133,7 @@ Output Core::take_output() {
     answer_due_ = false;
     answer_append();
   }
+  check_invariants();
   return std::exchange(output_, {});
 }
 

@@ -301,6 +301,7 @@ class Core {
   void send(const MemberId& to, decltype(Message::body) body);
   void send_with_term(const MemberId& to, Term term, decltype(Message::body) body);
   Message compose_with_term(const MemberId& to, Term term, decltype(Message::body) body) const;
+  void check_invariants();  // invariants.cc
   void save_hard_state();
   void fault(std::string what);
   LogEnd committed_end() const { return {epochs_.term_before(commit_), commit_}; }
@@ -346,6 +347,15 @@ class Core {
 
   std::uint64_t random_;
   Output output_;
+
+  // As of the last check_invariants().
+  struct Checked {
+    Term term;
+    MemberId voted_for;
+    LogPosition commit, end;
+    bool leads = false;
+  };
+  Checked checked_{hard_.term, hard_.voted_for, commit_, end_};
 };
 
 }  // namespace gantry::raft

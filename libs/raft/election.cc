@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Core: who leads. Pre-vote, stickiness, votes, check-quorum, transfer of leadership.
 #include <algorithm>
+#include <cassert>
 #include <limits>
 #include <tuple>
 #include <utility>
@@ -89,6 +90,7 @@ void Core::count() {
 }
 
 void Core::become_follower(Term term, const MemberId& leader) {
+  assert(term >= hard_.term);
   if (term > hard_.term) {
     hard_.term = term;
     hard_.voted_for.clear();
@@ -114,6 +116,7 @@ void Core::become_follower(Term term, const MemberId& leader) {
 }
 
 void Core::become_leader() {
+  assert(role_ == Role::kCandidate);
   role_ = Role::kLeader;
   leader_ = options_.self;
   heard_.clear();

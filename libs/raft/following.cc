@@ -2,6 +2,7 @@
 // Core: what a follower does. Checks where the leader's bytes fit, cuts what contradicts them, says
 // how far it has come.
 #include <algorithm>
+#include <cassert>
 
 #include "raft/core.h"
 
@@ -61,6 +62,7 @@ void Core::on_append(const Message& message, const Append& append) {
 
 void Core::advance_commit_to(LogPosition commit) {
   if (commit <= commit_) return;
+  assert(commit <= matched_);  // beyond it, this log may differ from the leader's
   commit_ = commit;
   memberships_.commit(commit_);
   output_.commit_advanced = true;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Core: what a leader does. Sends its log, counts who has it, commits, changes the membership.
 #include <algorithm>
+#include <cassert>
 
 #include "raft/core.h"
 
@@ -255,6 +256,7 @@ void Core::advance_commit() {
   // Only bytes of the own term are committed by counting; earlier ones with them.
   if (position <= commit_ || position <= term_start_) return;
   const bool membership_pending = memberships_.pending(commit_);
+  assert(position <= end_);
   commit_ = position;
   memberships_.commit(commit_);
   output_.commit_advanced = true;

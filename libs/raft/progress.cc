@@ -2,6 +2,7 @@
 #include "raft/progress.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace gantry::raft {
 
@@ -19,6 +20,7 @@ bool Progress::may_send(std::size_t inflight_max, std::int64_t inflight_bytes_ma
 }
 
 void Progress::sent(LogPosition to) {
+  assert(inflight_.empty() || inflight_.back() <= next_);
   if (state_ == State::kProbe) {
     probe_sent_ = true;
     return;

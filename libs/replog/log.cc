@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <cassert>
 #include <cstdlib>
 
 #include "base/bytes.h"
@@ -88,6 +89,7 @@ Result<Reservation> Log::reserve(std::size_t size, AppendKind kind) {
 }
 
 void Log::publish(const Reservation& reservation) {
+  assert(leading_ && reservation.position == end_);
   cache_.publish(reservation.size);
   end_ = reservation.position + static_cast<std::int64_t>(reservation.size);
   ++stats_.records;
@@ -244,6 +246,7 @@ std::int64_t Log::sync_running_us() const { return flusher_ ? flusher_->running_
 void Log::on_durable(LogPosition position, std::uint64_t cuts) {
   // A later sync may have come back before; each covers everything that was written before it.
   if (cuts == cuts_) durable_ = std::max(durable_, position);
+  assert(durable_ <= written_ && written_ <= end_);
   if (flush_due()) request_flush();
   if (driver_ != nullptr) driver_->on_durable(durable_);
 }
@@ -251,6 +254,7 @@ void Log::on_durable(LogPosition position, std::uint64_t cuts) {
 // --- applying ----------------------------------------------------------------------------------
 
 void Log::commit_to(LogPosition position) {
+  assert(position <= end_);
   committed_ = std::max(committed_, position);
   apply_committed();
 }
@@ -281,6 +285,9 @@ void Log::count_commits() {
 }
 
 void Log::apply_one(const protocol::RecordView& record) {
+  // In order, once, and only what is committed and cannot be lost with the process.
+  assert(record.position >= applied_);
+  assert(record.position < committed_ && record.position < written_);
   if (const auto applied = listener_->apply(record); !applied) {
     die(fmt::format("applying the record at {} failed", record.position.v), applied.error());
   }
@@ -511,6 +518,7 @@ Checkpoint Log::make_checkpoint(LogPosition queues_applied, LogPosition index_ap
   c.clean = clean;
   c.async_flush = flush_mode_ == FlushMode::kAsync;
   c.committed = std::min(applied_, durable_);
+  assert(!clean || durable_ == written_);
   c.last_store_time_ms = last_store_time_ms_;
   c.cuts = checkpoint_->cuts();
   return c;

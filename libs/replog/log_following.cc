@@ -2,6 +2,7 @@
 // The part of Log that a follower uses, and what a driver needs to send the log to others.
 #include <fmt/core.h>
 
+#include <cassert>
 #include <cstring>
 
 #include "base/bytes.h"
@@ -27,6 +28,7 @@ Result<void> Log::make_room(LogPosition end) {
 }
 
 void Log::accept(LogPosition from, LogPosition to, const LogRange& range) {
+  assert(!leading_ && from == end_ && to >= from);
   for (const LogRange::Run& run : range.runs) {
     const LogPosition run_end = run.position + static_cast<std::int64_t>(run.bytes.size());
     if (run_end <= from || run.bytes.empty()) continue;
@@ -48,6 +50,7 @@ void Log::accept(LogPosition from, LogPosition to, const LogRange& range) {
 }
 
 Result<void> Log::cut(LogPosition position) {
+  assert(position >= committed_ && position <= end_);
   kLog.info("cutting the log from={} to={}", end_.v, position.v);
   ++cuts_;
   mark_.set(std::min(written_, position));

@@ -73,10 +73,10 @@ LogReader::Block* LogReader::insert(Block block) {
   return &lru_.front();
 }
 
-Result<LogReader::Block*> LogReader::load(const BlockPlace& place, std::size_t valid,
-                                          Status* status) {
+Result<LogReader::Block*> LogReader::load(const BlockPlace& place, std::size_t needed,
+                                          std::size_t valid, Status* status) {
   Block* block = cached(place.number);
-  if (block != nullptr && block->valid >= valid) return block;
+  if (block != nullptr && block->valid >= needed) return block;
   Block fresh = new_block(place);
   const auto n = files_.try_read(place.start, {fresh.data.get(), valid});
   if (!n) return std::unexpected(n.error());
@@ -102,10 +102,11 @@ Result<std::string_view> LogReader::read(LogPosition position, std::size_t size,
   while (size > 0) {
     const BlockPlace place = place_of(position);
     const auto valid = static_cast<std::size_t>(std::min(place.end, written) - place.start);
-    auto block = load(place, valid, status);
+    const auto skip = static_cast<std::size_t>(position - place.start);
+    // Not all that is valid: the newest block may grow faster than it can be fetched.
+    auto block = load(place, std::min(valid, skip + size), valid, status);
     if (!block) return std::unexpected(block.error());
     if (*status == Status::kWouldBlock) return std::string_view{};
-    const auto skip = static_cast<std::size_t>(position - place.start);
     if ((*block)->valid <= skip) {
       return make_error(ErrorCode::kCorrupt,
                         fmt::format("the log ends before position {}", position.v));

@@ -74,7 +74,8 @@ class LogReader {
   Block* cached(std::int64_t number);
   Block* insert(Block block);
   Block new_block(const BlockPlace& place);
-  Result<Block*> load(const BlockPlace& place, std::size_t valid, Status* status);
+  Result<Block*> load(const BlockPlace& place, std::size_t needed, std::size_t valid,
+                      Status* status);
   void start_fetches();
   void start(Fetch fetch);
   void take_fetched(std::vector<ColdRead> reads);

@@ -2,6 +2,7 @@
 #include "state/offset_table.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace gantry::state {
@@ -49,6 +50,7 @@ void OffsetTable::commit(std::string_view group, std::string_view topic, std::in
 void OffsetTable::reset(std::string_view group, std::string_view topic, std::int32_t queue_id,
                         QueueOffset offset, bool pending) {
   Entry& entry = tree_.at(group, topic, queue_id);
+  assert(!entry.pending_reset || pending_resets_ > 0);
   if (entry.pending_reset) --pending_resets_;
   if (pending) ++pending_resets_;
   entry = Entry{offset, pending};

@@ -69,6 +69,7 @@ std::optional<QueueOffset> PopTable::apply(const PopStep& step,
     window = &tree_.at(group, topic, queue_id);
     window->next_ = committed.value_or(take->to);
   }
+  assert(leases_ >= window->leases_.size());
   leases_ -= window->leases_.size();
   if (take != nullptr) {
     window->take(*take, !committed || take->from == window->next_);

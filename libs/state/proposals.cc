@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <utility>
 
@@ -46,7 +47,9 @@ void remove(Overlay<Config>& overlay, const std::vector<std::string>& names, std
     const auto it = overlay.by_name.find(name);
     if (it == overlay.by_name.end()) continue;
     for (const Pending<Config>& pending : it->second) {
-      if (pending.id == id && pending.config) overlay.bytes -= footprint(*pending.config);
+      if (pending.id != id || !pending.config) continue;
+      assert(overlay.bytes >= footprint(*pending.config));
+      overlay.bytes -= footprint(*pending.config);
     }
     std::erase_if(it->second, [id](const Pending<Config>& pending) { return pending.id == id; });
     if (it->second.empty()) overlay.by_name.erase(it);
@@ -117,6 +120,7 @@ Proposals::Proposals(StateMachine& machine, replog::CommandLog& log, OffsetManag
 Proposals::~Proposals() = default;
 
 void Proposals::begin_term(Term term) {
+  assert(term >= term_);
   overlays_ = std::make_shared<Overlays>();
   term_ = term;
   leading_ = true;

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cassert>
 #include <limits>
 #include <utility>
 
@@ -55,6 +56,7 @@ Result<void> StateMachine::apply(LogPosition record_end, std::string_view comman
     error.message = fmt::format("command record ending at {}: {}", record_end.v, error.message);
     return std::unexpected(std::move(error));
   }
+  assert(feature_level_ <= supported_level_);
   applied_ = record_end;
   return {};
 }
@@ -356,6 +358,7 @@ Result<void> StateMachine::apply_pop(const proto::Command& command) {
     if (!begin) continue;
     offsets_.consume_reset(group, topic, queue_id);
     offsets_.commit(group, topic, queue_id, *begin);
+    assert(offsets_.committed(group, topic, queue_id) == begin);  // or the window would be void
   }
   bump(offsets_.mutable_version(), command);
   return {};
@@ -524,6 +527,7 @@ StateMachine::StepResult StateMachine::apply_delay_step(LogPosition record_end, 
                                                         QueueOffset next) {
   if (record_end <= applied_) return StepResult::kAlreadyApplied;
   applied_ = record_end;
+  assert(level >= 1 && next > QueueOffset(0));
   if (!delays_.advance(level, next)) return StepResult::kDuplicate;
   ++delays_.mutable_version().counter;
   return StepResult::kApplied;

@@ -2,6 +2,7 @@
 #include "state/user_table.h"
 
 #include <algorithm>
+#include <cassert>
 #include <span>
 #include <utility>
 
@@ -83,6 +84,7 @@ std::size_t UserTable::growth_by(const RulesChange& change) const {
 void UserTable::erase(std::string_view name) {
   const auto found = users_.find(name);
   if (found == users_.end()) return;
+  assert(bytes_ >= footprint(found->second));
   bytes_ -= footprint(found->second);
   users_.erase(found);
   ++version_;

@@ -74,6 +74,7 @@ class Node final : private storage::CommitObserver,
   void start();
   void kill();  // the page cache stays
   void cut_power();
+  void lose_page_cache();  // the volume is attached again, and the boot id stays
   void pause(std::int64_t for_us) { process_->loop.pause(for_us); }
   void remove_queues();  // and the checkpoint: they are rebuilt from the log
   void wipe();           // another, empty disk; the next start makes another member of it

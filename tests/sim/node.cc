@@ -128,6 +128,13 @@ void Node::cut_power() {
   dead_.clear();
 }
 
+void Node::lose_page_cache() {
+  drop();
+  disk_ = disk_->after_losing_the_page_cache(
+      static_cast<std::uint32_t>(cluster_.world.random(1LL << 32)));
+  dead_.clear();
+}
+
 void Node::remove_queues() {
   if (fail_syncs_) return;  // on such a disk nobody can repair anything
   for (const char* derived : {"/store/consumequeue", "/store/raft/checkpoint"}) {

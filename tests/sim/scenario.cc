@@ -245,6 +245,12 @@ class Scenario {
     return cluster_.options.sync_flush ? !cluster_.voter_lost() : cluster_.voters_whole(&node);
   }
 
+  void lose_unsynced(Node& node) {
+    if (generation_ < Generation::kLostCaches || cluster_.world.one_in(2)) return node.cut_power();
+    count("page cache lost in the same boot");
+    node.lose_page_cache();
+  }
+
   void power_cut() {
     if (cluster_.options.sync_flush && cluster_.world.one_in(6)) {
       if (cluster_.voter_lost()) return;
@@ -258,7 +264,7 @@ class Scenario {
     Node& node = any();
     if (!node.up() || !may_lose_memory(node)) return;
     count("power cut");
-    node.cut_power();
+    lose_unsynced(node);
     restart_later(node);
   }
 
@@ -282,7 +288,7 @@ class Scenario {
         case 1:
           if (!may_lose_memory(node)) return;
           count("power cut of a new leader");
-          node.cut_power();
+          lose_unsynced(node);
           return restart_later(node);
         case 2:
           count("pause of a new leader");
@@ -310,7 +316,7 @@ class Scenario {
       }
       if (may_lose_memory(node)) {
         count("power cut of a leader with a lagging disk");
-        node.cut_power();
+        lose_unsynced(node);
       } else {
         node.kill();
       }
@@ -374,7 +380,8 @@ class Scenario {
     Node& node = any();
     if (!node.up()) return;
     count("pause");
-    node.pause(random(4000) * kMs);
+    const bool is_long = generation_ >= Generation::kLostCaches && cluster_.world.one_in(4);
+    node.pause(random(is_long ? 12'000 : 4000) * kMs);
   }
 
   void slow_disk() {

@@ -38,9 +38,10 @@ enum class Generation : std::uint8_t {
   kTimers = 11,          // some messages have a delivery time of their own
   kPops = 12,            // some consumers take messages by POP
   kLites = 13,           // some messages are in lite topics
+  kLostCaches = 14,      // volumes lose their page cache while the machine runs on
   kPods = 100,           // a scenario of its own: sidecars let the members follow their pods
 };
-constexpr Generation kNewestGeneration = Generation::kLites;
+constexpr Generation kNewestGeneration = Generation::kLostCaches;
 
 RunResult run_seed(std::uint64_t seed, Generation generation);
 RunResult run_pod_churn(std::uint64_t seed);
