@@ -424,8 +424,8 @@ def much(context):
             assert status(producer.command()) == expected, name
         assert client.connection.settings[http2.STREAMS_MAX] == 4096
         client.headers |= {f"x-{number}": "" for number in range(128)}
-        with contextlib.suppress(EOFError, ConnectionError):
-            assert not client.route(TOPIC), "a call with too many headers was served"
+        refused = client.begin("QueryRoute", topic={"name": TOPIC}, endpoints=client.endpoints)
+        assert not client.answers("QueryRoute", refused), "a call with too many headers was served"
     assert_within_memory(broker)
 
 

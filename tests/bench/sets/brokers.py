@@ -17,6 +17,10 @@ def client_port(number):
     return 21011 + 20 * number
 
 
+def grpc_port(number):
+    return client_port(number) + 3
+
+
 class BrokerSet:
     """Members are numbered from 0. Subclasses say how a NameServer and a member are started."""
 
@@ -129,7 +133,7 @@ class GantrySet(BrokerSet):
             "brokerName=broker-a", "brokerIP1=127.0.0.1", f"namesrvAddr={NAMESRV}", f"httpPort={client_port(number) + 2}",
             f"listenPort={client_port(number)}", f"raftListenPort={client_port(number) + 1}",
             f"raftInitialMembers={listed}", f"storePathRootDir={self.work}/store-{number}",
-            f"flushDiskType={self.flush}")]
+            f"flushDiskType={self.flush}", f"grpcServerPort={grpc_port(number)}")]
 
 
 class DLedgerSet(BrokerSet):

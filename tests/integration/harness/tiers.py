@@ -28,13 +28,16 @@ TIMED = (
     "group.clients-of-the-leaders-address-dial-again", "members.two-in-maintenance",
     "sidecar.the-label-follows-the-leader", "sidecar.drain-never-holds-up-a-pod",
 )
-# These choose a fresh seed, or install further programs: Chromium, shells, SeaweedFS, nghttpx, an earlier Gantry.
+# These choose a fresh seed, or install further programs: Chromium, shells, SeaweedFS, nghttpx, mkfs, an earlier Gantry.
 OTHER_LONG = (
     "faults.one-after-the-other", "console.a-walk-through-the-demo", "console.finds-and-decodes-messages",
     "console.shared-with-a-token", "console.users-have-their-own-rights", "examples.completion", "backup.in-a-bucket",
     "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls", "upgrade.*",
+    "platform.starts-serves-and-frees-space-on-full-[xb]*",
 )
-PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG)
+# These wait for minutes.
+SLOW = ("leases.of-a-response-that-may-have-missed-its-deadline",)
+PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG, *SLOW)
 
 
 def matches(name, patterns):

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <thread>
 
 #include "tests/support/fake_kube_api.h"
 #include "tests/support/fake_kube_objects.h"
@@ -69,6 +70,22 @@ TEST_F(ObjectCopyTest, ListsAgainWhenItsPlaceIsForgotten) {
   objects.put("things", thing("b"));
   objects.end_watches();
   ASSERT_TRUE(wait_until([](const CopyView& view) { return view.objects.size() == 2; }));
+}
+
+TEST_F(ObjectCopyTest, PausesBetweenWatchesThatEndAtOnce) {
+  std::atomic<int> watches = 0;
+  api.answer([&](const httplib::Request& request, httplib::Response& response) {
+    if (request.has_param("watch")) return void(++watches);
+    objects.serve(request, response);
+  });
+  {
+    ObjectCopy patient(ApiClient(api.account(), {.retry = {.attempts_max = 1}}), kThings, "shop",
+                       [] {}, {.pauses = {.first_delay = 1h, .delay_max = 1h}});
+    patient.start();
+    for (int i = 0; i < 1000 && watches < 2; ++i) std::this_thread::sleep_for(10ms);
+    std::this_thread::sleep_for(200ms);  // time for a third one
+  }
+  EXPECT_EQ(watches, 2) << "only the first one is repeated at once";
 }
 
 TEST_F(ObjectCopyTest, WaitsForAKindThatIsNotInstalledYet) {

@@ -41,6 +41,26 @@ TEST_F(CgroupTest, Version2Limits) {
   EXPECT_EQ(limits(), (ProcessLimits{.cpus = 4, .memory_bytes = 2 * kGiB}));
 }
 
+TEST_F(CgroupTest, TheLowestLimitOfTheOwnCgroupAndItsAncestorsCounts) {
+  put("system.slice/cpu.max", "300000 100000");
+  put("system.slice/memory.max", std::to_string(4 * kGiB));
+  put("system.slice/gantry.service/cpu.max", "max 100000");
+  put("system.slice/gantry.service/memory.max", std::to_string(kGiB));
+  put("system.slice/other.service/memory.max", "4096");
+  EXPECT_EQ(within_cgroup(kMachine, root_.string(), "0::/system.slice/gantry.service\n"),
+            (ProcessLimits{.cpus = 3, .memory_bytes = kGiB}));
+  EXPECT_EQ(within_cgroup(kMachine, root_.string(), "0::/../system.slice\n"), kMachine);
+}
+
+TEST_F(CgroupTest, Version1HasAPathForEachController) {
+  put("cpu/a/cpu.cfs_quota_us", "200000");
+  put("cpu/a/cpu.cfs_period_us", "100000");
+  put("memory/b/c/memory.limit_in_bytes", std::to_string(kGiB));
+  EXPECT_EQ(within_cgroup(kMachine, root_.string(),
+                          "5:cpuset:/x\n4:cpu,cpuacct:/a\n3:memory:/b/c\n0::/y\n"),
+            (ProcessLimits{.cpus = 2, .memory_bytes = kGiB}));
+}
+
 TEST_F(CgroupTest, Version2WithoutLimits) {
   put("cpu.max", "max 100000");
   put("memory.max", "max");

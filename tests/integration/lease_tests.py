@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The messages of a gRPC push consumer are renewed while that consumer is alive and has them."""
+import time
+
+from grpc_tests import GROUP, TOPIC, broker_set, one_broker
+from harness.runner import test
+from harness.wait import until
+from rpc import http2
+from rpc.client import SERVICE, Client, message, ok, protocol, time_of
+
+GOAWAY = 7
+SHORT = "defaultInvisibleTimeMills=3000"
+
+
+def push_consumer(address):
+    client = Client(address)
+    ok(client.introduce(TOPIC, GROUP, kind="PUSH_CONSUMER"))
+    return client
+
+
+def heartbeat(client):
+    ok(client.call("Heartbeat", group={"name": GROUP}, client_type="PUSH_CONSUMER"))
+
+
+def take_one(client):
+    client.send(TOPIC, b"held")
+    return client.take(TOPIC, GROUP, auto_renew=True)[0]
+
+
+def stays_hidden(other, meanwhile):
+    """For more than two invisible times."""
+    for _ in range(7):
+        meanwhile()
+        assert other.receive(TOPIC, GROUP, wait=1) == [], "another consumer has got the message"
+
+
+@test("leases.end-with-the-telemetry-stream-of-a-pooled-connection")
+def pooled(context):
+    broker = one_broker(context, SHORT)
+    client, other = push_consumer(broker.grpc), Client(broker.grpc)
+    take_one(client)
+    stays_hidden(other, lambda: heartbeat(client))
+    client.connection.cancel(client.telemetry)
+    assert other.take(TOPIC, GROUP)[0].body == b"held"
+
+
+@test("leases.outlive-the-connection-and-the-member-of-their-call")
+def spread(context):
+    _, leader, follower = broker_set(context, SHORT, "channelExpiredTimeout=4000")
+    client, other = push_consumer(leader.grpc), Client(leader.grpc)
+    per_call = Client(follower.grpc, client_id=client.id)
+    take_one(per_call)
+    per_call.close()
+    for _ in range(2):
+        stays_hidden(other, lambda: heartbeat(client))
+    client.close()
+    assert other.take(TOPIC, GROUP)[0].body == b"held"
+
+
+@test("leases.end-when-heartbeats-stop")
+def silent(context):
+    broker = one_broker(context, SHORT, "channelExpiredTimeout=2000")
+    client = push_consumer(broker.grpc)
+    take_one(client)
+    assert Client(broker.grpc).take(TOPIC, GROUP)[0].body == b"held"
+
+
+@test("leases.of-a-response-that-may-have-missed-its-deadline")
+def missed_deadline(context):
+    """One consumer is silent until its deadline has passed, as in a pause. The other is heard before."""
+    broker = one_broker(context)
+    paused, awake, other = push_consumer(broker.grpc), push_consumer(broker.grpc), Client(broker.grpc)
+    other.send(TOPIC, b"kept")
+    awake.take(TOPIC, GROUP, auto_renew=True)
+    time.sleep(1)
+    heartbeat(awake)
+    ok(other.call("SendMessage", messages=[message(TOPIC, b"dropped")]))
+    request = protocol().ReceiveMessageRequest(
+        group={"name": GROUP}, batch_size=1, auto_renew=True, long_polling_timeout=time_of(1),
+        message_queue={"topic": {"name": TOPIC}, "id": -1, "broker": {"name": "broker-a"}})
+    stream = paused.connection.open(SERVICE + "ReceiveMessage", {**paused.headers, "grpc-timeout": "2S"})
+    paused.connection.write(stream, http2.prefixed(request.SerializeToString()), last=True)
+    assert [one.body for one in paused.received(stream)] == [b"dropped"]
+    time.sleep(3)
+
+    def redelivered():
+        heartbeat(paused), heartbeat(awake)
+        return other.receive(TOPIC, GROUP)
+
+    assert [one.body for one in until("the redelivery", redelivered, 170)] == [b"dropped"]
+
+
+@test("grpc.oversized-headers-fail-only-their-call")
+def headers(context):
+    client = Client(one_broker(context).grpc)
+    waiting = client.begin_receive(TOPIC, GROUP, wait=20)
+    stream = client.connection.open(SERVICE + "Heartbeat", {**client.headers, "baggage": "x" * 9000, "more": "x" * 6000,
+                                                           **{f"x-{number}": "" for number in range(128)}})
+    assert list(client.connection.messages(stream)) == []
+    client.send(TOPIC, b"after")
+    assert [one.body for one in client.received(waiting)] == [b"after"]
+
+
+@test("grpc.a-stop-sends-goaway-and-ends-long-polls-without-an-error")
+def stop(context):
+    _, _, follower = broker_set(context)
+    client = Client(follower.grpc)
+    waiting = client.begin_receive(TOPIC, GROUP, wait=20)
+    ok(client.route(TOPIC))
+    follower.stop()
+    while client.connection.read_frame()[0] != GOAWAY:
+        assert waiting not in client.connection.ended
+    assert client.received(waiting) == []
+
+
+@test("grpc.long-polls-leave-a-leader-that-does-not-answer")
+def lost_host(context):
+    group, leader, follower = broker_set(context)
+    client = Client(follower.grpc)
+    client.send(TOPIC, b"first")
+    ok(client.ack(GROUP, *client.take(TOPIC, GROUP)))
+    waiting = client.begin_receive(TOPIC, GROUP, wait=20)
+    ok(client.route(TOPIC))
+    leader.pause()  # its connections stay open
+    rest = group.followers(leader)
+    successor = until("a new leader", lambda: next((m for m in rest if m.request("GET", "/v1/leadership")[1]["leading"]), None))
+    Client(successor.grpc).send(TOPIC, b"second")
+    assert [one.body for one in client.received(waiting)] == [b"second"]
