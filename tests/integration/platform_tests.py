@@ -13,7 +13,7 @@ from harness.runner import Skip, test
 from harness.shim import shimmed
 from harness.wait import until
 
-RECOVERS = "may have lost"
+RECOVERS = "may have forgotten"
 
 
 def with_load(broker, messages=100, size=300):
@@ -25,7 +25,7 @@ def with_load(broker, messages=100, size=300):
 
 def set_with_a_volume(context, disk):
     """The leader, the member whose store is on `disk`, and the third one."""
-    group = Group(context, "flushDiskType=ASYNC_FLUSH", "flushIntervalCommitLog=600000")
+    group = Group(context, "flushDiskType=ASYNC_FLUSH", "flushIntervalCommitLog=5000")
     victim = group.members[0]
     victim.store = disk.path / "store"
     group.start()

@@ -1,0 +1,128 @@
+{{/* Generated from values.yaml by tests/chart/run --write-schema. See _earlier_values.tpl. */}}
+{{- define "gantry.values.added" -}}
+{
+ "broker": {
+  "dropSets": [],
+  "memberSecret": {
+   "enabled": true,
+   "existingSecret": ""
+  }
+ },
+ "sidecar": {
+  "manageMembers": true,
+  "freeLostVolumes": false
+ },
+ "operator": {
+  "enabled": true,
+  "replicas": 1,
+  "image": {
+   "repository": "gantry/operator",
+   "tag": "",
+   "digest": ""
+  },
+  "config": {
+   "logFormat": "json"
+  },
+  "scaler": {
+   "tlsSecret": ""
+  },
+  "resources": {
+   "requests": {
+    "cpu": "10m",
+    "memory": "32Mi"
+   },
+   "limits": {
+    "memory": "128Mi"
+   }
+  },
+  "antiAffinity": "soft",
+  "affinity": {},
+  "topologySpreadConstraints": [],
+  "nodeSelector": {},
+  "tolerations": [],
+  "priorityClassName": "",
+  "podAnnotations": {},
+  "podLabels": {},
+  "extraEnv": []
+ },
+ "console": {
+  "enabled": true,
+  "image": {
+   "repository": "gantry/cli",
+   "tag": "",
+   "digest": ""
+  },
+  "hosts": [],
+  "existingSecret": "",
+  "tlsSecret": "",
+  "resources": {
+   "requests": {
+    "cpu": "5m",
+    "memory": "16Mi"
+   },
+   "limits": {
+    "memory": "512Mi"
+   }
+  }
+ },
+ "autoscaling": {},
+ "external": {
+  "enabled": false,
+  "type": "NodePort",
+  "address": "$HOST:$PORT",
+  "nodeAddress": "",
+  "nodePorts": [],
+  "checkNodePorts": true,
+  "loadBalancerClass": "",
+  "sourceRanges": [],
+  "annotations": {},
+  "namesrv": {
+   "nodePort": 0,
+   "annotations": {}
+  }
+ },
+ "security": {
+  "enabled": "auto",
+  "enforce": "auto",
+  "existingSecret": "",
+  "tls": {
+   "certificates": "generated",
+   "required": false,
+   "issuerRef": {},
+   "serverName": "",
+   "extraNames": []
+  }
+ },
+ "networkPolicy": {
+  "enabled": false,
+  "clients": [
+   {
+    "namespaceSelector": {}
+   }
+  ],
+  "prometheus": [],
+  "keda": [],
+  "console": [],
+  "egress": []
+ },
+ "monitoring": {
+  "serviceMonitor": {
+   "exporter": {
+    "enabled": false,
+    "env": ""
+   }
+  },
+  "prometheusRule": {
+   "enabled": false,
+   "labels": {},
+   "alertLabels": {},
+   "runbooks": "docs/operations/runbooks.md",
+   "memberLagBytes": 67108864,
+   "diskFullHours": 12,
+   "consumerLagMessages": 10000,
+   "ignoredGroups": "",
+   "restartsPerHour": 2
+  }
+ }
+}
+{{- end -}}
