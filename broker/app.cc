@@ -6,7 +6,6 @@
 #include <atomic>
 #include <functional>
 #include <future>
-#include <thread>
 
 #include "broker/access/access_control.h"
 #include "broker/access/first_user.h"
@@ -91,7 +90,7 @@ class Serving final : private storage::RoleObserver {
   std::chrono::milliseconds forward_time() const;
   // Closes the store, and forwards all requests.
   void only_forward();
-  grpc::Port& grpc() { return grpc_; }
+  void drain_grpc(std::function<void()> done) { grpc_.drain(std::move(done)); }
   // The clean end of a broker that has served.
   void stop();
 
@@ -448,7 +447,6 @@ class BrokerApp::Impl {
     return result;
   }
   void forward_for_clients(const Interrupted& interrupted);
-  void drain_grpc();
 
   config::BrokerConfig config_;
   const BrokerSurroundings surroundings_;
@@ -522,26 +520,13 @@ void BrokerApp::Impl::forward_for_clients(const Interrupted& interrupted) {
   }
 }
 
-// Clients repeat a call that began after GOAWAY by themselves, but not one that was cut off.
-void BrokerApp::Impl::drain_grpc() {
-  constexpr int kLooksMax = 100;
-  complete([this](const std::function<void()>& done) {
-    serving_->grpc().go_away();
-    done();
-  });
-  for (int i = 0; i < kLooksMax && ask([this] { return serving_->grpc().has_short_calls(); });
-       ++i) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
-}
-
 void BrokerApp::Impl::stop(const Interrupted& interrupted) {
   if (!serving_) return;
   phase_ = BrokerPhase::kStopping;
   complete([this](std::function<void()> done) { serving_->hand_over(std::move(done)); });
   complete([this](std::function<void()> done) { serving_->unregister(std::move(done)); });
   if (interrupted) forward_for_clients(interrupted);
-  drain_grpc();
+  complete([this](std::function<void()> done) { serving_->drain_grpc(std::move(done)); });
   complete([this](const std::function<void()>& done) {
     serving_->stop();
     serving_.reset();

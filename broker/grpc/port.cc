@@ -58,12 +58,16 @@ Result<void> Port::listen() {
   return {};
 }
 
-void Port::go_away() {
+void Port::drain(std::function<void()> done) {
   listener_->sockets.stop_accepting();
   listener_->server.go_away();
+  if (!service_->has_short_calls()) return done();
+  drain_timer_ = context_.loop.every(
+      std::chrono::milliseconds(10), [this, done = std::move(done), looks_left = 100]() mutable {
+        if (!done || (service_->has_short_calls() && --looks_left > 0)) return;
+        std::exchange(done, nullptr)();
+      });
 }
-
-bool Port::has_short_calls() const { return service_->has_short_calls(); }
 
 void Port::close() {
   service_->end_receives();

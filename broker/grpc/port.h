@@ -27,9 +27,9 @@ class Port {
   // Does nothing if the configuration has no port.
   Result<void> listen();
   std::uint16_t number() const { return number_; }  // 0: none
-  // Accepts no more connections, and tells clients to make their next calls elsewhere.
-  void go_away();
-  bool has_short_calls() const;
+  // Accepts no more connections, sends GOAWAY, and gives short calls a second to finish. Clients
+  // repeat a call that began after GOAWAY by themselves, but not one that was cut off.
+  void drain(std::function<void()> done);
   // Ends all calls and connections.
   void close();
 
@@ -48,6 +48,7 @@ class Port {
   const std::unique_ptr<Service> service_;
   std::unique_ptr<admin::AdminService> admin_;  // null: it is switched off
   std::optional<Listener> listener_, admin_listener_;
+  std::unique_ptr<runtime::Timer> drain_timer_;
   std::uint16_t number_ = 0;
   raft::MemberId leader_;
 };

@@ -80,14 +80,18 @@ void Server::say_ready(const std::string& address, std::uint16_t port) const {
 
 // With a handler, because the kernel drops a signal without one if this is process 1.
 void Server::end_after(std::chrono::seconds time) {
-  std::signal(SIGALRM, [](int) {
+  struct sigaction action{};
+  action.sa_flags = static_cast<int>(SA_RESETHAND | SA_NODEFER);
+  action.sa_handler = [](int) {
     constexpr std::string_view kLastWords = "the stop takes too long, so the process exits\n";
     // The log may be a full pipe.
     pollfd output{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
     if (::poll(&output, 1, 0) == 1)
       std::ignore = ::write(STDERR_FILENO, kLastWords.data(), kLastWords.size());
+    ::raise(SIGALRM);
     ::_exit(128 + SIGALRM);
-  });
+  };
+  ::sigaction(SIGALRM, &action, nullptr);
   ::alarm(static_cast<unsigned>(time.count()));
 }
 

@@ -110,7 +110,8 @@ class Server {
   static void tell(const config::Reread& reread);
   static void tell_not_read(const std::string& why);
   void say_ready(const std::string& address, std::uint16_t port) const;
-  // The process exits with status 142 then, whatever its threads do. 0 takes that back.
+  // The process ends by SIGALRM then, or as process 1 with status 142, whatever its threads do. 0
+  // takes that back.
   static void end_after(std::chrono::seconds time);
   static Asked next_signal(const sigset_t& signals);
 

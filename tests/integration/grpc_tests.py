@@ -159,6 +159,7 @@ def sets(context):
 def renewal(context):
     group, leader, follower = broker_set(context, "defaultInvisibleTimeMills=4000")
     slow, other = Client(follower.grpc), Client(leader.grpc)
+    ok(slow.introduce(TOPIC, GROUP, kind="PUSH_CONSUMER"))
     for body in (b"acknowledged", b"dead", b"left"):
         slow.send(TOPIC, body)
     acknowledged, dead, _ = slow.take(TOPIC, GROUP, 3, auto_renew=True)

@@ -17,8 +17,15 @@ def slowed_down(member):
     over = threading.Event()
     began = time.monotonic()
 
+    def cpu_seconds():
+        return time.clock_gettime((~member.pid() << 3) | 2)  # as clock_getcpuclockid() makes it
+
     def pulses():
-        while not over.wait(0.01 if time.monotonic() - began < 3 else 0.1):
+        while not over.is_set():
+            # By its CPU time: on a busy machine, it might not run at all in a short span of wall time.
+            enough = cpu_seconds() + (0.005 if time.monotonic() - began < 3 else 0.1)
+            while cpu_seconds() < enough and not over.wait(0.002):
+                pass
             member.pause()
             over.wait(0.2)
             member.resume()

@@ -39,6 +39,10 @@ def pooled(context):
     broker = one_broker(context, SHORT)
     client, other = push_consumer(broker.grpc), Client(broker.grpc)
     take_one(client)
+    client.connection.cancel(client.telemetry)  # as a proxy does with an idle stream
+    stays_hidden(other, lambda: heartbeat(client))
+    client.telemetry = None
+    ok(client.introduce(TOPIC, GROUP, kind="PUSH_CONSUMER"))
     stays_hidden(other, lambda: heartbeat(client))
     client.connection.cancel(client.telemetry)
     assert other.take(TOPIC, GROUP)[0].body == b"held"

@@ -65,8 +65,8 @@ def measure(event):
                 each.process.wait()
     gaps = {side: (each.longest_gap("sent", began, end), each.longest_gap("got", began, end),
                    sum(began < t < end for t in each.times["failed"])) for side, each in zip(SIDES, clients, strict=True)}
-    print(f"  {event}: " + "; ".join(f"{side} {p:.2f} / {c:.2f} s, {failed} sends failed" for side, (p, c, failed) in gaps.items()),
-          flush=True)
+    for side, (sending, receiving, failed) in gaps.items():
+        print(f"  {event}, {side}: {sending:.2f} / {receiving:.2f} s, {failed} sends failed", flush=True)
     return gaps
 
 
