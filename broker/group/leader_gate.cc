@@ -32,6 +32,26 @@ std::int64_t hops_of(const protocol::Command& request) {
   return hops;
 }
 
+// Requests that any member can serve, and that mean the same at each. Those about one member, such
+// as its configuration, must not reach another one.
+bool is_read_of_the_set(protocol::RequestCode code) {
+  using enum protocol::RequestCode;
+  constexpr std::array kCodes = {kPullMessage,
+                                 kLitePullMessage,
+                                 kGetMaxOffset,
+                                 kGetMinOffset,
+                                 kSearchOffsetByTimestamp,
+                                 kGetEarliestMsgStoreTime,
+                                 kGetConsumerListByGroup,
+                                 kCheckClientConfig,
+                                 kQueryAssignment,
+                                 kQueryMessage,
+                                 kViewMessageById,
+                                 kGetTopicConfig,
+                                 kGetTopicStatsInfo};
+  return std::ranges::find(kCodes, code) != kCodes.end();
+}
+
 // For how long the leader may hold a long poll.
 std::chrono::milliseconds poll_time_of(const protocol::Command& request) {
   constexpr std::int64_t kPollMaxMs = 60'000;
@@ -122,7 +142,11 @@ bool LeaderGate::admit(const Row& row, Exchange& exchange) {
   if (context_.storage.accepting() || is_served_here(row)) return true;
   const std::string leader = leader_address_();
   const bool asks = row.traits.decides == Decides::kLeaderIfThereIsOne;
-  if (!asks && row.traits.decides != Decides::kAnyMember && is_after_stall()) {
+  const bool is_for_any = row.traits.decides == Decides::kAnyMember;
+  if (is_for_any && !is_read_of_the_set(row.code)) {
+    exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                   "service not available now: this broker is stopping");
+  } else if (!asks && !is_for_any && is_after_stall()) {
     refuse_after_stall(exchange.late());
   } else if (may_wait()) {
     wait(row, exchange);

@@ -49,7 +49,7 @@ class LeaderGate {
   bool admit(const Row& row, Exchange& exchange);
   // The role, the leader or the readiness to take appends is another one.
   void on_group_changed();
-  // The store is closed: from now on the leader also serves the requests that any member could.
+  // The store is closed: from now on the leader also serves pulls and other reads.
   void forward_everything() { forwards_everything_ = true; }
   bool is_after_stall() const { return stalls_.is_after_stall(); }
   void on_connection_closed(net::ConnectionId id) { passed_on_.forget(id); }

@@ -201,6 +201,7 @@ void Connection::read() {
     input = {server_.read_buffer_.data(), got};
   }
   silent_sweeps_ = 0;
+  has_read_ = true;
   const Time turn_end = server_.turn_time_.begin();
   do {
     const std::string_view slice = input.substr(0, kSliceBytes);
@@ -317,6 +318,7 @@ void Connection::close(std::string_view why) {
 }
 
 void Connection::go_away() {
+  if (!has_read_) return close("the server shuts down");  // it may be about to speak TLS
   if (!is_open() || std::exchange(has_said_go_away_, true)) return;
   nghttp2_submit_goaway(session_, NGHTTP2_FLAG_NONE,
                         nghttp2_session_get_last_proc_stream_id(session_), NGHTTP2_NO_ERROR,

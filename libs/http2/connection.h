@@ -64,7 +64,7 @@ class Connection final : private net::BufferHolder,
   Time moved_{};        // when a request or an answer has last made progress
   int silent_sweeps_ = 0;
   bool is_touched_ = false;
-  bool has_said_go_away_ = false;
+  bool has_read_ = false, has_said_go_away_ = false;
   bool waits_to_write_ = false;
 };
 

@@ -36,6 +36,8 @@ class File {
   // As read_at, but nullopt instead of waiting for the disk, or if the file system cannot tell.
   virtual Result<std::optional<std::size_t>> try_read_at(std::int64_t offset,
                                                          std::span<char> out) = 0;
+  // True: nothing but zeros follow `offset`, which is known without reading them.
+  virtual bool is_hole_from(std::int64_t /*offset*/) { return false; }
   // fdatasync. Of concurrent calls on one File only one hears of a failure: see reopen().
   virtual Result<void> sync() = 0;
   // The same file, wherever it was moved, through a handle that hears of failures by itself.

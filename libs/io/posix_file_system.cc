@@ -132,6 +132,10 @@ class PosixFile final : public File {
     return io_error("read", path_, errno);
   }
 
+  bool is_hole_from(std::int64_t offset) override {
+    return ::lseek(fd_, offset, SEEK_DATA) < 0 && errno == ENXIO;
+  }
+
   Result<void> sync() override {
     while (::fdatasync(fd_) != 0) {
       if (errno != EINTR) return io_error("fdatasync", path_, errno);

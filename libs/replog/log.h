@@ -126,8 +126,6 @@ class Log final : public CommandLog, private runtime::TurnHook {
   Result<void> open();
   bool created() const { return created_; }  // the store was empty of Gantry's files
   const std::optional<Checkpoint>& last_checkpoint() const { return checkpoint_->value(); }
-  // As far as is known before recover(), the page cache has survived the last stop.
-  bool cache_survived() const { return marked_end_.has_value() && !mark_is_ahead_; }
   // After the checkpoint of a clean stop.
   void remove_write_mark() { mark_.remove(fs_); }
   // Verifies [from, end of the log), cuts a torn tail, and replays to `listener` what is committed:

@@ -95,7 +95,8 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
     // Others can be asked: nothing behind a hole counts.
     if (!always_alone) stopped = behind_hole = true;
   };
-  options.writes_lost = !cache_survived() && !(same_boot_ && last_checkpoint()->clean);
+  const bool seems_whole = marked_end_ ? !mark_is_ahead_ : same_boot_ && last_checkpoint()->clean;
+  options.writes_lost = !seems_whole;
   LogPosition applied = options.from;
   auto scan =
       scan_log(*files_, options, epochs_, [&](const protocol::RecordView& record) -> Result<void> {

@@ -155,8 +155,9 @@ void remove_unknown_queues(Parts& parts) {
 Result<void> load_derived(Parts& parts, Found& found) {
   const replog::Log& log = *parts.log;
   const auto& checkpoint = log.last_checkpoint();
-  const bool writes_lost =
-      !log.cache_survived() && !(checkpoint && checkpoint->clean) && !found.queues_whole;
+  // Also if the log is whole: the queues are synced less often, and a volume can lose its page
+  // cache.
+  const bool writes_lost = !(checkpoint && checkpoint->clean) && !found.queues_whole;
   GANTRY_TRY(parts.queues.load(log.begin(), found.queues_end, writes_lost));
   GANTRY_TRY(parts.timers.load(log.begin(), found.queues_end, writes_lost));
   if (writes_lost || found.queues_end < parts.state.applied()) remove_outdated_queues(parts);

@@ -168,6 +168,8 @@ Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool wr
     }
     if (first == std::string_view::npos && !writes_lost) return {};
     at += static_cast<std::int64_t>(want);
+    // Its last byte is still read, to see whether it has its size.
+    if (at < file_bytes_ && file.is_hole_from(at)) at = file_bytes_ - 1;
   }
   return {};
 }

@@ -74,6 +74,7 @@ def until_clients_leave(context):
     assert [record["body"] for record in remoting.decode_records(connection.answer_to(long_poll).body)] == [b"after"]
     assert Client(leader.grpc).send(TOPIC, b"over gRPC")
     assert connection.call(30, {"topic": TOPIC, "queueId": "0"}).ext["offset"] == "3"
+    assert connection.call(25, {}, b"traceOn=false").code == UNAVAILABLE, "another member was configured"
     connection.close()
     assert leader.process.wait(30) == 0
     assert files == {path: path.stat().st_mtime_ns for path in leader.store.rglob("*")}, "the closed store was written"
