@@ -43,4 +43,4 @@ def completed():
 @test("earlier.shards-of-a-nameserver")
 def shards():
     config = render(helm.CHART, "--set", "namesrv.config.shards=1")["ConfigMap", "mq-gantry-namesrv"]
-    expect(yaml.safe_load(config["data"]["namesrv.yaml"])["shards"] == 1, config["data"])
+    expect(yaml.safe_load(config["data"]["namesrv.yaml"])["shards"] == "1", config["data"])

@@ -76,6 +76,6 @@ def table(rounds):
              "| the leader gets | remoting | gRPC |", "|---|---:|---:|"]
     for event in EVENTS:
         runs = [measure(event) for _ in range(rounds)]
-        cells = [" / ".join(f"{max(run[side][i] for run in runs):.1f}" for i in (0, 1)) + " s" for side in SIDES]
+        cells = [" / ".join(f"{max(run[side][i] for run in runs):.2f}" for i in (0, 1)) + " s" for side in SIDES]
         lines.append(f"| {event} | {' | '.join(cells)} |")
     return "\n".join(lines) + "\n"

@@ -81,7 +81,7 @@ def standing_still(*programs, pod=None):
     try:
         yield
     finally:
-        run("kill", "-CONT", *found)
+        run("kill", "-CONT", *found, check=False)  # the kubelet may have killed them
 
 
 def restart_api_server_without_history():
