@@ -12,22 +12,22 @@ from harness.runner import test
 
 
 @contextlib.contextmanager
-def slowed_down(member):
-    """It runs a small part of the time only, and hardly at all for longer than the command waits without progress."""
+def slowed_down(member, leader):
+    """For longer than the command waits without progress, it is paused whenever something has arrived. It runs until then,
+    however long that takes: after a pause it first has to read what the leader has repeated meanwhile."""
     over = threading.Event()
     began = time.monotonic()
 
-    def cpu_seconds():
-        return time.clock_gettime((~member.pid() << 3) | 2)  # as clock_getcpuclockid() makes it
+    def written():
+        return [(each.get("progress") or {}).get("written") for each in leader.request("GET", "/v1/members")[1]["members"]]
 
     def pulses():
-        while not over.is_set():
-            # By its CPU time: on a busy machine, it might not run at all in a short span of wall time.
-            enough = cpu_seconds() + (0.005 if time.monotonic() - began < 3 else 0.1)
-            while cpu_seconds() < enough and not over.wait(0.002):
+        while not over.is_set() and time.monotonic() - began < 3:
+            before = written()
+            while written() == before and not over.wait(0.001):
                 pass
             member.pause()
-            over.wait(0.2)
+            over.wait(0.4)
             member.resume()
     thread = threading.Thread(target=pulses)
     thread.start()
@@ -61,7 +61,7 @@ def join_waits(context):
     def role():
         return [m["voter"] for m in group.leader().request("GET", "/v1/members")[1]["members"]]
 
-    with slowed_down(new):
+    with slowed_down(new, first):
         assert join("--learner").returncode == 0 and role() == [True, False]
     new.pause()
     group.until("the leader to miss the learner",
@@ -70,7 +70,7 @@ def join_waits(context):
     assert done.returncode == 4 and "nothing has arrived at the new member for 2 s" in done.stderr, done
     assert "missing" in done.stderr and "does not answer the leader" in done.stderr, done
     new.resume()
-    with slowed_down(new):
+    with slowed_down(new, first):
         done = join()
     assert done.returncode == 0 and done.stdout.rstrip().endswith("a voter") and role() == [True, True], done
     group.converge()
