@@ -38,7 +38,8 @@ def reuse_values():
     kubectl("create", "namespace", name)
     try:
         with tempfile.TemporaryDirectory() as folder:
-            chart = subprocess.run(["git", "-C", ROOT, "archive", FIRST_RELEASE, "charts/gantry"], capture_output=True, check=True)
+            chart = subprocess.run(["git", "-C", ROOT, "archive", FIRST_RELEASE, "charts/gantry"],
+                                   capture_output=True, check=True)
             subprocess.run(["tar", "-xC", folder], input=chart.stdout, check=True)
             run("helm", "--namespace", name, "install", "old", Path(folder) / "charts/gantry", "--wait", "--set",
                 f"image.tag={release.tag()},namesrv.replicas=1,namesrv.config.shards=1,broker.resources.requests.cpu=20m")
