@@ -51,6 +51,12 @@ class LogLookup {
   std::set<replog::Log::Missing> missing_;
 };
 
+// Whether a record that could not be read may be readable later: it is neither corrupt nor gone.
+inline bool is_transient_failure(const Result<std::string>& record) {
+  return !record &&
+         (record.error().code == ErrorCode::kBusy || record.error().code == ErrorCode::kIo);
+}
+
 // Runs `pass` now, and again after each fetch, until it finds complete() to be true. Passes are
 // dropped when the log closes.
 void look_up(replog::Log& log, std::move_only_function<void(LogLookup&)> pass);

@@ -40,6 +40,7 @@ struct HeldPull {
   std::int64_t deadline_ms = 0;  // by the monotonic clock
   std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
   bool was_held = false;
+  std::uint8_t futile_fetches = 0;         // in a row, without getting past `read_from`
   QueueOffset read_from = request.offset;  // what lies between them is not wanted
   room::Pool::Claim stall{};               // while it waits for the disk or for room
 

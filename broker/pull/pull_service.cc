@@ -20,6 +20,7 @@ constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 constexpr std::int64_t kBacklogMessages = 256;  // in one queue
+constexpr int kFutileFetchesMax = 30;           // three seconds on a disk that fails
 
 ResponseCode response_code(PullStatus status, QueueOffset requested) {
   switch (status) {
@@ -141,9 +142,14 @@ void PullService::execute(HeldPull pull, Pass pass) {
                           request.max_bytes, pull.filter, budget);
   }
   if (result.missing) {
+    if (result.next_begin > pull.read_from) pull.futile_fetches = 0;
+    if (++pull.futile_fetches > kFutileFetchesMax) {
+      return pull.done({.code = ResponseCode::kSystemBusy});
+    }
     pull.read_from = result.next_begin;
     return fetch(std::move(pull), *result.missing);
   }
+  pull.futile_fetches = 0;
   // Nothing was wanted up to the end: the next pull begins there.
   if (result.status == PullStatus::kOffsetOverflowOne && pull.read_from > request.offset) {
     result.status = PullStatus::kNoMatchedMessage;

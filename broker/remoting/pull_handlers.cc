@@ -71,7 +71,8 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
     }
     if (answer.code == ResponseCode::kSystemBusy) {
       return late.reply(answer.code, Cause::kBusy,
-                        "too many pulls wait for the disk, or for clients to read their answers");
+                        "too many pulls wait for the disk or for clients to read their responses, "
+                        "or the disk is failing");
     }
     write_pull(late, answer);
   };

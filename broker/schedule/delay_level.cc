@@ -51,7 +51,8 @@ store::ConsumeQueue* DelayLevel::queue() const {
 
 Scheduler::Source::Next DelayLevel::begin() {
   next_ = context_.storage.state().delays().next(level_);
-  fetching_ = has_skipped_ = is_correcting_ = false;
+  fetching_ = has_skipped_ = false;
+  correction_ = Correction::kNone;
   if (!context_.storage.is_importing()) correct_offset_beyond_end();
   return kAtOnce;
 }
@@ -73,13 +74,18 @@ void DelayLevel::correct_offset_beyond_end() {
       "the offset of delay level {} is beyond the end of its queue, and is corrected from {} to {}",
       level_, next_.v, corrected.v);
   next_ = corrected;
-  is_correcting_ = true;
+  propose_correction();
+}
+
+void DelayLevel::propose_correction() {
+  correction_ = Correction::kProposed;
   context_.storage.proposals().set_delay_offset(
       {level_, next_}, guard([this](const Result<void>& done) {
-        is_correcting_ = false;
-        if (!done)
-          kLog.error("correcting the offset of delay level {} failed: {}", level_,
-                     done.error().message);
+        correction_ = done ? Correction::kNone : Correction::kNeeded;
+        if (done) return;
+        static RateLimit limit(10000);
+        kLog.warn(limit, "correcting the offset of delay level {} failed, and is retried: {}",
+                  level_, done.error().message);
       }));
 }
 
@@ -107,7 +113,8 @@ milliseconds DelayLevel::due_in(const Stored& message) const {
 }
 
 Scheduler::Source::Next DelayLevel::run() {
-  if (context_.storage.is_importing() || is_correcting_) return kRetryAfter;
+  if (correction_ == Correction::kNeeded) propose_correction();
+  if (context_.storage.is_importing() || correction_ != Correction::kNone) return kRetryAfter;
   next_ = std::max(next_, context_.storage.state().delays().next(level_));  // an import ends
   std::optional<Wait> wait;
   for (int i = 0; i < kDeliveriesPerRun && !wait; ++i) wait = deliver_head();
@@ -208,7 +215,8 @@ void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> don
   look_up(context_.storage.log(), [this, limit, done = std::move(done)](LogLookup& lookup) mutable {
     storage::Storage& storage = context_.storage;
     store::ConsumeQueue* const waiting = queue();
-    if (!active() || waiting == nullptr || storage.is_importing() || is_correcting_ ||
+    if (!active() || waiting == nullptr || storage.is_importing() ||
+        correction_ != Correction::kNone ||
         storage.proposals().feature_level() < state::kTimersLevel) {
       return done();
     }
@@ -220,8 +228,9 @@ void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> don
          ++at) {
       const auto entry = waiting->at(at);
       if (!entry || entry->position >= limit) break;
-      records.emplace_back(*entry,
-                           entry->blank() ? "" : lookup.record(entry->position).value_or(""));
+      auto record = entry->blank() ? Result<std::string>() : lookup.record(entry->position);
+      if (lookup.complete() && is_transient_failure(record)) break;  // its file stays
+      records.emplace_back(*entry, std::move(record).value_or(""));
       bytes += entry->blank() ? 0 : static_cast<std::size_t>(entry->size);
     }
     if (!lookup.complete()) return;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Delivers the messages of one delay level when they are due, in the order of its queue: a message
 // goes to its real topic in a record that names the level and offset it came from, so that applying
-// it advances the level (one record, one step). Leader only, log shard only.
+// it advances the level (one record, one step). Before retention deletes a log file, the messages
+// that still wait in it become timers. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -51,14 +52,16 @@ class DelayLevel final : private Scheduler::Source {
   }
   void save_progress();
   void correct_offset_beyond_end();
+  void propose_correction();
   bool make_timer(const store::QueueEntry& entry, std::string_view bytes);
 
   BrokerContext& context_;
   const std::int32_t level_;
   QueueOffset next_;
   bool fetching_ = false;
-  bool is_correcting_ = false;  // the committed offset is still beyond the end
-  bool has_skipped_ = false;    // the log does not know `next_`
+  // Unless kNone, the committed offset is still beyond the end of the queue.
+  enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
+  bool has_skipped_ = false;  // the log does not know `next_`
   std::unique_ptr<runtime::Timer> relocate_timer_;
 };
 

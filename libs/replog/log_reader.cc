@@ -4,13 +4,15 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "log/log.h"
 
 namespace gantry::replog {
 namespace {
 constexpr Logger kLog("log_reader");
-}
+constexpr std::chrono::milliseconds kPauseAfterError{100};
+}  // namespace
 
 LogReader::LogReader(runtime::Loop& loop, const LogFiles& files, std::size_t cache_bytes)
     : loop_(loop),
@@ -79,8 +81,8 @@ Result<LogReader::Block*> LogReader::load(const BlockPlace& place, std::size_t n
   if (block != nullptr && block->valid >= needed) return block;
   Block fresh = new_block(place);
   const auto n = files_.try_read(place.start, {fresh.data.get(), valid});
-  if (!n) return std::unexpected(n.error());
-  if (!*n) {
+  if (!n && n.error().code != ErrorCode::kIo) return std::unexpected(n.error());
+  if (!n || !*n) {
     spare_.push_back(std::move(fresh.data));
     *status = Status::kWouldBlock;
     return nullptr;
@@ -160,18 +162,33 @@ void LogReader::start(Fetch fetch) {
   cold_->post([this, owner = lifetime_.watch(), cuts = cuts_, reads = std::move(reads),
                retry = std::move(fetch.retry)]() mutable {
     if (stopping_) return;
+    bool failed = false;
     for (ColdRead& read : reads) {
       const auto n = read.file->read_at(read.offset, {read.block.data.get(), read.block.valid});
-      if (!n) kLog.error("reading the log failed: {}", n.error().message);
+      if (!n) {
+        static RateLimit limit(10000);
+        kLog.error(limit, "reading the log failed: {}", n.error().message);
+        failed = true;
+      }
       read.block.valid = n.value_or(0);
     }
-    loop_.post(
-        owner.guard([this, cuts, reads = std::move(reads), retry = std::move(retry)]() mutable {
+    loop_.post(owner.guard(
+        [this, cuts, failed, reads = std::move(reads), retry = std::move(retry)]() mutable {
           blocks_on_their_way_ -= reads.size();
           if (cuts == cuts_) take_fetched(std::move(reads));
           start_fetches();
+          if (failed) return retry_later(std::move(retry));
           retry();
         }));
+  });
+}
+
+// Callers fetch again at once, which would spin on a failing disk.
+void LogReader::retry_later(Retry retry) {
+  failed_.push_back(std::move(retry));
+  if (failed_.size() > 1) return;
+  retry_timer_ = loop_.after(kPauseAfterError, [this] {
+    for (Retry& each : std::exchange(failed_, {})) each();
   });
 }
 

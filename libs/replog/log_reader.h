@@ -36,8 +36,9 @@ class LogReader {
   // until the next call. kWouldBlock: call fetch() with the same range and try again later.
   Result<std::string_view> read(LogPosition position, std::size_t size, LogPosition written,
                                 Status* status);
-  // Brings the blocks of the range into the cache from another thread, then posts `retry` (also
-  // when reading failed: the next read() then reports the error). Not once the reader is gone.
+  // Brings the blocks of the range into the cache from another thread, then posts `retry` (not
+  // once the reader is gone). An I/O error may pass, so it is never reported as a corrupt record:
+  // `retry` comes after a pause, and read() returns kWouldBlock again.
   void fetch(LogPosition position, std::size_t size, LogPosition written, Retry retry);
   // Forgets blocks below a position (retention), or with bytes at and beyond it (a cut).
   void forget_below(LogPosition position);
@@ -79,6 +80,7 @@ class LogReader {
   void start_fetches();
   void start(Fetch fetch);
   void take_fetched(std::vector<ColdRead> reads);
+  void retry_later(Retry retry);
 
   runtime::Loop& loop_;
   const LogFiles& files_;
@@ -89,6 +91,8 @@ class LogReader {
   std::string joined_;         // for ranges over several blocks
   std::deque<Fetch> fetches_;  // that have not started
   std::size_t blocks_on_their_way_ = 0;
+  std::vector<Retry> failed_;
+  std::unique_ptr<runtime::Timer> retry_timer_;
 
   std::uint64_t cuts_ = 0;              // what was fetched before a cut is not taken
   std::atomic<bool> stopping_ = false;  // the cold reader ends what waits

@@ -106,6 +106,7 @@ class Node final : private storage::CommitObserver,
   void ended(const std::string& last_words);
   replog::StoreClock::Median median_wall() const;
   void drop();
+  void check_that_a_loss_was_noticed();
   void send(const raft::Member& to, const raft::Message& message,
             std::span<const io::Slice> bytes) override;
   std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
@@ -123,6 +124,7 @@ class Node final : private storage::CommitObserver,
   std::unique_ptr<Process> process_;
   std::vector<std::unique_ptr<Process>> dead_;  // destroyed outside of their own code
   bool serving_ = false, gone_ = false;
+  LogPosition written_before_loss_;
   bool fail_syncs_ = false, refuse_space_ = false;
   Term elected_;              // the newest term in which it had the votes
   LogPosition checkpointed_;  // when the process was last killed

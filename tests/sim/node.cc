@@ -87,11 +87,24 @@ void Node::start() {
     }
     if (opened) opened = storage.start(*protocol::RecordHost::parse("127.0.0.1", 10911), *this);
     if (!opened) throw sim::ProcessEnded{opened.error().message};
+    check_that_a_loss_was_noticed();
     if (process_->broker) process_->broker->messaging.start();
     uuid_ = storage.log().member_uuid();
     serving_ = true;
   };
   process_->loop.enter(boot);
+}
+
+// A member that votes with less than it acknowledged does harm only after a rare coincidence, so
+// the rule is checked directly.
+void Node::check_that_a_loss_was_noticed() {
+  const LogPosition written = std::exchange(written_before_loss_, LogPosition(0));
+  storage::Storage& storage = *process_->storage;
+  const bool ended_with_blank = written.v % cluster_.options.file_bytes == 0;
+  if (ended_with_blank || storage.log().member_uuid() != uuid_) return;
+  if (storage.log().written() >= written || storage.alone()) return;
+  if (storage.replica().core().recovering()) return;
+  throw Violation{address() + " has lost writes with its page cache, and still votes"};
 }
 
 replog::StoreClock::Median Node::median_wall() const {
@@ -129,6 +142,7 @@ void Node::cut_power() {
 }
 
 void Node::lose_page_cache() {
+  if (up() && !cluster_.options.sync_flush) written_before_loss_ = storage().log().written();
   drop();
   disk_ = disk_->after_losing_the_page_cache(
       static_cast<std::uint32_t>(cluster_.world.random(1LL << 32)));

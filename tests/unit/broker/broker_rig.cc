@@ -30,11 +30,16 @@ class LogFile final : public io::File {
     return real_->write_at(offset, slices);
   }
   Result<std::size_t> read_at(std::int64_t offset, std::span<char> out) override {
+    if (fails()) {
+      ++rig_.failed_reads;
+      return io_error();
+    }
     if (rig_.cold) ++(rig_.on_shard() ? rig_.blocking_reads : rig_.cold_reads);
     return real_->read_at(offset, out);
   }
   Result<std::optional<std::size_t>> try_read_at(std::int64_t offset,
                                                  std::span<char> out) override {
+    if (fails()) return io_error();
     if (rig_.cold) return std::optional<std::size_t>{};
     return real_->try_read_at(offset, out);
   }
@@ -50,6 +55,11 @@ class LogFile final : public io::File {
   }
 
  private:
+  bool fails() const { return rig_.reads_fail && path().ends_with("/00000000000000000000"); }
+  std::unexpected<Error> io_error() const {
+    return make_error(ErrorCode::kIo, path() + ": Input/output error");
+  }
+
   RigFileSystem& rig_;
   const std::unique_ptr<io::File> real_;
 };
