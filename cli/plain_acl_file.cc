@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/ascii.h"
+#include "config/yaml_documents.h"
 
 namespace gantry::cli {
 namespace {
@@ -195,7 +196,7 @@ std::unexpected<Error> plain_acl_error(int line, std::string_view what) {
 
 Result<PlainAclFile> read_plain_acl_file(std::string_view yaml) try {
   constexpr std::size_t kEntriesMax = 1'000'000;  // aliases can repeat a long list
-  std::vector<YAML::Node> documents = YAML::LoadAll(with_line_feeds(yaml));
+  std::vector<YAML::Node> documents = config::load_yaml_documents(with_line_feeds(yaml));
   while (!documents.empty() && documents.back().IsNull()) documents.pop_back();
   if (documents.empty()) return plain_acl_error(1, "expected a list named 'accounts'");
   if (documents.size() > 1)

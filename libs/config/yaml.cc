@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "config/source.h"
+#include "config/yaml_documents.h"
 
 namespace gantry::config {
 namespace {
@@ -61,7 +62,7 @@ Result<std::vector<Entry>> flatten(const YAML::Node& root) {
 
 Result<std::vector<Entry>> parse_yaml(std::string_view text) {
   try {
-    const std::vector<YAML::Node> documents = YAML::LoadAll(std::string(text));
+    const std::vector<YAML::Node> documents = load_yaml_documents(std::string(text));
     if (documents.empty()) return std::vector<Entry>{};
     if (documents.size() > 1) {
       return yaml_error(documents[1].Mark(), "expected one YAML document");

@@ -37,6 +37,7 @@ TEST(PlainAcl, WhatCannotBeUnderstoodIsAnErrorWithItsLine) {
     EXPECT_THAT(error_of(with_account(line)), HasSubstr("line 4: ")) << line;
   }
   EXPECT_THAT(error_of(with_account("---\naccounts: []\n")), HasSubstr("one YAML document"));
+  EXPECT_THAT(error_of("{accounts: []}\n,"), HasSubstr("line 2: "));
   EXPECT_THAT(error_of(""), HasSubstr("a list named 'accounts'"));
   EXPECT_THAT(error_of("accounts:\n  - &a\n    <<: *a\n"), HasSubstr("too many mappings"));
 }

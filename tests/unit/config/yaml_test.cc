@@ -45,6 +45,8 @@ TEST(Yaml, mistakes_name_their_line) {
   EXPECT_THAT(yaml_entries("a: 1\nb: ]\n"), ElementsAre(HasSubstr("error 2: ")));
   EXPECT_THAT(yaml_entries("- a\n- b\n"),
               ElementsAre(HasSubstr("error 1: expected lines of the form")));
+  EXPECT_THAT(yaml_entries("{a: 1}\n,"), ElementsAre("error 2: unexpected character"));
+  EXPECT_THAT(yaml_entries(","), ElementsAre("error 1: unexpected character"));
   EXPECT_THAT(yaml_entries("plain text"),
               ElementsAre(HasSubstr("error 1: expected lines of the form")));
   EXPECT_THAT(yaml_entries("[a]: 1\n"), ElementsAre(HasSubstr("error 1: a key must be")));
