@@ -24,40 +24,37 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::broker_name>(
         {.key = "brokerName",
          .type = OptionType::kString,
-         .description = "Name of the broker set. Brokers of one name are replicas of each other.",
+         .description = "Name of the broker set. Brokers with the same name are replicas.",
          .default_note = "the host name"}),
-    row<&B::broker_cluster_name>({.key = "brokerClusterName",
-                                  .type = OptionType::kString,
-                                  .description = "Name of the cluster."}),
+    row<&B::broker_cluster_name>(
+        {.key = "brokerClusterName", .type = OptionType::kString, .description = "Cluster name."}),
     row<&B::broker_id>(
         {.key = "brokerId",
          .type = OptionType::kLong,
-         .description =
-             "Number within the broker set; 0 is the master. A replicated set assigns it itself.",
+         .description = "Ignored. The broker set assigns the ids, and its leader registers as 0.",
          .min = 0}),
     row<&B::broker_ip1>({.key = "brokerIP1",
                          .type = OptionType::kString,
-                         .description = "Address that clients use, registered at the NameServers.",
+                         .description = "Address advertised to clients through the NameServers.",
                          .default_note = "the first IPv4 address of the host"}),
-    row<&B::broker_ip2>(
-        {.key = "brokerIP2",
-         .type = OptionType::kString,
-         .description = "Address that RocketMQ uses for replication; shown to tools.",
-         .default_note = "as brokerIP1"}),
+    row<&B::broker_ip2>({.key = "brokerIP2",
+                         .type = OptionType::kString,
+                         .description = "RocketMQ's replication address. Only shown to tools.",
+                         .default_note = "as brokerIP1"}),
     row<&B::bind_address>({.key = "bindAddress",
                            .type = OptionType::kString,
-                           .description = "Local address of the remoting listeners."}),
+                           .description = "Bind address of the remoting listeners."}),
     row<&B::listen_port>(
         {.key = "listenPort",
          .type = OptionType::kInt,
-         .description = "Port for clients; the fast port is two below. 0 takes any free port.",
+         .description =
+             "Remoting port. The VIP channel uses this port minus 2. 0 picks a free port.",
          .min = 0,
          .max = 65535}),
     row<&B::grpc_server_port>(
         {.key = "grpcServerPort",
          .type = OptionType::kInt,
-         .description =
-             "Port for the gRPC clients of RocketMQ 5. 0 takes any free port, -1 opens none.",
+         .description = "Port for RocketMQ 5 gRPC clients. 0 picks a free port; -1 disables it.",
          .min = -1,
          .max = 65535,
          .default_note = "8081 if listenPort is 10911, else -1",
@@ -65,13 +62,13 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::grpc_admin_server_enable>(
         {.key = "grpcAdminServerEnable",
          .type = OptionType::kBool,
-         .description = "Whether the [Admin service](../protocol/grpc-admin.md) of gRPC is served.",
+         .description = "Enable the [gRPC Admin service](../protocol/grpc-admin.md).",
          .gantry_only = true}),
     row<&B::grpc_admin_server_auth_enable>(
         {.key = "grpcAdminServerAuthEnable",
          .type = OptionType::kBool,
-         .description = "Whether that service refuses all calls while access control is off or "
-                        "admits anonymous clients.",
+         .description =
+             "Reject all Admin calls while access control is off or allows anonymous clients.",
          .gantry_only = true}),
     row<&B::grpc_admin_server_port>({.key = "grpcAdminServerPort",
                                      .type = OptionType::kInt,
@@ -82,16 +79,14 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::enable_topic_message_type_check>(
         {.key = "enableTopicMessageTypeCheck",
          .type = OptionType::kBool,
-         .description =
-             "Whether messages of gRPC clients must have the `message.type` of their topic.",
+         .description = "Reject gRPC messages that do not match their topic's `message.type`.",
          .change = Change::kLive,
          .gantry_only = true}),
     row<&B::default_invisible_time_ms>(
         {.key = "defaultInvisibleTimeMills",
          .type = OptionType::kInt,
-         .description =
-             "For how many milliseconds at a time a message is kept for a gRPC push consumer. If "
-             "the consumer dies, others get the message after this time at the latest.",
+         .description = "Invisible time for gRPC push consumers, in ms, renewed by the broker. If "
+                        "a consumer dies, its messages are redelivered within this time.",
          .change = Change::kLive,
          .min = 1000,
          .max = 43'200'000,
@@ -100,14 +95,14 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
         {.key = "renewMaxTimeMillis",
          .type = OptionType::kInt,
          .description =
-             "For how many milliseconds in all a gRPC push consumer may work on a message.",
+             "Maximum total time, in ms, for which the broker renews that invisible time.",
          .change = Change::kLive,
          .min = 0,
          .max = 604'800'000,
          .gantry_only = true}),
     row<&B::raft_listen_port>({.key = "raftListenPort",
                                .type = OptionType::kInt,
-                               .description = "Port for the other members of the broker set.",
+                               .description = "Port for Raft traffic between members.",
                                .min = 0,
                                .max = 65535,
                                .default_note = "listenPort + 1",
@@ -115,178 +110,167 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::raft_initial_members>(
         {.key = "raftInitialMembers",
          .type = OptionType::kList,
-         .description = "Raft addresses `host:port` of all members of a new broker set, this one "
-                        "included. Used only while every store is empty.",
-         .default_note = "none: a broker set of one",
+         .description = "Raft addresses (`host:port`) of all members of a new broker set, "
+                        "including this one. Used only while every store is empty.",
+         .default_note = "none: a single member",
          .gantry_only = true}),
     row<&B::raft_advertised_address>(
         {.key = "raftAdvertisedAddress",
          .type = OptionType::kString,
-         .description = "`host:port` under which the other members reach this one.",
+         .description = "Raft address (`host:port`) advertised to the other members.",
          .default_note = "brokerIP1 and raftListenPort",
          .gantry_only = true}),
     row<&B::raft_secret_file>(
         {.key = "raftSecretFile",
          .type = OptionType::kString,
-         .description = "File with the secret by which members of the broker set know each other, "
-                        "the same everywhere; one line of at least 16 characters.",
-         .default_note = "none: who reaches the port and knows a member's uuid is taken for it",
+         .description = "File with the shared secret that authenticates members: one line of at "
+                        "least 16 characters.",
+         .default_note = "none: any peer that knows a member's uuid is accepted",
          .gantry_only = true}),
-    row<&B::set_removed_store_aside>(
-        {.key = "setRemovedStoreAside",
-         .type = OptionType::kBool,
-         .description = "Whether a broker that starts with the store of a removed member [renames "
-                        "it and begins empty](members.md#removing-a-member).",
-         .gantry_only = true}),
+    row<&B::set_removed_store_aside>({.key = "setRemovedStoreAside",
+                                      .type = OptionType::kBool,
+                                      .description =
+                                          "At start-up, [rename the store of a removed "
+                                          "member](members.md#removing-a-member) and start empty.",
+                                      .gantry_only = true}),
     row<&B::leader_advertised_address>(
         {.key = "leaderAdvertisedAddress",
          .type = OptionType::kString,
-         .description = "`host:port` that the leader registers instead of its own address, e.g. a "
-                        "Kubernetes Service.",
+         .description = "`host:port` that the leader registers instead of its own address, such as "
+                        "a Kubernetes Service.",
          .gantry_only = true}),
-    row<&B::forward_after_stop_ms>({.key = "forwardAfterStopMillis",
-                                    .type = OptionType::kDuration,
-                                    .description =
-                                        "A leader that is stopped forwards its clients' requests "
-                                        "to its successor for at most this long, "
-                                        "until they have fetched the new route. Not with "
-                                        "leaderAdvertisedAddress. 0: it exits at once.",
-                                    .change = Change::kLive,
-                                    .unit = TimeUnit::kMillis,
-                                    .min = 0,
-                                    .max = 80'000,
-                                    .gantry_only = true}),
+    row<&B::forward_after_stop_ms>(
+        {.key = "forwardAfterStopMillis",
+         .type = OptionType::kDuration,
+         .description = "Maximum time for which a stopping leader forwards requests to its "
+                        "successor while clients refresh their routes. 0 exits at once. Ignored "
+                        "with `leaderAdvertisedAddress`.",
+         .change = Change::kLive,
+         .unit = TimeUnit::kMillis,
+         .min = 0,
+         .max = 80'000,
+         .gantry_only = true}),
     row<&B::leader_external_address>(
         {.key = "leaderExternalAddress",
          .type = OptionType::kString,
-         .description = "`host:port` at which clients outside (NAT, Docker, Kubernetes) reach the "
-                        "leader of the broker set; told to those that ask a NameServer at its "
-                        "`externalListenPort`.",
+         .description = "The leader's `host:port` for external clients (NAT, Docker, Kubernetes). "
+                        "NameServers return it on `externalListenPort`.",
          .change = Change::kLive,
          .gantry_only = true}),
     row<&B::store_host_external>(
         {.key = "storeHostExternal",
          .type = OptionType::kBool,
-         .description = "Whether new messages and their ids name `leaderExternalAddress`, so that "
-                        "[tools outside](outside.md#message-ids) can follow them.",
+         .description = "Put `leaderExternalAddress` into new messages and their ids, so that "
+                        "[external tools](outside.md#message-ids) can look them up.",
          .change = Change::kLive,
          .gantry_only = true}),
     row<&B::namesrv_addr>({.key = "namesrvAddr",
                            .type = OptionType::kList,
-                           .description = "NameServers as `host:port`.",
+                           .description = "NameServer addresses (`host:port`).",
                            .change = Change::kLive,
                            .default_note = "the environment variable NAMESRV_ADDR"}),
-    row<&B::server_channel_max_idle_time_seconds>(
-        {.key = "serverChannelMaxIdleTimeSeconds",
-         .type = OptionType::kDuration,
-         .description = "A connection without traffic for this long is closed.",
-         .unit = TimeUnit::kSeconds,
+    row<&B::server_channel_max_idle_time_seconds>({.key = "serverChannelMaxIdleTimeSeconds",
+                                                   .type = OptionType::kDuration,
+                                                   .description = "Idle timeout of a connection.",
+                                                   .unit = TimeUnit::kSeconds,
+                                                   .min = 1}),
+    row<&B::server_socket_backlog>(
+        {.key = "serverSocketBacklog",
+         .type = OptionType::kInt,
+         .description = "Listen backlog: the maximum number of connections waiting to be accepted.",
          .min = 1}),
-    row<&B::server_socket_backlog>({.key = "serverSocketBacklog",
-                                    .type = OptionType::kInt,
-                                    .description = "Connections that wait to be accepted.",
-                                    .min = 1}),
     // TLS.
-    row<&B::tls_server_mode>(
-        {.key = "tlsServerMode",
-         .type = OptionType::kEnum,
-         .description =
-             "Whether clients may use TLS (`permissive`), or must (`enforcing`), if there "
-             "is a certificate.",
-         .enum_values = kTlsServerModes,
-         .gantry_only = true}),
+    row<&B::tls_server_mode>({.key = "tlsServerMode",
+                              .type = OptionType::kEnum,
+                              .description = "Whether TLS is optional (`permissive`) or required "
+                                             "(`enforcing`) for clients. Needs a certificate.",
+                              .enum_values = kTlsServerModes,
+                              .gantry_only = true}),
     row<&B::tls_server_cert_path>(
         {.key = "tlsServerCertPath",
          .type = OptionType::kString,
-         .description = "PEM file with the certificate. It is read again when it changes.",
+         .description = "PEM file with the server certificate. Reloaded when it changes.",
          .default_note = "none: no TLS",
          .gantry_only = true}),
     row<&B::tls_server_key_path>({.key = "tlsServerKeyPath",
                                   .type = OptionType::kString,
-                                  .description = "PEM file with its key.",
+                                  .description = "PEM file with the certificate's private key.",
                                   .gantry_only = true}),
     row<&B::tls_enable>(
         {.key = "tlsEnable",
          .type = OptionType::kBool,
-         .description = "Whether this broker uses TLS where it is a client: at NameServers, and at "
-                        "members to which it passes requests on.",
+         .description =
+             "Use TLS for connections to NameServers and for forwarding requests to other members.",
          .gantry_only = true}),
     row<&B::tls_client_trust_cert_path>(
         {.key = "tlsClientTrustCertPath",
          .type = OptionType::kString,
-         .description = "PEM file with the authorities that it trusts there.",
-         .default_note = "those that the system trusts",
+         .description = "PEM file with the CA certificates for those connections.",
+         .default_note = "the system's CAs",
          .gantry_only = true}),
-    row<&B::tls_client_server_name>(
-        {.key = "tlsClientServerName",
-         .type = OptionType::kString,
-         .description = "DNS name that the certificates of those servers must have. It is required "
-                        "with the authorities of the system.",
-         .default_note = "none: any name",
-         .gantry_only = true}),
+    row<&B::tls_client_server_name>({.key = "tlsClientServerName",
+                                     .type = OptionType::kString,
+                                     .description = "DNS name that those servers' certificates "
+                                                    "must contain. Required with the system's CAs.",
+                                     .default_note = "none: any name",
+                                     .gantry_only = true}),
     row<&B::raft_tls_mode>(
         {.key = "raftTlsMode",
          .type = OptionType::kEnum,
-         .description =
-             "[Mutual TLS between members](access.md#between-members). With `permissive`, this "
-             "member dials with TLS and still accepts members without it.",
+         .description = "[Mutual TLS between members](access.md#between-members). `permissive` "
+                        "connects with TLS but also accepts plaintext.",
          .enum_values = kTlsServerModes,
          .gantry_only = true}),
-    row<&B::raft_tls_name>(
-        {.key = "raftTlsName",
-         .type = OptionType::kString,
-         .description = "DNS name that only the certificates of this broker set have.",
-         .default_note = "brokerName",
-         .gantry_only = true}),
+    row<&B::raft_tls_name>({.key = "raftTlsName",
+                            .type = OptionType::kString,
+                            .description = "DNS name that identifies the certificates of this "
+                                           "broker set. No other certificate should contain it.",
+                            .default_note = "brokerName",
+                            .gantry_only = true}),
     // Access control.
-    row<&B::authentication_enabled>(
-        {.key = "authenticationEnabled",
-         .type = OptionType::kBool,
-         .description = "Whether clients must prove who they are ([access control](access.md)).",
-         .change = Change::kLive}),
-    row<&B::authorization_enabled>(
-        {.key = "authorizationEnabled",
-         .type = OptionType::kBool,
-         .description = "Whether they may do only what rules allow their user.",
-         .change = Change::kLive}),
-    row<&B::anonymous_allowed>(
-        {.key = "anonymousAllowed",
-         .type = OptionType::kBool,
-         .description =
-             "Whether clients that name no user are served all the same, and counted. For "
-             "the time until all of them have one.",
-         .change = Change::kLive,
-         .gantry_only = true}),
+    row<&B::authentication_enabled>({.key = "authenticationEnabled",
+                                     .type = OptionType::kBool,
+                                     .description = "Require clients to [authenticate](access.md).",
+                                     .change = Change::kLive}),
+    row<&B::authorization_enabled>({.key = "authorizationEnabled",
+                                    .type = OptionType::kBool,
+                                    .description = "Check requests against the user's ACL rules.",
+                                    .change = Change::kLive}),
+    row<&B::anonymous_allowed>({.key = "anonymousAllowed",
+                                .type = OptionType::kBool,
+                                .description = "Serve and count requests without credentials. Use "
+                                               "it while you roll out credentials to clients.",
+                                .change = Change::kLive,
+                                .gantry_only = true}),
     row<&B::init_authentication_user>(
         {.key = "initAuthenticationUser",
          .type = OptionType::kString,
-         .description = "The first user, who may do everything: "
-                        "`{\"username\":\"…\",\"password\":\"…\"}`, or a directory with the files "
-                        "`username` and `password`. Made unless there is one of that name.",
+         .description =
+             "Initial super user, created if missing: `{\"username\":\"…\",\"password\":\"…\"}`, "
+             "or a directory with the files `username` and `password`.",
          .secret = true}),
     row<&B::inner_client_authentication_credentials>(
         {.key = "innerClientAuthenticationCredentials",
          .type = OptionType::kString,
          .description =
-             "What members of the broker set show to each other and to NameServers, the "
-             "same everywhere: `{\"accessKey\":\"…\",\"secretKey\":\"…\"}`, or such a directory.",
+             "Credentials that members present to each other and to NameServers, the same on all: "
+             "`{\"accessKey\":\"…\",\"secretKey\":\"…\"}`, or a directory as above.",
          .secret = true}),
     row<&B::authentication_whitelist>(
         {.key = "authenticationWhitelist",
          .type = OptionType::kString,
-         .description = "Codes of requests that anybody may make, with commas between them.",
+         .description = "Comma-separated request codes that skip authentication.",
          .change = Change::kLive}),
     row<&B::authorization_whitelist>(
         {.key = "authorizationWhitelist",
          .type = OptionType::kString,
-         .description = "Codes of requests that every user may make, with commas between them.",
+         .description = "Comma-separated request codes that skip authorization.",
          .change = Change::kLive}),
     row<&B::stateful_authentication_cache_expired_second>(
         {.key = "statefulAuthenticationCacheExpiredSecond",
          .type = OptionType::kDuration,
-         .description =
-             "For how long a connection that has proved its user need not prove it again "
-             "to send and to consume. 0: it does so with every request.",
+         .description = "How long a connection's authentication is cached for sending and "
+                        "consuming. 0 verifies every request.",
          .change = Change::kLive,
          .unit = TimeUnit::kSeconds,
          .min = 0}),
@@ -294,84 +278,81 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::http_address>(
         {.key = "httpAddress",
          .type = OptionType::kString,
-         .description = "Local address of the HTTP listener (metrics, health, administration).",
+         .description = "Bind address of the HTTP listener (metrics, health, administration).",
          .gantry_only = true}),
     row<&B::http_port>({.key = "httpPort",
                         .type = OptionType::kInt,
-                        .description = "Its port. 0 takes any free port.",
+                        .description = "HTTP port. 0 picks a free port.",
                         .min = 0,
                         .max = 65535,
                         .gantry_only = true}),
     row<&B::http_token_file>(
         {.key = "httpTokenFile",
          .type = OptionType::kString,
-         .description = "File with a token of at least 16 characters. Who changes something over "
-                        "HTTP must [show it](access.md#the-http-port).",
-         .default_note = "none: everybody may",
+         .description = "File with a token of at least 16 characters. HTTP requests that change "
+                        "state must [present this token](access.md#the-http-port).",
+         .default_note = "none: no token required",
          .gantry_only = true}),
     row<&B::metrics_series_max>(
         {.key = "metricsOtelCardinalityLimit",
          .type = OptionType::kInt,
-         .description = "Series of groups and topics that `/metrics`, and `/metrics/exporter`, may "
-                        "have; the rest is [left out](metrics.md#too-many-series).",
+         .description = "Maximum number of group and topic series in each of `/metrics` and "
+                        "`/metrics/exporter`. The rest are [omitted](metrics.md#too-many-series).",
          .min = 1}),
     // Process.
-    row<&B::shards>({.key = "shards",
-                     .type = OptionType::kInt,
-                     .description =
-                         "Event loops: one for the log, and the others read and write the "
-                         "sockets of clients. 0: one with up to two CPUs, and otherwise "
-                         "one fewer than the process may use, but at most 8.",
-                     .min = 0,
-                     .max = 256,
-                     .gantry_only = true}),
+    row<&B::shards>(
+        {.key = "shards",
+         .type = OptionType::kInt,
+         .description = "Number of event loops: one for the log, the rest for client sockets. 0: "
+                        "one on up to two CPUs, otherwise the available CPUs minus one, at most 8.",
+         .min = 0,
+         .max = 256,
+         .gantry_only = true}),
     row<&B::tail_cache_bytes>({.key = "tailCacheBytes",
                                .type = OptionType::kSize,
-                               .description = "Memory for the newest part of the CommitLog. 0: 128 "
-                                              "MiB, but at most a quarter of the memory limit.",
+                               .description = "Size of the cache for the tail of the CommitLog. 0: "
+                                              "128 MiB, at most a quarter of the memory limit.",
                                .min = 0,
                                .gantry_only = true}),
     row<&B::log_level>({.key = "logLevel",
                         .type = OptionType::kEnum,
-                        .description = "Least severe level that is logged.",
+                        .description = "Minimum log level.",
                         .change = Change::kLive,
                         .enum_values = kLogLevels,
                         .gantry_only = true}),
     row<&B::log_format>({.key = "logFormat",
                          .type = OptionType::kEnum,
-                         .description = "Log lines as text or as one JSON object each.",
+                         .description = "Log format: text, or one JSON object per line.",
                          .enum_values = kLogFormats,
                          .gantry_only = true}),
     // Store.
     row<&B::store_path_root_dir>({.key = "storePathRootDir",
                                   .type = OptionType::kString,
-                                  .description = "Directory of all data.",
+                                  .description = "Data directory (the store).",
                                   .default_note = "`${user.home}/store`"}),
     row<&B::store_path_commit_log>({.key = "storePathCommitLog",
                                     .type = OptionType::kString,
-                                    .description = "Directory of the CommitLog.",
+                                    .description = "CommitLog directory.",
                                     .default_note = "`commitlog` under storePathRootDir"}),
     row<&B::mapped_file_size_commit_log>(
         {.key = "mappedFileSizeCommitLog",
          .type = OptionType::kSize,
-         .description =
-             "Size of a CommitLog file; without the key, a store keeps the one it was made with.",
+         .description = "Size of a CommitLog file. If unset, an existing store keeps its size.",
          .min = 16384,
          .max = 2147483647,
          .default_note = "`1073741824`, less on a [small volume](#small-volumes)"}),
     row<&B::mapped_file_size_consume_queue>(
         {.key = "mappedFileSizeConsumeQueue",
          .type = OptionType::kSize,
-         .description = "Size of a consume queue file; rounded up to whole 20-byte units. Must not "
-                        "change once there is data.",
+         .description = "Size of a consume queue file, rounded up to a multiple of 20 bytes. Must "
+                        "not change once the store has data.",
          .min = 20,
          .max = 2147483640}),
     row<&B::broker_role>(
         {.key = "brokerRole",
          .type = OptionType::kEnum,
-         .description =
-             "Of old files. The members of a broker set elect who leads, and a message is "
-             "acknowledged when a majority has it; `SLAVE` needs raftInitialMembers.",
+         .description = "Ignored: members elect a leader, and a quorum acknowledges each message. "
+                        "`SLAVE` is rejected without `raftInitialMembers`.",
          .enum_values = kBrokerRoles}),
     row<&B::flush_disk_type>({.key = "flushDiskType",
                               .type = OptionType::kEnum,
@@ -381,20 +362,20 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::flush_interval_commit_log_ms>(
         {.key = "flushIntervalCommitLog",
          .type = OptionType::kDuration,
-         .description = "Longest time between two syncs of the CommitLog with `ASYNC_FLUSH`.",
+         .description = "Maximum interval between CommitLog syncs with `ASYNC_FLUSH`.",
          .unit = TimeUnit::kMillis,
          .min = 1}),
     row<&B::sync_flush_timeout_ms>(
         {.key = "syncFlushTimeout",
          .type = OptionType::kDuration,
          .description =
-             "With `SYNC_FLUSH`: after this time a send is answered with FLUSH_DISK_TIMEOUT.",
+             "Time after which a send that is not yet committed returns `FLUSH_DISK_TIMEOUT`.",
          .change = Change::kLive,
          .unit = TimeUnit::kMillis,
          .min = 1}),
     row<&B::file_reserved_time_hours>({.key = "fileReservedTime",
                                        .type = OptionType::kDuration,
-                                       .description = "How long messages are kept.",
+                                       .description = "Message retention time.",
                                        .change = Change::kLive,
                                        .unit = TimeUnit::kHours,
                                        .min = 0}),
@@ -406,316 +387,317 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::disk_max_used_space_ratio>(
         {.key = "diskMaxUsedSpaceRatio",
          .type = OptionType::kInt,
-         .description = "Percent of the disk from which expired files are deleted at any hour; "
-                        "limited to 10..95.",
+         .description = "Disk usage, in percent, at which expired files are deleted regardless of "
+                        "`deleteWhen`. Clamped to 10..95.",
          .change = Change::kLive,
          .min = 0,
          .max = 100}),
     row<&B::disk_space_clean_forcibly_ratio>(
         {.key = "diskSpaceCleanForciblyRatio",
          .type = OptionType::kInt,
-         .description = "Percent of the disk from which the oldest files are deleted although not "
-                        "expired; limited to 30..85.",
+         .description = "Disk usage, in percent, at which the oldest files are deleted before they "
+                        "expire. Clamped to 30..85.",
          .change = Change::kLive,
          .min = 0,
          .max = 100}),
     row<&B::disk_space_warning_level_ratio>(
         {.key = "diskSpaceWarningLevelRatio",
          .type = OptionType::kInt,
-         .description = "Percent of the disk from which sends are refused; limited to 35..90.",
+         .description = "Disk usage, in percent, at which sends are rejected. Clamped to 35..90.",
          .change = Change::kLive,
          .min = 0,
          .max = 100}),
     row<&B::clean_file_forcibly_enable>(
         {.key = "cleanFileForciblyEnable",
          .type = OptionType::kBool,
-         .description = "Whether files may be deleted before they expire.",
+         .description = "Allow files to be deleted before they expire.",
          .change = Change::kLive}),
     // Messages and topics.
     row<&B::max_message_size>({.key = "maxMessageSize",
                                .type = OptionType::kSize,
-                               .description = "Largest message body.",
+                               .description = "Maximum size of a message body.",
                                .change = Change::kLive,
                                .min = 1,
                                .max = 1073741824}),
-    row<&B::auto_create_topic_enable>(
-        {.key = "autoCreateTopicEnable",
-         .type = OptionType::kBool,
-         .description = "Whether sending to an unknown topic creates it.",
-         .change = Change::kLive}),
+    row<&B::auto_create_topic_enable>({.key = "autoCreateTopicEnable",
+                                       .type = OptionType::kBool,
+                                       .description = "Create an unknown topic on the first send.",
+                                       .change = Change::kLive}),
     row<&B::auto_create_subscription_group>(
         {.key = "autoCreateSubscriptionGroup",
          .type = OptionType::kBool,
-         .description = "Whether an unknown group is created when its first consumer connects.",
+         .description = "Create an unknown consumer group when its first consumer connects.",
          .change = Change::kLive}),
-    row<&B::cluster_topic_enable>(
-        {.key = "clusterTopicEnable",
-         .type = OptionType::kBool,
-         .description = "Whether there is a topic with the name of the cluster."}),
-    row<&B::broker_topic_enable>(
-        {.key = "brokerTopicEnable",
-         .type = OptionType::kBool,
-         .description = "Whether there is a topic with the name of the broker."}),
+    row<&B::cluster_topic_enable>({.key = "clusterTopicEnable",
+                                   .type = OptionType::kBool,
+                                   .description = "Create a topic named after the cluster."}),
+    row<&B::broker_topic_enable>({.key = "brokerTopicEnable",
+                                  .type = OptionType::kBool,
+                                  .description = "Create a topic named after the broker."}),
     row<&B::default_topic_queue_nums>(
         {.key = "defaultTopicQueueNums",
          .type = OptionType::kInt,
-         .description = "Queues of a topic that is created by sending to it.",
+         .description = "Maximum number of queues of an auto-created topic.",
          .change = Change::kLive,
          .min = 1,
          .max = 65536}),
     row<&B::broker_permission>({.key = "brokerPermission",
                                 .type = OptionType::kInt,
-                                .description = "2 write, 4 read, 6 both.",
+                                .description = "Broker permission: 2 write, 4 read, 6 both.",
                                 .change = Change::kLive,
                                 .min = 0,
                                 .max = 6}),
-    row<&B::message_delay_level>({.key = "messageDelayLevel",
-                                  .type = OptionType::kString,
-                                  .description = "Delays of the delay levels, level 1 first."}),
+    row<&B::message_delay_level>(
+        {.key = "messageDelayLevel",
+         .type = OptionType::kString,
+         .description = "Delay of each delay level, starting with level 1."}),
     row<&B::timer_wheel_enable>(
         {.key = "timerWheelEnable",
          .type = OptionType::kBool,
-         .description = "Whether messages with a delivery time of their own are taken."}),
+         .description = "Accept timer messages (messages with a delivery time)."}),
     row<&B::timer_max_delay_sec>({.key = "timerMaxDelaySec",
                                   .type = OptionType::kDuration,
-                                  .description = "Longest such delay.",
+                                  .description = "Maximum delay of a timer message.",
                                   .change = Change::kLive,
                                   .unit = TimeUnit::kSeconds,
                                   .min = 1}),
     row<&B::timer_precision_ms>(
         {.key = "timerPrecisionMs",
          .type = OptionType::kDuration,
-         .description = "Such delivery times are rounded up to a multiple of this.",
+         .description = "Delivery times are rounded up to a multiple of this value.",
          .unit = TimeUnit::kMillis,
          .min = 1}),
-    row<&B::reject_transaction_message>(
-        {.key = "rejectTransactionMessage",
-         .type = OptionType::kBool,
-         .description = "Whether transactional messages are refused.",
-         .change = Change::kLive}),
+    row<&B::reject_transaction_message>({.key = "rejectTransactionMessage",
+                                         .type = OptionType::kBool,
+                                         .description = "Reject transactional messages.",
+                                         .change = Change::kLive}),
     row<&B::transaction_time_out_ms>(
         {.key = "transactionTimeOut",
          .type = OptionType::kDuration,
-         .description = "Age from which an open transaction is checked with its producer.",
+         .description =
+             "Age at which the broker starts checking an open transaction with its producer.",
          .change = Change::kLive,
          .unit = TimeUnit::kMillis,
          .min = 0}),
     row<&B::transaction_check_max>(
         {.key = "transactionCheckMax",
          .type = OptionType::kInt,
-         .description = "Checks after which an open transaction is given up.",
+         .description = "Number of checks after which an open transaction is moved to "
+                        "`TRANS_CHECK_MAX_TIME_TOPIC`.",
          .change = Change::kLive,
          .min = 1}),
     row<&B::transaction_check_interval_ms>({.key = "transactionCheckInterval",
                                             .type = OptionType::kDuration,
-                                            .description = "Time between two rounds of checks.",
+                                            .description = "Interval between transaction checks.",
                                             .change = Change::kLive,
                                             .unit = TimeUnit::kMillis,
                                             .min = 1}),
     row<&B::start_accept_send_request_time_stamp>(
         {.key = "startAcceptSendRequestTimeStamp",
          .type = OptionType::kLong,
-         .description = "Sends before this time (Unix milliseconds) are refused.",
+         .description = "Reject sends before this time (Unix milliseconds).",
          .change = Change::kLive,
          .min = 0}),
     row<&B::recall_message_enable>(
         {.key = "recallMessageEnable",
          .type = OptionType::kBool,
-         .description = "Whether a message that waits for its delivery time may be recalled.",
+         .description = "Allow a timer message to be recalled before its delivery time.",
          .change = Change::kLive}),
     row<&B::store_reply_message_enable>(
         {.key = "storeReplyMessageEnable",
          .type = OptionType::kBool,
-         .description = "Whether replies to requests are also stored.",
+         .description = "Also store the replies of request-reply messaging.",
          .change = Change::kLive}),
     // Pull and query.
     row<&B::max_transfer_bytes_on_message_in_memory>(
         {.key = "maxTransferBytesOnMessageInMemory",
          .type = OptionType::kSize,
-         .description = "Bytes of one pull of messages that are in memory.",
+         .description = "Maximum bytes per pull from memory.",
          .change = Change::kLive,
          .min = 1}),
-    row<&B::max_transfer_count_on_message_in_memory>({.key = "maxTransferCountOnMessageInMemory",
-                                                      .type = OptionType::kInt,
-                                                      .description = "Messages of one such pull.",
-                                                      .change = Change::kLive,
-                                                      .min = 1}),
+    row<&B::max_transfer_count_on_message_in_memory>(
+        {.key = "maxTransferCountOnMessageInMemory",
+         .type = OptionType::kInt,
+         .description = "Maximum messages per pull from memory.",
+         .change = Change::kLive,
+         .min = 1}),
     row<&B::max_transfer_bytes_on_message_in_disk>(
         {.key = "maxTransferBytesOnMessageInDisk",
          .type = OptionType::kSize,
-         .description = "Bytes of one pull of messages that must be read from disk.",
+         .description = "Maximum bytes per pull from disk.",
          .change = Change::kLive,
          .min = 1}),
-    row<&B::max_transfer_count_on_message_in_disk>({.key = "maxTransferCountOnMessageInDisk",
-                                                    .type = OptionType::kInt,
-                                                    .description = "Messages of one such pull.",
-                                                    .change = Change::kLive,
-                                                    .min = 1}),
+    row<&B::max_transfer_count_on_message_in_disk>(
+        {.key = "maxTransferCountOnMessageInDisk",
+         .type = OptionType::kInt,
+         .description = "Maximum messages per pull from disk.",
+         .change = Change::kLive,
+         .min = 1}),
     row<&B::max_filter_message_size>(
         {.key = "maxFilterMessageSize",
          .type = OptionType::kSize,
-         .description = "Bytes of the consume queue that one filtered pull looks through.",
+         .description = "Maximum bytes of the consume queue that a filtered pull scans.",
          .change = Change::kLive,
          .min = 20}),
     row<&B::access_message_in_memory_max_ratio>(
         {.key = "accessMessageInMemoryMaxRatio",
          .type = OptionType::kInt,
-         .description = "Percent of the memory within which a message counts as being in memory.",
+         .description = "A message counts as in memory if its distance from the end of the log is "
+                        "within this percentage of the memory.",
          .change = Change::kLive,
          .min = 0,
          .max = 100}),
     row<&B::max_msgs_num_batch>({.key = "maxMsgsNumBatch",
                                  .type = OptionType::kInt,
-                                 .description = "Most messages of one query by key.",
+                                 .description = "Maximum number of results of a query by key.",
                                  .change = Change::kLive,
                                  .min = 1}),
-    row<&B::default_query_max_num>(
-        {.key = "defaultQueryMaxNum",
-         .type = OptionType::kInt,
-         .description = "Messages of a query by key that names no number.",
-         .change = Change::kLive,
-         .min = 1}),
+    row<&B::default_query_max_num>({.key = "defaultQueryMaxNum",
+                                    .type = OptionType::kInt,
+                                    .description = "Default number of results of a query by key.",
+                                    .change = Change::kLive,
+                                    .min = 1}),
     row<&B::message_index_enable>(
         {.key = "messageIndexEnable",
          .type = OptionType::kBool,
-         .description = "Keep an index of keys; without it queries by key find nothing."}),
-    row<&B::max_hash_slot_num>(
-        {.key = "maxHashSlotNum",
-         .type = OptionType::kInt,
-         .description = "Hash slots of RocketMQ's index files, in a store taken over from it. Must "
-                        "be what it was there.",
-         .min = 1}),
+         .description = "Maintain the key index. Without it, queries by key find nothing."}),
+    row<&B::max_hash_slot_num>({.key = "maxHashSlotNum",
+                                .type = OptionType::kInt,
+                                .description = "Hash slots per index file in a store migrated from "
+                                               "RocketMQ. Must match its setting there.",
+                                .min = 1}),
     row<&B::max_index_num>({.key = "maxIndexNum",
                             .type = OptionType::kInt,
-                            .description = "Entries of RocketMQ's index files, likewise.",
+                            .description = "Entries per index file in a store migrated from "
+                                           "RocketMQ. Must match its setting there.",
                             .min = 1}),
     row<&B::long_polling_enable>(
         {.key = "longPollingEnable",
          .type = OptionType::kBool,
-         .description = "Whether a pull without messages waits as long as the client allows.",
+         .description = "Enable long polling: hold an empty pull for as long as the client allows.",
          .change = Change::kLive}),
-    row<&B::short_polling_time_mills>({.key = "shortPollingTimeMills",
-                                       .type = OptionType::kDuration,
-                                       .description = "How long it waits otherwise.",
-                                       .change = Change::kLive,
-                                       .unit = TimeUnit::kMillis,
-                                       .min = 1}),
+    row<&B::short_polling_time_mills>(
+        {.key = "shortPollingTimeMills",
+         .type = OptionType::kDuration,
+         .description = "How long an empty pull is held without long polling.",
+         .change = Change::kLive,
+         .unit = TimeUnit::kMillis,
+         .min = 1}),
     row<&B::slave_read_enable>({.key = "slaveReadEnable",
                                 .type = OptionType::kBool,
-                                .description = "Whether slow consumers are sent to a follower.",
+                                .description = "Redirect lagging consumers to a follower.",
                                 .change = Change::kLive}),
     row<&B::lite_pull_message_enable>({.key = "litePullMessageEnable",
                                        .type = OptionType::kBool,
-                                       .description = "Whether LITE_PULL_MESSAGE is served.",
+                                       .description = "Serve `LITE_PULL_MESSAGE`.",
                                        .change = Change::kLive}),
-    row<&B::enable_property_filter>(
-        {.key = "enablePropertyFilter",
-         .type = OptionType::kBool,
-         .description = "Whether consumers may choose messages by SQL92 expressions.",
-         .change = Change::kLive}),
+    row<&B::enable_property_filter>({.key = "enablePropertyFilter",
+                                     .type = OptionType::kBool,
+                                     .description = "Allow SQL92 filters.",
+                                     .change = Change::kLive}),
     row<&B::use_server_side_reset_offset>(
         {.key = "useServerSideResetOffset",
          .type = OptionType::kBool,
-         .description = "Whether offsets are reset in the broker instead of through the consumers.",
+         .description = "Reset offsets on the broker instead of through the consumers.",
          .change = Change::kLive}),
     // POP and assignment of queues by the broker.
     row<&B::server_load_balancer_enable>(
         {.key = "serverLoadBalancerEnable",
          .type = OptionType::kBool,
-         .description = "Whether consumers that leave the choice to the broker share the queues of "
-                        "a topic. Otherwise each gets all of them.",
+         .description = "With broker-side assignment, divide a topic's queues among the consumers. "
+                        "Otherwise each gets all queues.",
          .change = Change::kLive}),
     row<&B::default_message_request_mode>(
         {.key = "defaultMessageRequestMode",
          .type = OptionType::kEnum,
-         .description = "How they ask for messages, unless it is set for their group and topic.",
+         .description = "Request mode under broker-side assignment, unless one is set for the "
+                        "group and topic.",
          .change = Change::kLive,
          .enum_values = kRequestModes}),
     row<&B::default_pop_share_queue_num>(
         {.key = "defaultPopShareQueueNum",
          .type = OptionType::kInt,
-         .description = "With `POP`: how many other consumers' queues each consumer takes messages "
-                        "from as well. Below 1: from all queues.",
+         .description = "With `POP`, the number of other consumers whose queues each consumer "
+                        "shares. Below 1: all queues.",
          .change = Change::kLive}),
     row<&B::init_pop_offset_by_check_msg_in_mem>(
         {.key = "initPopOffsetByCheckMsgInMem",
          .type = OptionType::kBool,
-         .description =
-             "Whether a new group that would begin with the last message begins with the "
-             "first one, if that is still in memory.",
+         .description = "Start a new POP group at a queue's first message instead of its last, if "
+                        "the first is still in memory.",
          .change = Change::kLive}),
     row<&B::pop_inflight_message_threshold>(
         {.key = "popInflightMessageThreshold",
          .type = OptionType::kInt,
-         .description = "How many messages of a queue a group may have taken by POP without "
-                        "acknowledging them. Above that, it gets no new ones from there.",
+         .description = "Maximum unacknowledged POP messages per group and queue. At the limit, "
+                        "the queue delivers no new messages.",
          .change = Change::kLive,
          .min = 1}),
     row<&B::max_lite_subscription_count>(
         {.key = "maxLiteSubscriptionCount",
          .type = OptionType::kInt,
-         .description = "How many lite topics all clients together may subscribe to. One that two "
-                        "clients subscribe to counts twice.",
+         .description = "Maximum number of lite topic subscriptions, summed over all clients.",
          .change = Change::kLive,
          .min = 1}),
     row<&B::lite_subscription_check_timeout_ms>(
         {.key = "liteSubscriptionCheckTimeoutMills",
          .type = OptionType::kDuration,
-         .description = "A client that has said nothing about its lite topics for this time loses "
-                        "its subscriptions.",
+         .description = "Time after which a client's lite topic subscriptions expire unless it "
+                        "refreshes them.",
          .change = Change::kLive,
          .min = 1000}),
     row<&B::min_lite_ttl_ms>(
         {.key = "minLiteTTl",
          .type = OptionType::kDuration,
-         .description = "A lite topic stays at least this long after its newest message, whatever "
-                        "`lite.topic.expiration` of its topic says.",
+         .description = "Minimum lifetime of a lite topic after its last message. Overrides a "
+                        "shorter `lite.topic.expiration`.",
          .change = Change::kLive,
          .min = 0}),
     // Clients and groups.
     row<&B::channel_expired_timeout_ms>(
         {.key = "channelExpiredTimeout",
          .type = OptionType::kDuration,
-         .description = "A client without heartbeat for this long is forgotten.",
+         .description = "Time without a heartbeat after which a client expires.",
          .change = Change::kLive,
          .unit = TimeUnit::kMillis,
          .min = 1}),
     row<&B::subscription_expired_timeout_ms>(
         {.key = "subscriptionExpiredTimeout",
          .type = OptionType::kDuration,
-         .description = "A subscription without heartbeat for this long is forgotten.",
+         .description = "Time without a heartbeat after which a subscription expires.",
          .change = Change::kLive,
          .unit = TimeUnit::kMillis,
          .min = 1}),
     row<&B::notify_consumer_ids_changed_enable>(
         {.key = "notifyConsumerIdsChangedEnable",
          .type = OptionType::kBool,
-         .description = "Whether consumers are told when their group changes.",
+         .description = "Notify consumers when their group changes.",
          .change = Change::kLive}),
     row<&B::real_time_notify_consumer_change>(
         {.key = "realTimeNotifyConsumerChange",
          .type = OptionType::kBool,
-         .description = "Whether they are told at once instead of once per interval.",
+         .description = "Send those notifications immediately instead of periodically.",
          .change = Change::kLive}),
     row<&B::flush_consumer_offset_interval_ms>(
         {.key = "flushConsumerOffsetInterval",
          .type = OptionType::kDuration,
-         .description = "Longest time between two saves of the consumer offsets, and so how far "
-                        "they may go back with a leader that is lost; never above 200 ms.",
+         .description = "Maximum interval between writes of consumer offsets, capped at 200 ms. A "
+                        "failover can rewind offsets by this much.",
          .change = Change::kLive,
          .unit = TimeUnit::kMillis,
          .min = 1}),
     row<&B::compare_state_interval_ms>(
         {.key = "compareStateInterval",
          .type = OptionType::kDuration,
-         .description = "Time between two comparisons of the replicated state of all members.",
+         .description = "Interval between comparisons of the members' replicated state.",
          .unit = TimeUnit::kMillis,
          .min = 1,
          .gantry_only = true}),
     row<&B::lock_max_live_time_ms>(
         {.key = "lockMaxLiveTime",
          .type = OptionType::kDuration,
-         .description = "Life of a queue lock of an orderly consumer that does not renew it.",
+         .description =
+             "Time after which an orderly consumer's queue lock expires unless it is renewed.",
          .unit = TimeUnit::kMillis,
          .min = 1,
          .gantry_only = true}),
@@ -723,47 +705,47 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::register_name_server_period_ms>(
         {.key = "registerNameServerPeriod",
          .type = OptionType::kDuration,
-         .description =
-             "Time between two registrations; limited to 10..60 seconds, as in RocketMQ.",
+         .description = "Interval between NameServer registrations. Clamped to 10..60 seconds, as "
+                        "in RocketMQ.",
          .unit = TimeUnit::kMillis,
          .min = 1}),
     row<&B::broker_heartbeat_interval_ms>(
         {.key = "brokerHeartbeatInterval",
          .type = OptionType::kDuration,
-         .description = "Accepted and not used: the registration is the heartbeat.",
+         .description = "Ignored: the registration is the heartbeat.",
          .unit = TimeUnit::kMillis,
          .min = 1}),
     row<&B::enable_single_topic_register>(
         {.key = "enableSingleTopicRegister",
          .type = OptionType::kBool,
-         .description = "Tell the NameServers of a changed topic by that topic alone (code 217) "
-                        "instead of registering all topics. For brokers with many thousand topics.",
+         .description = "Register only the changed topic (request code 217) instead of all topics. "
+                        "Useful with many thousands of topics.",
          .change = Change::kLive}),
     row<&B::register_broker_timeout_ms>({.key = "registerBrokerTimeoutMills",
                                          .type = OptionType::kDuration,
-                                         .description = "How long a registration may take.",
+                                         .description = "Timeout of a NameServer registration.",
                                          .change = Change::kLive,
                                          .unit = TimeUnit::kMillis,
                                          .min = 1}),
     // Trace.
     row<&B::trace_on>({.key = "traceOn",
                        .type = OptionType::kBool,
-                       .description = "Whether send answers tell clients that tracing is on.",
+                       .description = "Tell clients in send responses that tracing is on.",
                        .change = Change::kLive}),
     row<&B::trace_topic_enable>({.key = "traceTopicEnable",
                                  .type = OptionType::kBool,
-                                 .description = "Whether the trace topic exists."}),
+                                 .description = "Create the trace topic."}),
     row<&B::msg_trace_topic_name>({.key = "msgTraceTopicName",
                                    .type = OptionType::kString,
                                    .description = "Name of the trace topic."}),
     row<&B::region_id>({.key = "regionId",
                         .type = OptionType::kString,
-                        .description = "Region in send answers, for tracing.",
+                        .description = "Region reported in send responses, for tracing.",
                         .change = Change::kLive}),
     // Changes at run time.
     row<&B::config_black_list>({.key = "configBlackList",
                                 .type = OptionType::kList,
-                                .description = "Keys that tools must not change."}),
+                                .description = "Keys that cannot be changed at run time."}),
 });
 
 constexpr std::string_view kOtherStore =

@@ -19,62 +19,59 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
                                   .gantry_only = true}),
     row<&S::http_address>({.key = "httpAddress",
                            .type = OptionType::kString,
-                           .description = "Local address of the HTTP listener (metrics, health).",
+                           .description = "Bind address of the HTTP listener (metrics, health).",
                            .gantry_only = true}),
     row<&S::http_port>({.key = "httpPort",
                         .type = OptionType::kInt,
-                        .description = "Its port. 0 takes any free port.",
+                        .description = "HTTP port. 0 picks a free port.",
                         .min = 0,
                         .max = 65535,
                         .gantry_only = true}),
     row<&S::tls_server_cert_path>(
         {.key = "tlsServerCertPath",
          .type = OptionType::kString,
-         .description = "PEM file with a certificate, with which that port serves HTTPS as well. "
-                        "It is read again when it changes.",
+         .description = "PEM certificate that enables HTTPS on `httpPort`, alongside HTTP. "
+                        "Reloaded when it changes.",
          .default_note = "none: no HTTPS",
          .gantry_only = true}),
     row<&S::tls_server_key_path>({.key = "tlsServerKeyPath",
                                   .type = OptionType::kString,
-                                  .description = "PEM file with its key.",
+                                  .description = "PEM file with the certificate's private key.",
                                   .default_note = "none",
                                   .gantry_only = true}),
     // Process.
     row<&S::log_level>({.key = "logLevel",
                         .type = OptionType::kEnum,
-                        .description = "Least severe level that is logged.",
+                        .description = "Minimum log level.",
                         .enum_values = kLogLevels,
                         .gantry_only = true}),
     row<&S::log_format>({.key = "logFormat",
                          .type = OptionType::kEnum,
-                         .description = "Log lines as text or as one JSON object each.",
+                         .description = "Log format: text, or one JSON object per line.",
                          .enum_values = kLogFormats,
                          .gantry_only = true}),
-    row<&S::stop_timeout_ms>(
-        {.key = "stopTimeoutMillis",
-         .type = OptionType::kDuration,
-         .description = "How long after SIGTERM the sidecar of a pod that is being deleted waits "
-                        "for its broker to stop leading.",
-         .unit = TimeUnit::kMillis,
-         .min = 0,
-         .gantry_only = true}),
+    row<&S::stop_timeout_ms>({.key = "stopTimeoutMillis",
+                              .type = OptionType::kDuration,
+                              .description = "How long the sidecar of a terminating pod waits "
+                                             "after SIGTERM for its broker to give up leadership.",
+                              .unit = TimeUnit::kMillis,
+                              .min = 0,
+                              .gantry_only = true}),
     // The broker set.
-    row<&S::manage_members>(
-        {.key = "manageMembers",
-         .type = OptionType::kBool,
-         .description = "The broker set follows its StatefulSet: members join, leave, are replaced "
-                        "and restarted as it asks for.",
-         .gantry_only = true}),
+    row<&S::manage_members>({.key = "manageMembers",
+                             .type = OptionType::kBool,
+                             .description = "Reconcile the broker set with its StatefulSet: add, "
+                                            "remove, replace and restart members.",
+                             .gantry_only = true}),
     // The label of the pod.
-    row<&S::leader_label>(
-        {.key = "leaderLabel",
-         .type = OptionType::kString,
-         .description = "Label with the value `true` on the pod whose broker leads.",
-         .gantry_only = true}),
+    row<&S::leader_label>({.key = "leaderLabel",
+                           .type = OptionType::kString,
+                           .description = "Label that is set to `true` on the leader's pod.",
+                           .gantry_only = true}),
     row<&S::poll_interval_ms>(
         {.key = "pollIntervalMillis",
          .type = OptionType::kDuration,
-         .description = "Time between two questions to a broker that cannot be waited for.",
+         .description = "Interval for polling the broker when long polling is not possible.",
          .unit = TimeUnit::kMillis,
          .min = 10,
          .max = 60'000,
@@ -82,7 +79,7 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     row<&S::broker_timeout_ms>(
         {.key = "brokerTimeoutMillis",
          .type = OptionType::kDuration,
-         .description = "A broker that does not answer for this long does not lead any more.",
+         .description = "Time after which an unreachable broker no longer counts as the leader.",
          .unit = TimeUnit::kMillis,
          .min = 100,
          .max = 600'000,
@@ -90,7 +87,7 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     row<&S::pod_check_interval_ms>(
         {.key = "podCheckIntervalMillis",
          .type = OptionType::kDuration,
-         .description = "Time between two looks at the labels the pod really has.",
+         .description = "Interval between checks of the pod's actual labels.",
          .unit = TimeUnit::kMillis,
          .min = 100,
          .gantry_only = true}),
@@ -104,7 +101,8 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     row<&S::event_delay_ms>(
         {.key = "eventDelayMillis",
          .type = OptionType::kDuration,
-         .description = "How long a broker has to be unready before a Kubernetes Event says why.",
+         .description =
+             "How long a broker must be unready before a Kubernetes Event reports the reason.",
          .unit = TimeUnit::kMillis,
          .min = 0,
          .max = 86'400'000,
@@ -112,8 +110,8 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     row<&S::event_interval_ms>(
         {.key = "eventIntervalMillis",
          .type = OptionType::kDuration,
-         .description = "Time after which the same Event is counted once more while its cause "
-                        "lasts. An hour or more lets Kubernetes forget it in between.",
+         .description = "Interval at which an Event is repeated while its cause persists. At an "
+                        "hour or more, Kubernetes expires it in between.",
          .unit = TimeUnit::kMillis,
          .min = 100,
          .max = 86'400'000,
@@ -122,21 +120,20 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     row<&S::external_service>(
         {.key = "externalService",
          .type = OptionType::kString,
-         .description = "Service of type NodePort or LoadBalancer in front of the leader. The "
-                        "broker is told its address, for clients outside of the cluster.",
+         .description = "NodePort or LoadBalancer Service in front of the leader. The broker "
+                        "advertises its address to external clients.",
          .default_note = "none",
          .gantry_only = true}),
     row<&S::external_address>(
         {.key = "externalAddress",
          .type = OptionType::kString,
-         .description = "That address; `$HOST` and `$PORT` are what Kubernetes says of the "
-                        "Service.",
+         .description = "Template of that address. `$HOST` and `$PORT` come from the Service.",
          .gantry_only = true}),
     row<&S::external_node_address>(
         {.key = "externalNodeAddress",
          .type = OptionType::kString,
-         .description = "Type of the node's address that is `$HOST` of a NodePort, e.g. "
-                        "`ExternalIP`; needs the right to `get` nodes.",
+         .description = "Node address type to use as `$HOST` of a NodePort, such as `ExternalIP`. "
+                        "Needs permission to `get` nodes.",
          .default_note = "the environment variable HOST_IP",
          .gantry_only = true}),
 });

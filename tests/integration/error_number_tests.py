@@ -50,7 +50,7 @@ def protocols(context):
     client = Client(broker.grpc)
     for topic, body, title in ((TOPIC, b"x" * 5000, "The message is too large"), ("Missing", b"x", "The topic does not exist"),
                                ("no name", b"x", "The name is not allowed"),
-                               ("SCHEDULE_TOPIC_XXXX", b"x", "The name belongs to the system")):
+                               ("SCHEDULE_TOPIC_XXXX", b"x", "The name is reserved")):
         expect((call(broker.address, None, 310, send_ext(topic, 0), body).remark, title),
                (client.call("SendMessage", messages=[message(topic, body)]).status.message, title))
 
@@ -58,8 +58,8 @@ def protocols(context):
 @test("errors.numbers-tell-apart-what-shares-a-response-code")
 def same_code(context):
     broker = with_alice(context, {"Topic:Mine": ["Pub"]})
-    expect((call(broker.address, ("alice", "wrong"), 310, send_ext("Mine", 0), b"x").remark, "The server does not accept the user"),
-           (call(broker.address, ALICE, 310, send_ext("Other", 0), b"x").remark, "The user may not do this"))
+    expect((call(broker.address, ("alice", "wrong"), 310, send_ext("Mine", 0), b"x").remark, "Authentication failed"),
+           (call(broker.address, ALICE, 310, send_ext("Other", 0), b"x").remark, "The user is not authorized"))
 
 
 @test("errors.the-tool-http-and-a-failed-start")
@@ -69,11 +69,11 @@ def elsewhere(context):
     until("the route", lambda: names.master(TOPIC))
     from_broker = gantry(names.address, "topic", "create", "TBW102", "--update", status=1).stderr
     assert from_broker.endswith("See: gantry explain GTY-203\n"), from_broker
-    expect((from_broker, "The name belongs to the system"),
-           (gantry(NOWHERE, "topic", "list", status=4).stderr, "A server cannot be reached"),
+    expect((from_broker, "The name is reserved"),
+           (gantry(NOWHERE, "topic", "list", status=4).stderr, "A server is unreachable"),
            (gantry(names.address, "topic", "describe", "Ordes", status=3).stderr, "The topic does not exist"),
            (gantry(names.address, "topic", "list", "--nonsense", status=2).stderr, "The command line is not valid"),
-           (gantry(NOWHERE, "explain", "999", status=3).stderr, "Something does not exist"),
+           (gantry(NOWHERE, "explain", "999", status=3).stderr, "The object was not found"),
            (broker.request("PUT", "/v1/members", b"[]")[1]["error"], "The request is malformed"),
            (broker.request("POST", "/v1/members")[1]["error"], "The request is not supported"))
     refused(context.broker(), "[GTY-503]")

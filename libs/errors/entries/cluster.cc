@@ -7,71 +7,67 @@ namespace gantry::errors {
 namespace {
 
 constexpr auto kRows = std::to_array<Entry>({
-    {Cause::kNoLeader, "The broker set has no leader here",
-     "The leader is changing, which takes about a second, or a majority of the members is away.",
-     "Try again. If it lasts, `gantry cluster status` shows which members must come back.",
+    {Cause::kNoLeader, "The broker set has no leader",
+     "A failover or leadership transfer is in progress, or this member cannot reach a quorum.",
+     "Retry. If the error persists, `gantry cluster status` shows which members are down.",
      "operations/runbooks.md#gantrynoleader"},
-    {Cause::kNotServing, "The server is not serving at the moment",
-     "It is starting, stopping or in maintenance.",
-     "Try again. If it lasts, ask the server's HTTP port for /readyz?verbose.",
+    {Cause::kNotServing, "The server is temporarily not serving",
+     "The server is starting, stopping or in maintenance.",
+     "Retry. If the error persists, request /readyz?verbose on the server's HTTP port.",
      "operations/members.md#restarting-one-member-at-a-time"},
-    {Cause::kUnreachable, "A server cannot be reached",
-     "It does not run, its address is wrong, the network is in the way, or only one side expects "
-     "TLS.",
-     "Check the address in the message from where the client runs. Brokers give `brokerIP1` to "
-     "clients as their address.",
+    {Cause::kUnreachable, "A server is unreachable",
+     "The server is down, its address is wrong, the network blocks it, or only one side uses TLS.",
+     "Test the address from the client's host. Brokers advertise `brokerIP1` to clients.",
      "operations/outside.md"},
     {Cause::kNoBroker, "The broker or member is unknown",
-     "The name is misspelled, or the broker has not registered at this NameServer.",
-     "Compare the name with `gantry cluster` or `gantry cluster members`, and check `namesrvAddr` "
-     "of the broker."},
+     "The name is misspelled, or the broker has not registered with this NameServer.",
+     "Check the name with `gantry cluster` or `gantry cluster members`, and check the broker's "
+     "`namesrvAddr`."},
     {Cause::kOldMember, "A member runs an older release",
-     "A broker set uses a new feature only when all its members have said that they support it.",
-     "Finish the upgrade, and start or remove members that are away. `gantry cluster members` "
-     "lists them.",
+     "A broker set enables a feature only after every member has reported support for it.",
+     "Finish the upgrade, and start or remove unreachable members. `gantry cluster members` lists "
+     "them.",
      "operations/members.md"},
-    {Cause::kChangeRefused, "The broker set refuses the change",
-     "The change would endanger the majority or the log, or another change is still under way.",
-     "Do what the message says, and repeat the command. `gantry cluster members` shows the current "
-     "state.",
+    {Cause::kChangeRefused, "The broker set rejected the change",
+     "The change would put the quorum or the log at risk, or another change is in progress.",
+     "Follow the message and retry. `gantry cluster members` shows the current state.",
      "operations/members.md"},
-    {Cause::kChangePending, "The change of the broker set is not finished",
-     "A member is not connected or is still catching up, or the change is not committed yet.",
-     "Check with `gantry cluster members` that all members run. It is safe to ask for the same "
-     "change again.",
+    {Cause::kChangePending, "The broker set change is still pending",
+     "A member is disconnected or catching up, or the change is not yet committed.",
+     "Check with `gantry cluster members` that all members are running. Repeating the request is "
+     "safe.",
      "operations/members.md"},
-    {Cause::kNotRecovered, "The broker set is not recovered",
-     "Recovery loses data, so it is refused while the set could go on without it, or while the "
-     "surviving members do not agree.",
-     "Start every member that still has its store, and look at `gantry cluster status`.",
+    {Cause::kNotRecovered, "The broker set was not recovered",
+     "Recovery loses data, so it is rejected while the set can continue without it or the "
+     "surviving members disagree.",
+     "Start every member that still has its store, and check `gantry cluster status`.",
      "operations/members.md#when-a-majority-is-lost"},
-    {Cause::kMemberBehind, "A member is away or behind",
-     "The set still serves, but it can lose fewer further members.",
-     "Bring the member back before you restart another one. `gantry cluster members` shows its "
-     "lag.",
+    {Cause::kMemberBehind, "A member is unreachable or lagging",
+     "The broker set still serves, but tolerates fewer failures.",
+     "Restore the member before you restart another. `gantry cluster members` shows its "
+     "replication lag.",
      "operations/runbooks.md#gantrymembermissing"},
     {Cause::kSetNotFormed, "The broker set has not formed",
-     "A new set forms only when all members in `raftInitialMembers` answer.",
-     "Find out why the members in the message do not run or cannot be reached.",
+     "A new broker set forms only when all members in `raftInitialMembers` respond.",
+     "Find out why the listed members are down or unreachable.",
      "operations/members.md#forming-a-set-from-empty-stores"},
-    {Cause::kGivenUp, "The set has gone on without this member",
-     "The set was recovered while this member was away, so their logs no longer match.",
-     "Save what you need from the member's store, because it may hold messages that the set has "
-     "lost. Then let it join with an empty store.",
+    {Cause::kGivenUp, "The broker set was recovered without this member",
+     "The member was unreachable during the recovery, so its log has diverged.",
+     "Save any messages you need from its store, because the set may have lost them. Then rejoin "
+     "the member with an empty store.",
      "operations/members.md#when-a-majority-is-lost"},
-    {Cause::kNotRegistered, "The broker cannot register at a NameServer",
-     "The name in `namesrvAddr` is unknown, nothing answers there, or the NameServer refuses the "
-     "broker.",
-     "Check that `namesrvAddr` leads to the `listenPort` of a NameServer, and read that server's "
-     "log. The broker keeps trying."},
+    {Cause::kNotRegistered, "The broker cannot register with a NameServer",
+     "The host in `namesrvAddr` does not resolve or respond, or the NameServer rejects the broker.",
+     "Check that `namesrvAddr` points to a NameServer's `listenPort`, and read that server's log. "
+     "The broker keeps retrying."},
     {Cause::kNotReady, "The broker is not ready",
-     "Its event loop hangs, or it gives a reason that the sidecar does not know.",
-     "Read the broker's log, and check its disk and its CPU limit.",
+     "The broker's event loop is stalled, or it reports a reason that the sidecar does not know.",
+     "Check the broker's log, disk and CPU limit.",
      "operations/kubernetes.md#when-something-is-wrong"},
 });
 
 }  // namespace
 
-Section cluster_section() { return {"Brokers and their sets", kRows}; }
+Section cluster_section() { return {"Brokers and broker sets", kRows}; }
 
 }  // namespace gantry::errors

@@ -7,31 +7,32 @@ namespace gantry::errors {
 namespace {
 
 constexpr auto kRows = std::to_array<Entry>({
-    {Cause::kBadValue, "A value is refused",
-     "A program or a server does not accept what it was given. Most refusals of Apache RocketMQ "
-     "get this number from `gantry`.",
-     "Correct what the message names. Repeating the request will not help."},
-    {Cause::kNotFound, "Something does not exist",
-     "The file, entry or object in the message is not there.",
-     "Check its name, and that you are asking the right cluster."},
+    {Cause::kBadValue, "A value was rejected",
+     "A program or server received an invalid value. `gantry` also gives this number to most "
+     "errors from Apache RocketMQ.",
+     "Correct the reported value. Retrying will not help."},
+    {Cause::kNotFound, "The object was not found",
+     "The reported file, entry or object does not exist.",
+     "Check its name, and that you are connected to the right cluster."},
     {Cause::kUnreadable, "Data cannot be read",
-     "A file or an answer is damaged, or it comes from another kind of program.",
-     "For an answer, check the address and the port. For a file, keep a copy before you follow the "
-     "advice in the message."},
-    {Cause::kUnavailable, "The operation could not be finished now",
-     "Something that it needs is away, or it was interrupted. It may have taken effect in part.",
-     "Try again. If it lasts, run `gantry doctor`."},
+     "A file or response is corrupt, or comes from a different kind of program.",
+     "For a response, check the address and port. For a file, make a copy before you follow the "
+     "message."},
+    {Cause::kUnavailable, "The operation did not complete",
+     "A dependency is unavailable, or the operation was interrupted. It may have been partly "
+     "applied.",
+     "Retry. If the error persists, run `gantry doctor`."},
     {Cause::kConflict, "The operation conflicts with the current state",
-     "Something already exists, is in use, or has changed in the meantime.",
-     "Look at what the message names before you try again."},
-    {Cause::kUnsupported, "This is not supported",
-     "The server or this release does not implement what is needed.",
-     "Compare the releases of the tool and the servers; `gantry cluster` shows those of the "
-     "brokers."},
+     "An object already exists, is in use, or was changed concurrently.",
+     "Check the reported object before you retry."},
+    {Cause::kUnsupported, "The operation is not supported",
+     "The server or this release does not implement it.",
+     "Compare the releases of the tool and the servers. `gantry cluster` shows the brokers' "
+     "releases."},
 });
 
 }  // namespace
 
-Section general_section() { return {"Errors without a more specific number", kRows}; }
+Section general_section() { return {"General errors", kRows}; }
 
 }  // namespace gantry::errors

@@ -7,46 +7,46 @@ namespace gantry::errors {
 namespace {
 
 constexpr auto kRows = std::to_array<Entry>({
-    {Cause::kSpecRefused, "The resource's spec cannot be carried out",
-     "It would take something away, such as queues, or a broker refuses one of its values.",
+    {Cause::kSpecRefused, "The resource's spec cannot be applied",
+     "The spec would remove something, such as queues, or a broker rejects one of its values.",
      "Correct the spec as the message says.", "operations/operator.md#conditions"},
-    {Cause::kNameTaken, "Another resource has the name",
-     "Two resources describe the same topic, group or user, or an object of KEDA with this name "
-     "belongs to somebody else.",
+    {Cause::kNameTaken, "Another resource uses the name",
+     "Two resources describe the same topic, group or user, or a KEDA object with this name has "
+     "another owner.",
      "Delete or rename one of the two.", "operations/operator.md#conditions"},
-    {Cause::kAmbiguousCluster, "The resource does not name its cluster",
-     "The namespace has several releases of Gantry.",
-     "Set spec.cluster to one of the names in the message.", "operations/operator.md#conditions"},
-    {Cause::kChangedByHand, "The operator has undone a change",
-     "A topic, group or user at a broker no longer matched its resource.",
-     "Change the resource instead, or give it the annotation gantry.dev/paused.",
+    {Cause::kAmbiguousCluster, "The resource does not specify its cluster",
+     "The namespace has several Gantry releases.", "Set spec.cluster to one of the listed names.",
+     "operations/operator.md#conditions"},
+    {Cause::kChangedByHand, "The operator reverted a change",
+     "A topic, group or user on a broker had drifted from its resource.",
+     "Change the resource instead, or annotate it with gantry.dev/paused.",
      "operations/operator.md"},
-    {Cause::kKubernetesRefuses, "A request to Kubernetes has failed",
-     "The API server is away, the service account lacks a right, or an object is not as expected.",
-     "Read the API server's answer in the message. If you manage Roles yourself, compare them with "
-     "those of the chart.",
+    {Cause::kKubernetesRefuses, "A Kubernetes API request failed",
+     "The API server is unreachable, the service account lacks a permission, or an object is in an "
+     "unexpected state.",
+     "Read the API server's response in the message. If you manage Roles yourself, compare them "
+     "with the chart's.",
      "operations/sidecar.md#what-it-needs"},
     {Cause::kNoKeda, "KEDA is not installed",
-     "Consumers scale through a ScaledObject, and the cluster does not know that kind.",
-     "Install KEDA. The operator notices it without a restart.",
+     "Autoscaling uses a ScaledObject, and the cluster does not know that kind.",
+     "Install KEDA. The operator detects it without a restart.",
      "operations/operator.md#autoscale-your-consumers-in-five-minutes"},
-    {Cause::kCannotScale, "The group cannot be scaled",
-     "It consumes by broadcasting, its topic is missing, or KEDA refuses the ScaledObject.",
-     "Let the group consume in the mode CLUSTERING, and check that its topics and its target "
-     "exist.",
+    {Cause::kCannotScale, "The consumer group cannot be autoscaled",
+     "The group uses broadcasting mode, its topic is missing, or KEDA rejects the ScaledObject.",
+     "Use CLUSTERING mode, and check that the group's topics and scale target exist.",
      "operations/operator.md#conditions"},
-    {Cause::kMessagesLeft, "A broker set that is to go still has messages",
-     "Some group has not consumed them, or they wait for a timer or a transaction.",
-     "Let the consumers finish. The chart's value broker.dropSets gives up what is left.",
+    {Cause::kMessagesLeft, "A broker set being removed is not yet drained",
+     "It holds unconsumed messages, pending timer messages or open transactions.",
+     "Let the consumers finish, or discard the remaining messages with the chart value "
+     "broker.dropSets.",
      "operations/kubernetes.md#fewer-broker-sets"},
-    {Cause::kPodWaits, "A pod waits before it stops",
-     "Its broker set cannot spare it at the moment.",
-     "Bring back the members that the message names. Do not delete the pod by force.",
+    {Cause::kPodWaits, "A pod is waiting to stop", "Its broker set currently needs this member.",
+     "Restore the listed members. Do not force-delete the pod.",
      "operations/kubernetes.md#restarts"},
-    {Cause::kNoExternalAddress, "The broker has no address for clients outside",
-     "Its Service has no load balancer yet, its node lacks the chosen type of address, or the node "
-     "port for the VIP channel is taken.",
-     "Look at the Service with kubectl describe, and check the chart's values external.type, "
+    {Cause::kNoExternalAddress, "The broker has no external address",
+     "Its Service has no load balancer yet, its node lacks the selected address type, or the VIP "
+     "channel's node port is taken.",
+     "Inspect the Service with kubectl describe, and check the chart values external.type, "
      "external.nodeAddress and external.nodePorts.",
      "operations/kubernetes.md#from-outside-of-the-cluster"},
 });

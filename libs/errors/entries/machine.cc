@@ -7,32 +7,30 @@ namespace gantry::errors {
 namespace {
 
 constexpr auto kRows = std::to_array<Entry>({
-    {Cause::kBadConfiguration, "The configuration is not valid",
-     "A key has a value that is not allowed, or a file that it names cannot be used.",
-     "Correct the key that the message names.", "operations/configuration.md"},
-    {Cause::kProtectedKey, "Tools may not change this key",
-     "The key is in `configBlackList`, or it is one that only the configuration file may set.",
-     "Change it in the server's configuration file, and restart the server.",
+    {Cause::kBadConfiguration, "The configuration is invalid",
+     "A key has an invalid value, or refers to an unusable file.", "Correct the reported key.",
      "operations/configuration.md"},
+    {Cause::kProtectedKey, "The key cannot be changed at run time",
+     "The key is in `configBlackList`, or only the configuration file can set it.",
+     "Edit the configuration file and restart the server.", "operations/configuration.md"},
     {Cause::kInUse, "The port or directory is in use",
      "Another process listens on the port or has locked the store.",
      "Stop that process, or choose another port or directory.", "operations/ports.md"},
     {Cause::kDiskFull, "The disk is full",
-     "The volume has no room left, or it is fuller than `diskSpaceWarningLevelRatio` allows.",
-     "Enlarge the volume or lower `fileReservedTime`. Never delete files of the store by hand.",
+     "The volume is out of space, or its usage exceeds `diskSpaceWarningLevelRatio`.",
+     "Expand the volume or lower `fileReservedTime`. Never delete store files by hand.",
      "operations/runbooks.md#gantrydiskfull"},
-    {Cause::kSystemFailure, "The operating system reports an error",
-     "A file, socket or thread cannot be used. The message quotes the reason.",
-     "Check the path, its owner and its permissions, the limits of the process, and the kernel's "
-     "log."},
-    {Cause::kDamagedLog, "The log is damaged",
-     "Records do not match their checksums. A torn end is normal after a crash, and the broker "
-     "cuts it off at its next start.",
-     "`gantry log verify` lists the damaged ranges. If the other members are intact, replace this "
-     "one; otherwise keep the store and look for a backup.",
+    {Cause::kSystemFailure, "The operating system reported an error",
+     "A file, socket or thread operation failed. The message gives the reason.",
+     "Check the path, its owner and permissions, the process limits and the kernel log."},
+    {Cause::kDamagedLog, "The log is corrupt",
+     "Records fail their checksums. A torn write at the end is normal after a crash; the broker "
+     "truncates it at the next start.",
+     "`gantry log verify` lists the corrupt ranges. If the other members are intact, replace this "
+     "one. Otherwise keep the store and look for a backup.",
      "operations/backup.md#restore"},
-    {Cause::kForeignStore, "Gantry cannot use this store",
-     "It comes from a newer release or from another storage engine of RocketMQ, or its files do "
+    {Cause::kForeignStore, "The store is incompatible",
+     "The store was written by a newer release or another RocketMQ storage engine, or its files do "
      "not match the configuration.",
      "Do not delete anything. Follow the message, or run the program that wrote the store and copy "
      "its messages with `gantry mirror`.",
@@ -41,6 +39,6 @@ constexpr auto kRows = std::to_array<Entry>({
 
 }  // namespace
 
-Section machine_section() { return {"Configuration, stores and machines", kRows}; }
+Section machine_section() { return {"Configuration, storage and hosts", kRows}; }
 
 }  // namespace gantry::errors

@@ -8,71 +8,70 @@ namespace {
 
 constexpr auto kRows = std::to_array<Entry>({
     {Cause::kNoTopic, "The topic does not exist",
-     "The name is misspelled, the topic has not been created, or none of its brokers is registered "
-     "at the NameServer.",
-     "Compare the name with `gantry topic list`, and create the topic with `gantry topic create`. "
+     "The name is misspelled, the topic was never created, or none of its brokers is registered "
+     "with the NameServer.",
+     "Check the name with `gantry topic list`, or create the topic with `gantry topic create`. "
      "`gantry cluster` shows the registered brokers."},
     {Cause::kBadName, "The name is not allowed",
-     "The name of a topic or group is empty, is too long, or contains a character that is not "
-     "allowed.",
-     "Use letters, digits, '-' and '_'. The message names the rule."},
-    {Cause::kReservedName, "The name belongs to the system",
-     "The broker uses this topic or group for its own work.",
-     "Choose another name. `gantry topic list --all` includes the topics of the system."},
-    {Cause::kBadSettings, "The settings of the topic or group are refused",
-     "A number of queues or an attribute is not valid, or it conflicts with what exists.",
-     "Correct the value that the message names. `gantry topic describe` and `gantry group "
-     "describe` show the current settings."},
+     "The topic or group name is empty, too long, or contains an illegal character.",
+     "Use letters, digits, '-' and '_'. The message gives the rule."},
+    {Cause::kReservedName, "The name is reserved",
+     "The broker uses this topic or group internally.",
+     "Choose another name. `gantry topic list --all` includes the system topics."},
+    {Cause::kBadSettings, "The topic or group settings are invalid",
+     "A queue count or attribute is invalid, or conflicts with the current settings.",
+     "Correct the reported value. `gantry topic describe` and `gantry group describe` show the "
+     "current settings."},
     {Cause::kNoQueue, "The queue does not exist",
-     "The topic has fewer queues on this broker. The client's route may be out of date.",
-     "Clients refresh their routes within 30 seconds. If you choose queues yourself, check them "
+     "The topic has fewer queues on this broker. The client's route may be stale.",
+     "Clients refresh their routes within 30 seconds. If you select queues yourself, check them "
      "with `gantry topic describe`."},
-    {Cause::kNotWritable, "The topic or broker takes no messages",
+    {Cause::kNotWritable, "The topic or broker is not writable",
      "The topic's permission, `brokerPermission` or `startAcceptSendRequestTimeStamp` forbids "
-     "sending. A broker set that is being removed takes no messages either.",
+     "sending, or the broker set is being removed.",
      "Check the permission with `gantry topic describe`, and the two keys in the broker's "
      "configuration."},
     {Cause::kMessageTooLarge, "The message is too large",
-     "The body exceeds `maxMessageSize`, or there are too many or too long properties.",
-     "Send less, for example a reference to the data. You can raise `maxMessageSize` on brokers "
-     "and producers, but the limit for properties is fixed."},
-    {Cause::kBadMessage, "The message is not valid",
-     "A tag, key or property is malformed or reserved, or the message combines features that "
-     "exclude each other.",
-     "Change the producer. Sending the same message again will fail again."},
-    {Cause::kWrongMessageType, "The topic has another type",
-     "A topic takes one type of message, such as NORMAL, FIFO or LITE.",
-     "Check its type with `gantry topic describe`, and make a topic of the right type with `gantry "
-     "topic create --type`."},
+     "The body exceeds `maxMessageSize`, or the properties are too many or too long.",
+     "Send less, such as a reference to the data, or raise `maxMessageSize` on brokers and "
+     "producers. The limit for properties is fixed."},
+    {Cause::kBadMessage, "The message is invalid",
+     "A tag, key or property is malformed or reserved, or the message combines incompatible "
+     "features.",
+     "Fix the producer. Retrying will not help."},
+    {Cause::kWrongMessageType, "The message type does not match the topic",
+     "A topic accepts one message type, such as NORMAL, FIFO or LITE.",
+     "Check the type with `gantry topic describe`, and create a matching topic with `gantry topic "
+     "create --type`."},
     {Cause::kMaybeStored, "The message may or may not be stored",
-     "The leader has changed or stopped while it stored the message, or the disks of a majority "
-     "took longer than `syncFlushTimeout`.",
-     "Send it again, and let consumers cope with a duplicate. If it happens often, run `gantry "
+     "The leader changed or stopped during the send, or a quorum did not store the message within "
+     "`syncFlushTimeout`.",
+     "Resend it, and make consumers tolerate duplicates. If this happens often, run `gantry "
      "doctor`."},
     {Cause::kBadDeliveryTime, "The delivery time is not allowed",
-     "The time is not valid, or it lies more than `timerMaxDelaySec` ahead.",
-     "Check the unit of the time and the producer's clock, or raise the limit.", "guide/later.md"},
+     "The time is invalid, or more than `timerMaxDelaySec` ahead.",
+     "Check the time unit and the producer's clock, or raise the limit.", "guide/later.md"},
     {Cause::kNotRecalled, "The message cannot be recalled",
-     "Its time has come, or the handle belongs to another topic or broker.",
+     "The delivery time has passed, or the recall handle belongs to another topic or broker.",
      "Use the handle that the send returned, before the delivery time.", "guide/later.md"},
     {Cause::kNoTransaction, "No open transaction matches",
-     "The transaction has already ended or now waits for the broker's check, or the request names "
-     "the wrong message or producer group.",
-     "Let the producer answer the broker's checks. They settle every transaction that is still "
-     "open."},
+     "The transaction has ended or is awaiting the broker's check, or the request has the wrong "
+     "message or producer group.",
+     "Let the producer respond to the broker's transaction checks, which resolve every open "
+     "transaction."},
     {Cause::kTooManyTransactions, "Too many transactions are open",
-     "Producers begin transactions, but neither end them nor answer the broker's checks.",
-     "Keep a producer of each group online, and let it answer checks with a commit or a rollback.",
+     "Producers begin transactions, but neither end them nor respond to transaction checks.",
+     "Keep a producer of each group online, and have it respond to checks with a commit or "
+     "rollback.",
      "operations/limits.md#what-stays"},
     {Cause::kTooManyLiteTopics, "There are too many lite topics or subscriptions",
-     "The broker's memory limits the lite topics, and `maxLiteSubscriptionCount` limits the "
-     "subscriptions to them.",
-     "Let lite topics expire with the attribute lite.topic.expiration, unsubscribe from finished "
-     "ones, or raise the limit.",
+     "The broker's memory limits lite topics, and `maxLiteSubscriptionCount` limits subscriptions.",
+     "Expire lite topics with the attribute lite.topic.expiration, unsubscribe from unused ones, "
+     "or raise the limit.",
      "guide/lite.md"},
-    {Cause::kReplyNotDelivered, "The reply has not reached the requester",
-     "The requester is no longer connected, or the reply does not name it.",
-     "Make the reply from the request with the client's helper, and keep the requester running "
+    {Cause::kReplyNotDelivered, "The reply was not delivered",
+     "The requester has disconnected, or the reply does not identify it.",
+     "Build the reply from the request with the client's helper, and keep the requester running "
      "until the reply arrives.",
      "guide/request-reply.md"},
 });
