@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
  */
 final class CommandTable {
     private static final String NO_STATIC_TOPICS =
-        "there are [no static topics](../adr/0021-no-static-topics.md)";
+        "[no static topics](../adr/0021-no-static-topics.md)";
     private static final String NO_CONTROLLER =
-        "there is no controller: the members of a broker set elect their leader";
+        "no controller: members elect the leader";
     private static final String COLD_READS =
-        "old messages are read on a thread of their own, where they hold up nobody";
+        "cold reads run on a separate thread";
 
     static final List<Command> ALL = List.of(
         // Topics.
         differs("updateTopic", "topics",
-            "refuses attributes that would have no effect: see [code 17](request-codes.md)", 17,
+            "rejects attributes without effect; see [code 17](request-codes.md)", 17,
             106),
         differs("updateTopicList", "lists-from-files",
-            "refuses attributes that would have no effect: see [code 17](request-codes.md)", 18),
+            "rejects attributes without effect; see [code 17](request-codes.md)", 18),
         works("updateTopicPerm", "topics", 17),
         works("deleteTopic", "topics", 106, 215, 216),
         works("topicList", "topics", 106, 206, 300),
@@ -47,7 +47,7 @@ final class CommandTable {
         works("consumerStatus", "consumers", 203, 307),
         works("brokerConsumeStats", "consumers", 317),
         new Command("startMonitoring", Verdict.WORKS, "monitoring",
-            "looks at all groups once a minute; its requests for that are not listed"),
+            "polls all groups every minute; those requests are not listed"),
         works("resetOffsetByTime", "offsets", 222),
         works("skipAccumulatedMessage", "offsets", 222),
         works("cloneGroupOffset", "offsets", 15, 208, 351),
@@ -73,7 +73,7 @@ final class CommandTable {
         works("getBrokerConfig", "broker-configuration", 26),
         works("updateBrokerConfig", "broker-configuration", 25),
         differs("haStatus", "house-keeping",
-            "the members of the broker set are the slaves; speeds and times are 0", 907),
+            "shows followers as slaves; speeds and times are 0", 907),
         works("cleanExpiredCQ", "house-keeping", 306),
         works("cleanUnusedTopic", "house-keeping", 316),
         works("deleteExpiredCommitLog", "house-keeping", 329),
@@ -113,24 +113,24 @@ final class CommandTable {
         noMeaning("getControllerConfig", "replication", NO_CONTROLLER, 1010),
         noMeaning("updateControllerConfig", "replication", NO_CONTROLLER, 1009),
         noMeaning("electMaster", "replication",
-            NO_CONTROLLER + "; `gantry cluster transfer` moves leadership", 1005),
+            NO_CONTROLLER + "; `gantry cluster transfer` transfers leadership", 1005),
         noMeaning("cleanBrokerMetadata", "replication", NO_CONTROLLER, 1005),
         noMeaning("getSyncStateSet", "replication", NO_CONTROLLER, 1005),
         noMeaning("getBrokerEpoch", "replication", NO_CONTROLLER, 106, 1007),
         noMeaning("resetMasterFlushOffset", "replication", NO_CONTROLLER, 908),
-        noMeaning("addBroker", "replication", "each broker is a process of its own", 902),
-        noMeaning("removeBroker", "replication", "each broker is a process of its own", 903),
+        noMeaning("addBroker", "replication", "one broker per process", 902),
+        noMeaning("removeBroker", "replication", "one broker per process", 903),
         // Apache's storage.
         noMeaning("updateColdDataFlowCtrGroupConfig", "storage", COLD_READS, 2001),
         noMeaning("removeColdDataFlowCtrGroupConfig", "storage", COLD_READS, 2002),
         noMeaning("getColdDataFlowCtrInfo", "storage", COLD_READS, 2003),
         noMeaning("setCommitLogReadAheadMode", "storage",
-            "the log is not mapped into memory", 2004),
-        noMeaning("switchTimerEngine", "storage", "there is only one engine for timers", 5001),
-        noMeaning("checkRocksdbCqWriteProgress", "storage", "there is no RocksDB", 106, 354),
-        noMeaning("rocksDBConfigToJson", "storage", "there is no RocksDB", 106, 355),
-        noMeaning("exportMetadataInRocksDB", "storage", "there is no RocksDB"),
-        noMeaning("dumpCompactionLog", "storage", "there are no compacted topics"));
+            "the log is not memory-mapped", 2004),
+        noMeaning("switchTimerEngine", "storage", "only one timer engine", 5001),
+        noMeaning("checkRocksdbCqWriteProgress", "storage", "no RocksDB", 106, 354),
+        noMeaning("rocksDBConfigToJson", "storage", "no RocksDB", 106, 355),
+        noMeaning("exportMetadataInRocksDB", "storage", "no RocksDB"),
+        noMeaning("dumpCompactionLog", "storage", "no compacted topics"));
 
     private CommandTable() {}
 
