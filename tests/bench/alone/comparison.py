@@ -88,15 +88,15 @@ SENDS = (
     Case("sends of 128 B, one at a time", "µs, median", one_at_a_time, has_limit=True),
     Case("end to end at 2,000 messages/s", "µs, p99", end_to_end),
 )
-BATCHES = tuple(Case(f"sends of 128 B in batches of 32, {inflight} outstanding per connection", "messages/s", batches(inflight), has_limit=True)
+BATCHES = tuple(Case(f"sends of 128 B in batches of 32, {inflight} in flight per connection", "messages/s", batches(inflight), has_limit=True)
                 for inflight in (4, 32))
 RECEIVES = (
     Case("pulls", "messages/s", pulls()),
-    Case("pulls with a SQL92 filter that half of the messages pass", "messages/s", pulls("--sql", "region = 'eu'")),
-    Case("pulls with a SQL92 filter that no message passes", "messages examined/s", examined),
+    Case("pulls, SQL92 filter matching half", "messages/s", pulls("--sql", "region = 'eu'")),
+    Case("pulls, SQL92 filter matching none", "messages examined/s", examined),
     Case("POP, each message acknowledged", "messages/s", pops),
-    Case("sends with a delivery time", "messages/s", sends("--deliver-after", "1h")),
-    Case("requests with their replies", "replies/s", requests),
+    Case("sends of timer messages", "messages/s", sends("--deliver-after", "1h")),
+    Case("request-reply", "replies/s", requests),
 )
 SYNCED = (Case("sends of 128 B, SYNC_FLUSH both", "messages/s", sends(), has_limit=True),)
 
@@ -146,7 +146,8 @@ def measure(options):
     rows += _measure(SYNCED, options, "flushDiskType=SYNC_FLUSH")[0]
     rows += _measure(RECEIVES, options, prepare=fill)[0]
     return "\n".join((
-        "| case | figure | Gantry | Apache RocketMQ 5.5.0 | limit | × Apache | of limit |", "|---|---|---:|---:|---:|---:|---:|",
+        "## Throughput and memory", "",
+        "| case | unit | Gantry | Apache RocketMQ 5.5.0 | limit | × Apache | of limit |", "|---|---|---:|---:|---:|---:|---:|",
         *rows, "",
         f"Resident memory: {idle[Gantry.name]:.0f} MB idle on an empty store, {busy[Gantry.name]:.0f} MB after the first four cases "
         f"(Apache RocketMQ: {idle[Apache.name]:.0f} MB and {busy[Apache.name]:.0f} MB)."))

@@ -73,9 +73,9 @@ def _handshakes(server):
 
 
 BESIDE = {
-    "nobody": contextlib.nullcontext,
-    "a group that reads old data from the disk": _old_data,
-    "four new consumers per second that ask for 13 MB each and read nothing": lambda server: BusyClients(_deaf(server, _pull)),
+    "none": contextlib.nullcontext,
+    "a group reading cold data from disk": _old_data,
+    "four new consumers per second, each requesting 13 MB and reading nothing": lambda server: BusyClients(_deaf(server, _pull)),
     "the same with POP": lambda server: BusyClients(_deaf(server, _pop)),
     "2,000 TLS handshakes at once, every two seconds": lambda server: BusyClients(_handshakes(server)),
 }
@@ -100,8 +100,9 @@ def measure(options):
                     with clients(busy):
                         p99s.append(quiet_p99(server, options.seconds))
     medians = {beside: [statistics.median(p99s) for p99s in both] for beside, both in runs.items()}
-    lines = [f"The p99 of a quiet producer beside greedy clients, with {options.stored_gb} GB stored (`shards=3`). The bystander is a "
-             "second broker on the same machine, which serves only the producer. It shows what sharing the processors costs:", "",
-             "| beside | µs | × nobody | µs at the bystander | × the bystander |", "|---|---:|---:|---:|---:|"]
-    return "\n".join(lines + [f"| {beside} | {p99:,.0f} | {p99 / medians['nobody'][0]:.2f} | {bystander:,.0f} | {p99 / bystander:.2f} |"
+    lines = ["## Noisy neighbours", "",
+             f"The p99 latency of a low-rate producer next to heavy clients, with {options.stored_gb} GB stored (`shards=3`). The *control* "
+             "is a second broker on the same machine that serves only the producer, and shows the cost of sharing the CPUs.", "",
+             "| other load | µs | × baseline | control, µs | × control |", "|---|---:|---:|---:|---:|"]
+    return "\n".join(lines + [f"| {beside} | {p99:,.0f} | {p99 / medians['none'][0]:.2f} | {bystander:,.0f} | {p99 / bystander:.2f} |"
                               for beside, (p99, bystander) in medians.items()])

@@ -63,8 +63,9 @@ def measure(options):
         apache, gantry = ([statistics.median(figures) for figures in zip(*runs[server][-options.rounds:])] for server in servers)
         apache.append(resident_mb(servers[0]) + resident_mb(servers[0], process=servers[0].proxy))
         gantry.append(resident_mb(servers[1]))
-    rows = (("end to end, p99 in ms", apache[0] / gantry[0], ",.2f"), ("sends of 128 B per second, 256 outstanding", gantry[1] / apache[1], ",.0f"),
+    rows = (("end to end, p99 in ms", apache[0] / gantry[0], ",.2f"), ("sends of 128 B per second, 256 in flight", gantry[1] / apache[1], ",.0f"),
             ("resident memory afterwards, MiB", apache[2] / gantry[2], ",.0f"))
-    lines = ["gRPC without TLS. The load is `h2load`; a Python client measures the latency, and its own time counts for both:", "",
+    lines = ["## gRPC", "",
+             "`h2load` generates the load, without TLS. Latencies include the time of the Python client that measures them.", "",
              "| | Apache RocketMQ with its proxy | Gantry | times better |", "|---|---:|---:|---:|"]
     return "\n".join(lines + [f"| {name} | {a:{form}} | {g:{form}} | {ratio:.1f} |" for (name, ratio, form), a, g in zip(rows, apache, gantry)])

@@ -40,11 +40,11 @@ def measure(options):
                 latency, late = _beside_wakeup(gantry, options.seconds)
                 rounds[gantry.name].append(latency)
                 rounds["late"].append(late)
-    lines = [f"End to end at {RATE:,} messages a second, in µs:", "",
-             "| percentile | Gantry | Apache RocketMQ 5.5.0 | × Apache | a sleeping thread wakes late by |", "|---|---:|---:|---:|---:|"]
+    lines = ["## End-to-end latency", "",
+             f"Latency in µs at {RATE:,} messages/s, with the other broker stopped. *Wake-up delay* is the scheduling delay of a "
+             "sleeping thread during Gantry's run.", "",
+             "| percentile | Gantry | Apache RocketMQ 5.5.0 | × Apache | wake-up delay |", "|---|---:|---:|---:|---:|"]
     for percentile in PERCENTILES:
         ours, peer, late = (statistics.median(one[percentile] for one in rounds[who]) for who in (Gantry.name, Apache.name, "late"))
         lines.append(f"| {percentile} | {ours:,.0f} | {peer:,.0f} | {peer / max(ours, 1):.2f} | {late:,.0f} |")
-    lines += ["", "While one is measured, the other is stopped. The last column is the machine's own: a thread that did nothing but "
-              "sleep, measured while Gantry's latency was."]
     return "\n".join(lines)

@@ -8,7 +8,7 @@ from servers import Apache, Gantry, alone, started
 
 RATE = 200
 BESIDE = {
-    "nobody": None,
+    "none": None,
     "500 clients a second that connect, send a heartbeat and leave": newcomers,
     "2,000 connections that each send a message with 16 kB of properties a second": large_headers,
 }
@@ -39,8 +39,9 @@ def _row(beside, ours, peers):
 
 
 def measure(options):
-    lines = [f"The p99 of one producer that sends {RATE} messages a second, in µs, beside others (Gantry with `shards=3`):", "",
-             "| beside | Gantry | Apache RocketMQ 5.5.0 | × Apache |", "|---|---:|---:|---:|"]
+    lines = ["## Latency with many clients", "",
+             f"The p99 latency in µs of one producer at {RATE} messages/s (Gantry with `shards=3`):", "",
+             "| other load | Gantry | Apache RocketMQ 5.5.0 | × Apache |", "|---|---:|---:|---:|"]
     with started(Apache, lambda work: Gantry(work, "shards=3")) as servers:
         for server in servers:
             for topic in ("Quiet", "Busy"):

@@ -29,17 +29,17 @@ def _timers(count):
     with started(Gantry) as (server,):
         load.create_topic(server, "Later")
         load.bench(server, "produce", "Later", "--size", 16, "--connections", 4, "--inflight", 64, "--deliver-after", "24h", "--count", count)
-        return f"With {count:,} pending timers, the broker's memory has peaked at {resident_mb(server, peak=True):.0f} MB."
+        return f"With {count:,} pending timers, the broker's memory peaks at {resident_mb(server, peak=True):.0f} MB."
 
 
 def _lites(count):
     with started(Gantry) as (server,):
         load.gantry(server, "topic", "create", "Chats", "--type", "LITE")
         first, second = _send_to_each_lite(server, count), _send_to_each_lite(server, count)
-        return (f"With {count:,} lite topics, it has peaked at {resident_mb(server, peak=True):.0f} MB. The message that creates a lite "
+        return (f"With {count:,} lite topics, it peaks at {resident_mb(server, peak=True):.0f} MB. The message that creates a lite "
                 f"topic takes {first / second:.2f} times the CPU time of the next one.")
 
 
 def measure(options):
     million = 10_000 if options.quick else 1_000_000
-    return f"{_timers(10 * million)} {_lites(million)}"
+    return f"## Timers and lite topics at scale\n\n{_timers(10 * million)} {_lites(million)}"

@@ -44,9 +44,9 @@ def measure(options):
                     runs[client].append(_send(open_server if client == UNCHECKED else server, variables, 30_000 * options.seconds))
     medians = {client: [statistics.median(figures) for figures in zip(*measured)] for client, measured in runs.items()}
     plain_rate, plain_ns = medians["neither"]
-    lines = ["Sends of 1 KiB with TLS or access control. The rate includes the work of the client, which signs every request:", "",
-             "| client with | messages/s | × neither | CPU time of the broker, ns per message | × neither |", "|---|---:|---:|---:|---:|"]
+    lines = ["## TLS and access control", "", "Sends of 1 KiB. The rate includes the client's cost of signing every request:", "",
+             "| client with | messages/s | × neither | broker CPU, ns per message | × neither |", "|---|---:|---:|---:|---:|"]
     lines += [f"| {client} | {rate:,.0f} | {rate / plain_rate:.2f} | {ns:,.0f} | {ns / plain_ns:.2f} |" for client, (rate, ns) in medians.items()]
     rate, ns = (checked / unchecked for checked, unchecked in zip(medians[USER], medians[UNCHECKED]))
-    return "\n".join([*lines, "", "A client that signs is slower, so the broker gets fewer requests per read. With the same client, a broker "
-                      f"that checks has {rate:.2f} times the rate and {ns:.2f} times the CPU time of one that does not."])
+    return "\n".join([*lines, "", "A signing client is slower, so the broker gets fewer requests per read. With the same client, a broker "
+                      f"with access control has {rate:.2f} times the rate and {ns:.2f} times the CPU time of one without."])

@@ -45,10 +45,10 @@ def measure(options):
             for case, arguments in CASES.items():
                 runs[case].append(_measure(server, server.restartable.child.pid, SHARD, arguments, options.seconds))
     limit = statistics.median(limits)
-    lines = ["One thread of a broker decides about the log. With threads of their own for the sockets, it needs this much CPU time, "
-             "which bounds what one broker set takes on a machine with many cores. The limit server, whose one thread has the sockets "
-             f"too, needs {limit:.0f} ns for a send of 128 B:", "",
-             "| case | ns per message | of the limit server's send | at most, messages per second |", "|---|---:|---:|---:|"]
+    lines = ["## CPU cost of the log's event loop", "",
+             "One event loop owns the log. With sockets on other threads, its CPU time per message bounds the throughput of a broker "
+             f"set on many cores. The limit server, whose one thread also handles the sockets, needs {limit:.0f} ns per send of 128 B:", "",
+             "| case | ns per message | of the limit server's send | maximum messages/s |", "|---|---:|---:|---:|"]
     for case, measured in runs.items():
         ns = statistics.median(measured)
         lines.append(f"| {case} | {ns:.0f} | {100 * ns / limit:.0f} % | {1e3 / ns:.2f} million |")

@@ -27,8 +27,9 @@ def _without_sync(figures, flush, size, outstanding, rate):
 
 def slow_table(figures, sync_us, delay_us):
     """Of Gantry where the disk decides, not the CPUs that three members and the clients share."""
-    lines = ["", f"`SYNC_FLUSH` with {delay_us} µs added to each fdatasync of each member ({sync_us:.0f} µs for three writers):", "",
-             "| bytes | under way | Gantry msgs/s | p50 µs | of the disk's limit |", "|---:|---:|---:|---:|---:|"]
+    lines = ["", "## Slow disk", "",
+             f"`SYNC_FLUSH` with {delay_us} µs added to every fdatasync ({sync_us:.0f} µs with three writers):", "",
+             "| bytes | in flight | Gantry msgs/s | p50 µs | of disk limit |", "|---:|---:|---:|---:|---:|"]
     for (_, size, outstanding), rows in figures.items():
         rate = _median(rows["gantry"], "msgs_per_s")
         lines.append(f"| {size} | {outstanding} | {rate:.0f} | {_median(rows['gantry'], 'p50_us'):.0f} | "
@@ -37,16 +38,19 @@ def slow_table(figures, sync_us, delay_us):
 
 
 def table(figures, sync_us, new_sync_us):
-    lines = ["# Broker sets of three", "",
-             "Made by `./dev bench sets`: three members, the NameServer and the clients on one machine, Gantry and Apache RocketMQ",
-             "5.5.0 in DLedger mode one after the other. Medians; only the ratios mean anything. DLedger acknowledges from memory",
-             "with either `flushDiskType`; Gantry's `SYNC_FLUSH` when a majority has the message on disk. The limit of `SYNC_FLUSH` is",
-             "messages under way ÷ (1.5 × the median fdatasync of three writers side by side): of blocks that were written before, and",
-             "of new blocks, as those of a log are. Where the CPUs, which all share, allow less than that without any sync, the last",
-             "column says more: the share of what the same set does with `ASYNC_FLUSH`.", "",
-             f"{machine.describe()}; fdatasync of three writers: "
-             f"{sync_us:.0f} µs, of new blocks {new_sync_us:.0f} µs.", "",
-             "| flush | bytes | under way | Gantry msgs/s | p50 µs | DLedger msgs/s | p50 µs | × DLedger | of the disk's limit | with new blocks | of without sync |",
+    lines = ["# Broker set benchmarks", "",
+             "Gantry is compared with Apache RocketMQ 5.5.0 in DLedger mode. Three members, the NameServer and the clients share one",
+             "machine, and the two systems run in turn, so compare only within a table.",
+             "See also the [single-broker benchmarks](benchmarks.md).", "",
+             f"The command is `./dev bench sets`. {machine.describe()}.", "",
+             "## Throughput", "",
+             "Figures are medians. DLedger acknowledges from memory with either `flushDiskType`. With `SYNC_FLUSH`, Gantry acknowledges",
+             "once a quorum has the message on disk.", "",
+             "The *disk limit* is messages in flight ÷ (1.5 × the median fdatasync time of three concurrent writers). It is given for",
+             "overwritten blocks and for new blocks, which a log writes. Where the shared CPUs are the bottleneck, the last column says",
+             "more: the rate relative to `ASYNC_FLUSH`.", "",
+             f"fdatasync with three writers: {sync_us:.0f} µs, or {new_sync_us:.0f} µs for new blocks.", "",
+             "| flush | bytes | in flight | Gantry msgs/s | p50 µs | DLedger msgs/s | p50 µs | × DLedger | of disk limit | with new blocks | of ASYNC_FLUSH |",
              "|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|"]
     for (flush, size, outstanding), rows in figures.items():
         ours, theirs = rows.get("gantry"), rows.get("dledger")
@@ -63,8 +67,9 @@ def gaps_table(kills, moves):
     rows = {f"{who}, `kill -9`": gaps for who, gaps in kills.items()}
     rows["gantry, planned"] = moves
     peer = statistics.median(kills["dledger"]) if "dledger" in kills else None
-    lines = ["", "Time without an acknowledgement when the leader changes, for a client that asks for the route on an error:", "",
-             "| | typical | worst | of | × DLedger |", "|---|---:|---:|---:|---:|"]
+    lines = ["", "## Failover", "",
+             "Time without an acknowledgement after a leader change, for a client that refreshes its route on an error:", "",
+             "| | median | worst | samples | × DLedger |", "|---|---:|---:|---:|---:|"]
     for who, gaps in rows.items():
         if gaps:
             typical = statistics.median(gaps)

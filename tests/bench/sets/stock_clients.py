@@ -71,9 +71,10 @@ def measure(event):
 
 
 def table(rounds):
-    lines = ["", "Longest gap of the official Java clients with default settings, producer / push consumer, without "
-             f"`leaderAdvertisedAddress`. The worst of {rounds} runs; the gRPC clients know all three members:", "",
-             "| the leader gets | remoting | gRPC |", "|---|---:|---:|"]
+    lines = ["", "## Java client pauses", "",
+             "Longest pause (producer / push consumer) of the official Java clients with default settings, without "
+             f"`leaderAdvertisedAddress`. Worst of {rounds} runs; the gRPC clients know all three members:", "",
+             "| leader event | remoting | gRPC |", "|---|---:|---:|"]
     for event in EVENTS:
         runs = [measure(event) for _ in range(rounds)]
         cells = [" / ".join(f"{max(run[side][i] for run in runs):.2f}" for i in (0, 1)) + " s" for side in SIDES]
