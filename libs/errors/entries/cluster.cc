@@ -62,8 +62,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "The broker keeps retrying."},
     {Cause::kNotReady, "The broker is not ready",
      "The broker's event loop is stalled, or it reports a reason that the sidecar does not know.",
-     "Check the broker's log, disk and CPU limit.",
-     "operations/kubernetes.md#when-something-is-wrong"},
+     "Check the broker's log, disk and CPU limit.", "operations/kubernetes.md#troubleshooting"},
 });
 
 }  // namespace

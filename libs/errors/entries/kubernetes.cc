@@ -26,11 +26,11 @@ constexpr auto kRows = std::to_array<Entry>({
      "unexpected state.",
      "Read the API server's response in the message. If you manage Roles yourself, compare them "
      "with the chart's.",
-     "operations/sidecar.md#what-it-needs"},
+     "operations/sidecar.md#requirements"},
     {Cause::kNoKeda, "KEDA is not installed",
      "Autoscaling uses a ScaledObject, and the cluster does not know that kind.",
      "Install KEDA. The operator detects it without a restart.",
-     "operations/operator.md#autoscale-your-consumers-in-five-minutes"},
+     "operations/operator.md#autoscale-consumers"},
     {Cause::kCannotScale, "The consumer group cannot be autoscaled",
      "The group uses broadcasting mode, its topic is missing, or KEDA rejects the ScaledObject.",
      "Use CLUSTERING mode, and check that the group's topics and scale target exist.",
@@ -39,7 +39,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "It holds unconsumed messages, pending timer messages or open transactions.",
      "Let the consumers finish, or discard the remaining messages with the chart value "
      "broker.dropSets.",
-     "operations/kubernetes.md#fewer-broker-sets"},
+     "operations/kubernetes.md#remove-broker-sets"},
     {Cause::kPodWaits, "A pod is waiting to stop", "Its broker set currently needs this member.",
      "Restore the listed members. Do not force-delete the pod.",
      "operations/kubernetes.md#restarts"},
@@ -48,7 +48,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "channel's node port is taken.",
      "Inspect the Service with kubectl describe, and check the chart values external.type, "
      "external.nodeAddress and external.nodePorts.",
-     "operations/kubernetes.md#from-outside-of-the-cluster"},
+     "operations/kubernetes.md#external-access"},
 });
 
 }  // namespace

@@ -62,7 +62,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "full, or the process is under memory pressure. Existing entries keep working.",
      "Look for a client that keeps generating names, and delete unused entries. Otherwise raise "
      "the memory limit or add a broker set.",
-     "operations/limits.md#what-stays"},
+     "operations/limits.md#table-limits"},
 });
 
 }  // namespace
