@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# What a cluster needs once, whatever its releases: kubectl apply --server-side --force-conflicts -k operator-config
+# Cluster-wide objects, shared by all releases: kubectl apply --server-side --force-conflicts -k operator-config
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 apiVersion: v2
 name: gantry
-description: Message broker in C++ that speaks Apache RocketMQ's protocols, with replicated broker sets on volumes
+description: Message broker in C++ that speaks Apache RocketMQ's protocols, with Raft-replicated broker sets
 type: application
 version: 0.2.0
 appVersion: "0.2.0"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Every value with its default. What each means stands in values.schema.json and, as a table, in
+# Default values. Each value is described in values.schema.json and in
 # docs/operations/kubernetes-values.md.
 nameOverride: ""
 fullnameOverride: ""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Made by the operator, one for each release: what it looks after, and how that is.
+# The operator creates one GantryCluster per release and reports the release's status in it.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -33,7 +33,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A Gantry cluster as its operator sees it. The chart's values say what it should be.
+          description: Status of a Gantry cluster, reported by its operator. Configure the cluster through the chart's values.
           properties:
             apiVersion: {type: string}
             kind: {type: string}
@@ -44,22 +44,22 @@ spec:
                 observedGeneration: {type: integer, format: int64}
                 ready:
                   type: string
-                  description: Broker sets with a leader, of all.
+                  description: Broker sets that have a leader, out of all broker sets.
                 members:
                   type: string
-                  description: Voting members that have everything, of all.
+                  description: Voters that are caught up, out of all voters.
                 version:
                   type: string
-                  description: The oldest version that a leader runs.
+                  description: Oldest Gantry version among the leaders.
                 messagesInPerSecond: {type: integer}
                 messagesOutPerSecond: {type: integer}
                 consumerLag:
                   type: integer
                   format: int64
-                  description: Messages that consumer groups have not consumed, on all broker sets. Missing while a set cannot say.
+                  description: Total lag of all consumer groups, in messages. Absent while any broker set does not report its lag.
                 diskUsedPercent:
                   type: integer
-                  description: Of the fullest volume of a leader.
+                  description: Highest disk usage among the leaders.
                 brokerSets:
                   type: array
                   x-kubernetes-list-type: map
@@ -71,14 +71,14 @@ spec:
                       name: {type: string}
                       leader:
                         type: string
-                        description: Its address for clients.
+                        description: Client address of the leader.
                       members: {type: string}
                       equipped:
                         type: boolean
-                        description: It had the topics and consumer groups of the others when it joined.
+                        description: Whether the set has received the users, topics and consumer groups that existed when it was added.
                 deleting:
                   type: object
-                  description: Names of what is still to be deleted at the brokers, by kind of resource.
+                  description: Names pending deletion on the brokers, by resource kind.
                   additionalProperties:
                     type: array
                     items: {type: string}

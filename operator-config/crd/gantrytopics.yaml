@@ -32,7 +32,7 @@ spec:
           required: [spec]
           x-kubernetes-validations:
             - rule: has(self.spec.topic) || !self.metadata.name.contains('.')
-              message: no topic may have a '.' in its name, as this resource does; name the topic in spec.topic
+              message: the resource name contains a '.', which topic names cannot; name the topic in spec.topic
           properties:
             apiVersion: {type: string}
             kind: {type: string}
@@ -41,51 +41,51 @@ spec:
               type: object
               x-kubernetes-validations:
                 - rule: has(self.topic) == has(oldSelf.topic) && (!has(self.topic) || self.topic == oldSelf.topic)
-                  message: a topic cannot be renamed; make another resource
+                  message: a topic cannot be renamed; create a new resource
                 - rule: '!has(oldSelf.cluster) || (has(self.cluster) && self.cluster == oldSelf.cluster)'
-                  message: a topic cannot move to another cluster; make another resource
+                  message: a topic cannot move to another cluster; create a new resource
               properties:
                 cluster:
                   type: string
                   maxLength: 253
-                  description: Name of the GantryCluster; needed when the namespace has several.
+                  description: Name of the GantryCluster. Required if the namespace has more than one.
                 topic:
                   type: string
                   minLength: 1
                   maxLength: 127
                   pattern: ^[%|a-zA-Z0-9_-]+$
-                  description: Name of the topic for clients; without it, that of this resource.
+                  description: Topic name. Defaults to the resource name.
                   x-kubernetes-validations:
                     - rule: "!self.startsWith('%RETRY%') && !self.startsWith('%DLQ%')"
-                      message: topics of retries and dead letters belong to their consumer groups
+                      message: retry and dead-letter topics belong to their consumer groups
                 queues:
                   type: integer
                   minimum: 1
                   maximum: 10000
                   default: 8
-                  description: Queues on each broker set. There can be more later, never fewer.
+                  description: Number of queues on each broker set. Can be increased, but not decreased.
                   x-kubernetes-validations:
                     - rule: self >= oldSelf
-                      message: with fewer queues the messages in the others would not be read any more
+                      message: queues cannot be decreased, because messages in the removed queues would become unreadable
                 permission:
                   type: string
                   enum: [rw, r, w]
                   default: rw
-                  description: Whether clients may read and write.
+                  description: Client permission (r for read, w for write).
                 type:
                   type: string
                   enum: [NORMAL, FIFO, DELAY, TRANSACTION, PRIORITY, LITE, MIXED]
                   default: NORMAL
-                  description: What kind of messages the topic is for (the attribute message.type).
+                  description: Message type of the topic (the attribute message.type).
                 order:
                   type: boolean
                   default: false
-                  description: Marks the topic as ordered, for tools of RocketMQ 4.
+                  description: Marks the topic as ordered, for RocketMQ 4 tools.
                 attributes:
                   type: object
                   maxProperties: 16
                   additionalProperties: {type: string, maxLength: 128}
-                  description: Further attributes, such as reserve.time. Others are removed.
+                  description: Additional topic attributes, such as reserve.time. Unlisted attributes are removed.
                   x-kubernetes-validations:
                     - rule: "!('message.type' in self)"
                       message: set spec.type instead of the attribute message.type
@@ -100,14 +100,14 @@ spec:
                 observedGeneration: {type: integer, format: int64}
                 name:
                   type: string
-                  description: Name of the topic for clients.
+                  description: Topic name on the brokers.
                 brokerSets:
                   type: array
                   items: {type: string}
-                  description: Where the topic is as the resource says.
+                  description: Broker sets on which the topic matches the spec.
                 lastDrift:
                   type: object
-                  description: What somebody had changed by hand before it was brought back.
+                  description: Most recent manual change that the operator reverted.
                   properties:
                     time: {type: string, format: date-time}
                     message: {type: string}

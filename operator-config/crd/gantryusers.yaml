@@ -27,7 +27,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A user with its rules on every broker set of a Gantry cluster. Its password is in the Secret NAME-gantry-user.
+          description: A user and its ACL rules on every broker set of a Gantry cluster. Its password is in the Secret NAME-gantry-user.
           required: [spec]
           properties:
             apiVersion: {type: string}
@@ -40,27 +40,27 @@ spec:
               type: object
               x-kubernetes-validations:
                 - rule: has(self.user) == has(oldSelf.user) && (!has(self.user) || self.user == oldSelf.user)
-                  message: a user cannot be renamed; make another resource
+                  message: a user cannot be renamed; create a new resource
                 - rule: '!has(oldSelf.cluster) || (has(self.cluster) && self.cluster == oldSelf.cluster)'
-                  message: a user cannot move to another cluster; make another resource
+                  message: a user cannot move to another cluster; create a new resource
               properties:
                 cluster:
                   type: string
                   maxLength: 253
-                  description: Name of the GantryCluster; needed when the namespace has several.
+                  description: Name of the GantryCluster. Required if the namespace has more than one.
                 user:
                   type: string
                   maxLength: 255
                   pattern: ^[!-~]+$
-                  description: Name of the user for clients (the access key); without it, that of this resource.
+                  description: User name (the access key). Defaults to the resource name.
                 enabled:
                   type: boolean
                   default: true
-                  description: Brokers refuse every request of a user that is not enabled.
+                  description: If false, brokers reject all requests from this user.
                 rules:
                   type: array
                   maxItems: 256
-                  description: What the user may do. The closest rule decides. Other rules of this user are removed.
+                  description: ACL rules. The most specific rule applies. Unlisted rules of this user are removed.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [resource]
                   items:
@@ -79,7 +79,7 @@ spec:
                       sources:
                         type: array
                         items: {type: string, maxLength: 64}
-                        description: Addresses or ranges from which the rule counts; without them, from everywhere.
+                        description: Client IP addresses or ranges that the rule applies to. Defaults to all.
                       decision:
                         type: string
                         enum: [Allow, Deny]
@@ -88,24 +88,24 @@ spec:
                   type: string
                   enum: [Retain, Delete]
                   default: Delete
-                  description: Whether the user is deleted at the brokers together with this resource.
+                  description: Whether the user is deleted from the brokers together with this resource.
             status:
               type: object
               properties:
                 observedGeneration: {type: integer, format: int64}
                 name:
                   type: string
-                  description: Name of the user for clients.
+                  description: User name on the brokers.
                 secret:
                   type: string
-                  description: The Secret with the keys username and password.
+                  description: Name of the Secret with the keys username and password.
                 brokerSets:
                   type: array
                   items: {type: string}
-                  description: Where the user is as the resource says.
+                  description: Broker sets on which the user matches the spec.
                 lastDrift:
                   type: object
-                  description: What somebody had changed by hand before it was brought back.
+                  description: Most recent manual change that the operator reverted.
                   properties:
                     time: {type: string, format: date-time}
                     message: {type: string}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Whoever may edit a namespace may make topics, consumer groups and users in it.
+# Lets namespace editors and admins manage topics, consumer groups and users.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

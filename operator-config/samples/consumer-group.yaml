@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A consumer group whose messages become dead letters after five retries.
+# A consumer group whose messages are dead-lettered after five retries.
 apiVersion: gantry.dev/v1alpha1
 kind: GantryConsumerGroup
 metadata:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A topic whose name is none that Kubernetes takes, for messages in order. It goes with this resource.
+# A FIFO topic whose name is not a valid Kubernetes name. It is deleted with this resource.
 apiVersion: gantry.dev/v1alpha1
 kind: GantryTopic
 metadata:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A user that consumes orders and sends invoices. It needs security.enabled=true in the chart.
+# A user that consumes orders and sends invoices. Requires access control (security.enabled).
 # The operator puts its password into the Secret billing-gantry-user.
 apiVersion: gantry.dev/v1alpha1
 kind: GantryUser

@@ -22,8 +22,8 @@ tests:
           - exp_labels: {severity: critical, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrynoquorum
-              summary: Broker set broker-0 has lost its majority
-              description: "1 members of broker set broker-0 answer: too few to elect a leader. It takes no messages."
+              summary: Broker set broker-0 has lost its quorum
+              description: "1 members of broker set broker-0 are reachable, too few to elect a leader. The set accepts no messages."
       # One page for one cause.
       - {alertname: GantryNoLeader, eval_time: 10m, exp_alerts: []}
 
@@ -39,8 +39,8 @@ tests:
           - exp_labels: {severity: critical, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrynoquorum
-              summary: Broker set broker-0 has lost its majority
-              description: "0 members of broker set broker-0 answer: too few to elect a leader. It takes no messages."
+              summary: Broker set broker-0 has lost its quorum
+              description: "0 members of broker set broker-0 are reachable, too few to elect a leader. The set accepts no messages."
 
   - name: two of three members answer, and none leads
     interval: 1m
@@ -59,7 +59,7 @@ tests:
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrynoleader
               summary: Broker set broker-0 has no leader
-              description: Enough members of broker set broker-0 answer, and none of them leads. It takes no messages.
+              description: A quorum of broker set broker-0 is reachable, but no member is the leader. The set accepts no messages.
       # A pod that is restarted is not missing.
       - {alertname: GantryMemberMissing, eval_time: 10m, exp_alerts: []}
       - alertname: GantryMemberMissing
@@ -68,10 +68,10 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrymembermissing
-              summary: A member of broker set broker-0 does not answer
-              description: Only 2 members of broker set broker-0 answer. It works, but bears fewer failures.
+              summary: A member of broker set broker-0 is unreachable
+              description: Only 2 members of broker set broker-0 are reachable. The set is available, but tolerates fewer failures.
 
-  - name: one member stays behind, one catches up
+  - name: one member is lagging, one catches up
     interval: 1m
     input_series:
       - {series: 'gantry_raft_lag_bytes{namespace="shop",job="mq-gantry-broker-0",node_id="broker-0",member="stuck"}', values: '0+20971520x40'}
@@ -84,8 +84,8 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, node_id: broker-0, member: stuck}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrymemberlagging
-              summary: A member of broker set broker-0 stays behind
-              description: Member stuck of broker set broker-0 is 640MiB behind the leader and does not catch up.
+              summary: A member of broker set broker-0 is lagging
+              description: Member stuck of broker set broker-0 is 640MiB behind the leader and is not catching up.
 
   # 100 GB, 60 free; 45 until 85 % are used. 9 GB an hour: 5 hours. 1 GB an hour: 45.
   - name: two volumes are written to, one of them fast
@@ -104,7 +104,7 @@ tests:
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrydiskfilling
               summary: The volume of fast will be full at 1970-01-01 06:00:00 +0000 UTC
-              description: At the pace of the last hour, the volume of fast is 85 % full at 1970-01-01 06:00:00 +0000 UTC. From then on the oldest messages are deleted, consumed or not.
+              description: At the growth rate of the last hour, the volume of fast will be 85 % full at 1970-01-01 06:00:00 +0000 UTC. The broker then deletes the oldest messages, even if they are unconsumed.
 
   - name: one of two volumes is full
     interval: 1m
@@ -120,7 +120,7 @@ tests:
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrydiskfull
               summary: The volume of p0 is full
-              description: p0 refuses messages, as its volume is full.
+              description: p0 rejects messages because its volume is full.
 
   # Each of two broker sets has its part of the topic; a follower says the same as its leader, a little later.
   - name: one group falls behind, one has much to do and gets on, one is slow and small
@@ -139,8 +139,8 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, cluster: C, consumer_group: stuck, topic: T}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantryconsumerlaggrowing
-              summary: Consumer group stuck falls behind in T
-              description: 40000 messages of topic T wait for consumer group stuck, and their number grows.
+              summary: Consumer group stuck has growing lag on topic T
+              description: The lag of consumer group stuck on topic T is 40000 messages and growing.
 
   - name: the first dead letter of one group, none of late of another
     interval: 1m
@@ -155,7 +155,7 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, cluster: C, consumer_group: G, topic: T}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrydeadletters
-              summary: Consumer group G gives messages up
+              summary: Consumer group G is dead-lettering messages
               description: About 1 messages of topic T went to the dead-letter topic of consumer group G in the last ten minutes.
       - {alertname: GantryDeadLetters, eval_time: 35m, exp_alerts: []}
 
@@ -172,7 +172,7 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, pod: p0, endpoint: http}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantryrestarts
-              summary: p0 restarts again and again
+              summary: p0 is restarting repeatedly
               description: A container of p0 (port http) has restarted 3 times within an hour.
 
   - name: more series than a broker shows
@@ -188,5 +188,5 @@ tests:
           - exp_labels: {severity: info, namespace: shop, job: mq-gantry-broker-0, path: /metrics, of: groups}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrymetricsleftout
-              summary: Metrics of mq-gantry-broker-0 are not complete
-              description: "/metrics leaves out 12 groups: alerts about consumers do not see them."
+              summary: Metrics of mq-gantry-broker-0 are incomplete
+              description: "/metrics omits 12 groups, so consumer alerts do not cover them."

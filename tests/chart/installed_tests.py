@@ -28,7 +28,7 @@ def fewer():
     text = said(THREE, CLASSES, settings=["broker.replicas=1", "sidecar.enabled=false"])
     member = "gantry cluster remove mq-gantry-broker-0-{0}.mq-gantry-broker-0.shop.svc.cluster.local:10912 --broker broker-0"
     expect_all(text, "broker.replicas: 1, but StatefulSet mq-gantry-broker-0 has 3",
-               "a set of 3 of which 1 are left would have no majority", "kubectl scale --replicas=1")
+               "a set of 3 with 1 running would have no quorum", "kubectl scale --replicas=1")
     expect_all(text, f"  {member.format(2)}\n  {member.format(1)}\n")
     expect(member.format(0) not in text, f"the member that stays is to be removed: {text}")
 
@@ -36,7 +36,7 @@ def fewer():
 @test("installed.fewer-replicas-of-five")
 def fewer_of_five():
     text = said(fake_api.stateful_set(helm.NAMESPACE, SET, 5, "20Gi"), CLASSES, settings=["sidecar.enabled=false"])
-    expect_all(text, "has 5", "a set of 5 of which 3 are left would bear fewer failures")
+    expect_all(text, "has 5", "a set of 5 with 3 running would tolerate fewer failures")
 
 
 @test("installed.fewer-replicas-with-sidecars")
@@ -47,14 +47,14 @@ def removed_by_sidecars():
 
 @test("installed.fewer-replicas-without-the-hook")
 def nobody_leaves():
-    expect_all(said(THREE, CLASSES, settings=["broker.replicas=1", "broker.drain.enabled=false"]), "would have no majority")
+    expect_all(said(THREE, CLASSES, settings=["broker.replicas=1", "broker.drain.enabled=false"]), "would have no quorum")
 
 
 @test("installed.node-ports-that-are-taken")
 def node_ports():
     settings = ["external.enabled=true", "external.nodePorts={30911}"]
     text = said(THREE, CLASSES, fake_api.service("other", "web", "mq", 30909), settings=settings)
-    expect_all(text, "node port 30909, for the fast port of set 0", "Service web in namespace other")
+    expect_all(text, "node port 30909, for the VIP channel of set 0", "Service web in namespace other")
     text = said(THREE, CLASSES, fake_api.service(helm.NAMESPACE, "own", "mq", 30911), settings=settings)
     expect(not text, f"the release's own port is refused: {text}")
     expect_all(said(THREE, CLASSES, settings=settings, forbidden=["services"]), "set external.checkNodePorts=false")
@@ -81,11 +81,11 @@ def said_without_operator(*objects, settings=()):
 def fewer_sets():
     """The last set would hide its messages."""
     text = said_without_operator(*TWO_SETS)
-    expect_all(text, "broker.sets: 1, but broker-1 (StatefulSet mq-gantry-broker-1) would go", "messages stay in the volumes",
+    expect_all(text, "broker.sets: 1, but broker-1 (StatefulSet mq-gantry-broker-1) would be removed", "messages stay in the volumes",
                "  gantry topic create TOPIC --broker broker-1 --queues N --permission r --update\n", "--set 'broker.dropSets={broker-1}'")
     expect_all(said_without_operator(*TWO_SETS, settings=["broker.persistence.retention.whenDeleted=Delete"]), "messages would be deleted")
     text = said_without_operator(*THREE_SETS, settings=["broker.dropSets={broker-2}"])
-    expect_all(text, "but broker-1 (StatefulSet mq-gantry-broker-1) would go", "--set 'broker.dropSets={broker-1,broker-2}'")
+    expect_all(text, "but broker-1 (StatefulSet mq-gantry-broker-1) would be removed", "--set 'broker.dropSets={broker-1,broker-2}'")
 
 
 @test("installed.fewer-sets-confirmed")
@@ -177,7 +177,7 @@ def node_ports():
 @test("installed.larger-volume-that-cannot-be")
 def cannot_grow():
     expect_all(said(THREE, CLASSES, settings=["broker.persistence.size=40Gi"]), "broker.persistence.size: 40Gi",
-               'their StorageClass "slow" does not let them grow', "allowVolumeExpansion: true")
+               'their StorageClass "slow" does not allow volume expansion', "allowVolumeExpansion: true")
 
 
 @test("installed.storage-class-that-is-missing")

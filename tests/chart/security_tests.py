@@ -52,7 +52,7 @@ def remains():
             expect(mode(*options, *more) == expected, f"{left}: expected {expected}")
     secured = helm.select(helm.template("--set", INSTALLED["enforced"]), "StatefulSet", SET)
     with fake_api.serving(CLASSES, fake_api.stateful_set_list(helm.NAMESPACE, *secured)) as (options, _):
-        expect_all(helm.refusal(*options), "its ConfigMap is gone", "security.enforce")
+        expect_all(helm.refusal(*options), "its ConfigMap is missing", "security.enforce")
 
 
 @test("security.values-that-rule-it-out-stay-valid")
@@ -62,4 +62,4 @@ def ruled_out():
 
 @test("security.is-off-without-a-cluster")
 def without_cluster():
-    expect(mode() == "off" and "whoever reaches the brokers" in helm.notes(), "an upgrade by Argo CD would lock clients out")
+    expect(mode() == "off" and "anyone who can reach the brokers has full access" in helm.notes(), "an upgrade by Argo CD would lock clients out")

@@ -149,7 +149,7 @@ def upgrade():
 def other_volume():
     done = release.helm("upgrade", release.NAME, release.CHART, *release.settings, "--set", "broker.persistence.size=1Gi",
                         check=False)
-    expect(done.returncode != 0 and "never shrink" in done.stderr, f"exit {done.returncode}: {done.stderr}")
+    expect(done.returncode != 0 and "Volumes cannot shrink" in done.stderr, f"exit {done.returncode}: {done.stderr}")
 
 
 @test("upgrade.to-fewer-members-without-sidecars-says-how")

@@ -120,7 +120,7 @@ def refused():
             ("GantryTopic", "bad", {"queues": 0}, "spec.queues"),
             ("GantryTopic", "bad", {"queue": 1}, "unknown field"),
             ("GantryTopic", "bad", {"attributes": {"message.type": "FIFO"}}, "set spec.type instead"),
-            ("GantryTopic", "orders", {"queues": 8}, "would not be read any more"),
+            ("GantryTopic", "orders", {"queues": 8}, "queues cannot be decreased"),
             ("GantryTopic", "orders", {"queues": 16, "topic": "other"}, "cannot be renamed"),
             ("GantryConsumerGroup", "bad", {"maxRetries": -1}, "spec.maxRetries")):
         said = refusal(kind, name, spec)

@@ -1,4 +1,4 @@
-# Several sets of five, spread hard, everything switched on.
+# Three sets of five members, required anti-affinity, and most options enabled.
 commonLabels: {team: messaging}
 image: {registry: registry.example.com/mirror, pullSecrets: [mirror]}
 namesrv:

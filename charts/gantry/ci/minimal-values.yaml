@@ -1,4 +1,4 @@
-# Without sidecar, volumes, budgets, own service account and tests; NameServers of another release.
+# No sidecar, volumes, PodDisruptionBudget, ServiceAccount or tests. Uses the NameServers of another release.
 namesrv:
   enabled: false
   addresses: ["shared-namesrv-0.shared-namesrv-headless.mq.svc.cluster.local:9876"]

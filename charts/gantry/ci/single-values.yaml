@@ -1,4 +1,4 @@
-# One broker without replicas, on a laptop.
+# One broker without replication, for a laptop.
 namesrv: {replicas: 1}
 broker:
   replicas: 1

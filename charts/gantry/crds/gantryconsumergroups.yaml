@@ -32,7 +32,7 @@ spec:
           required: [spec]
           x-kubernetes-validations:
             - rule: has(self.spec.group) || !self.metadata.name.contains('.')
-              message: no consumer group may have a '.' in its name, as this resource does; name the group in spec.group
+              message: the resource name contains a '.', which consumer group names cannot; name the group in spec.group
           properties:
             apiVersion: {type: string}
             kind: {type: string}
@@ -41,28 +41,28 @@ spec:
               type: object
               x-kubernetes-validations:
                 - rule: has(self.group) == has(oldSelf.group) && (!has(self.group) || self.group == oldSelf.group)
-                  message: a consumer group cannot be renamed; make another resource
+                  message: a consumer group cannot be renamed; create a new resource
                 - rule: '!has(oldSelf.cluster) || (has(self.cluster) && self.cluster == oldSelf.cluster)'
-                  message: a consumer group cannot move to another cluster; make another resource
+                  message: a consumer group cannot move to another cluster; create a new resource
               properties:
                 cluster:
                   type: string
                   maxLength: 253
-                  description: Name of the GantryCluster; needed when the namespace has several.
+                  description: Name of the GantryCluster. Required if the namespace has more than one.
                 group:
                   type: string
                   minLength: 1
                   maxLength: 120
                   pattern: ^[%|a-zA-Z0-9_-]+$
-                  description: Name of the group for clients; without it, that of this resource.
+                  description: Consumer group name. Defaults to the resource name.
                 enabled:
                   type: boolean
                   default: true
-                  description: Whether its members get messages.
+                  description: Whether the group's consumers receive messages.
                 broadcast:
                   type: boolean
                   default: true
-                  description: Whether members may consume in the mode BROADCASTING.
+                  description: Whether consumers may use BROADCASTING mode.
                 order:
                   type: boolean
                   default: false
@@ -72,25 +72,25 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                   default: 16
-                  description: How often a message is delivered again before it becomes a dead letter.
+                  description: Maximum number of redeliveries before a message is dead-lettered.
                 retryQueues:
                   type: integer
                   minimum: 1
                   maximum: 10000
                   default: 1
-                  description: Queues of the group's retry topic on each broker set.
+                  description: Number of queues of the group's retry topic on each broker set.
                 attributes:
                   type: object
                   maxProperties: 16
                   additionalProperties: {type: string, maxLength: 128}
-                  description: Attributes to set, such as lite.bind.topic. Others stay as they are.
+                  description: Group attributes to set, such as lite.bind.topic. Unlisted attributes are left unchanged.
                 scaling:
                   type: object
-                  description: Consumers come and go with the group's lag. Needs KEDA.
+                  description: Autoscales the consumers by consumer lag. Requires KEDA.
                   required: [topics, target, maxReplicas]
                   x-kubernetes-validations:
                     - rule: self.minReplicas <= self.maxReplicas
-                      message: minReplicas must not be above maxReplicas
+                      message: minReplicas must not exceed maxReplicas
                   properties:
                     topics:
                       type: array
@@ -98,16 +98,16 @@ spec:
                       maxItems: 100
                       x-kubernetes-list-type: set
                       items: {type: string, minLength: 1, maxLength: 127}
-                      description: Topics that the group consumes; retries count besides.
+                      description: Topics that the group consumes. Pending retries also count as lag.
                     startFrom:
                       type: string
                       enum: [earliest, latest]
                       default: earliest
-                      description: Where a group begins that has never consumed. Queues that come later begin with their first message.
+                      description: Initial offset of a group that has never consumed. Queues added later start at their first message.
                     target:
                       type: object
                       required: [name]
-                      description: What runs the consumers.
+                      description: Workload that runs the consumers.
                       properties:
                         apiVersion: {type: string, default: apps/v1}
                         kind: {type: string, default: Deployment}
@@ -116,17 +116,17 @@ spec:
                       type: integer
                       minimum: 1
                       default: 1000
-                      description: Messages that one consumer may be behind before there is another one.
+                      description: Target consumer lag per replica, in messages.
                     minReplicas: {type: integer, minimum: 0, default: 0}
                     maxReplicas:
                       type: integer
                       minimum: 1
-                      description: There are never more than the topic with the most queues has.
+                      description: Maximum number of replicas. Also capped by the queue count of the largest topic.
                     idleSeconds:
                       type: integer
                       minimum: 0
                       default: 300
-                      description: How long there must have been nothing to consume before the last consumer goes.
+                      description: Seconds without lag before the workload is scaled to zero.
                 deletionPolicy:
                   type: string
                   enum: [Retain, Delete]
@@ -138,20 +138,20 @@ spec:
                 observedGeneration: {type: integer, format: int64}
                 name:
                   type: string
-                  description: Name of the group for clients.
+                  description: Consumer group name on the brokers.
                 brokerSets:
                   type: array
                   items: {type: string}
-                  description: Where the group is as the resource says.
+                  description: Broker sets on which the group matches the spec.
                 started:
                   type: boolean
-                  description: The group has offsets for all queues of the topics that it scales with.
+                  description: Whether the group has offsets for all queues of scaling.topics.
                 scaledObject:
                   type: string
-                  description: Name of the ScaledObject by which KEDA scales the consumers.
+                  description: Name of the KEDA ScaledObject.
                 lastDrift:
                   type: object
-                  description: What somebody had changed by hand before it was brought back.
+                  description: Most recent manual change that the operator reverted.
                   properties:
                     time: {type: string, format: date-time}
                     message: {type: string}

@@ -74,7 +74,7 @@ loadBalancerSourceRanges:
 {{- define "gantry.validate.external" -}}
 {{- if .Values.external.enabled -}}
 {{- if not .Values.sidecar.enabled -}}
-{{- include "gantry.refuse" "external.enabled: its Services select the leader by the label that the sidecar keeps; set sidecar.enabled=true" -}}
+{{- include "gantry.refuse" "external.enabled: the external Services select the leader by a label that the sidecar sets; set sidecar.enabled=true" -}}
 {{- end -}}
 {{- include "gantry.validate.nodePorts" . -}}
 {{- include "gantry.validate.externalAddress" . -}}
@@ -88,18 +88,18 @@ loadBalancerSourceRanges:
 {{- include "gantry.refuse" (printf "external.nodePorts: only for external.type=NodePort, not %s" $external.type) -}}
 {{- end -}}
 {{- if and $external.nodePorts (ne (len $external.nodePorts) $sets) -}}
-{{- include "gantry.refuse" (printf "external.nodePorts: %d port(s) for %d broker set(s); name one for each, or none" (len $external.nodePorts) $sets) -}}
+{{- include "gantry.refuse" (printf "external.nodePorts: %d port(s) for %d broker set(s); list one port per set, or none" (len $external.nodePorts) $sets) -}}
 {{- end -}}
 {{- $taken := dict -}}
 {{- if int $external.namesrv.nodePort -}}
 {{- $_ := set $taken (toString (int $external.namesrv.nodePort)) "external.namesrv.nodePort" -}}
 {{- end -}}
 {{- range $set, $port := $external.nodePorts -}}
-{{- range list (list (int $port) (printf "set %d" $set)) (list (sub (int $port) 2) (printf "the fast port of set %d, which is two below its own" $set)) -}}
+{{- range list (list (int $port) (printf "set %d" $set)) (list (sub (int $port) 2) (printf "the VIP channel of set %d (its node port minus 2)" $set)) -}}
 {{- $number := toString (first .) -}}
 {{- $what := last . -}}
 {{- if hasKey $taken $number -}}
-{{- include "gantry.refuse" (printf "external.nodePorts: %s is taken twice, by %s and %s" $number (get $taken $number) $what) -}}
+{{- include "gantry.refuse" (printf "external.nodePorts: %s is used twice, by %s and %s" $number (get $taken $number) $what) -}}
 {{- end -}}
 {{- $_ := set $taken $number $what -}}
 {{- end -}}
@@ -111,7 +111,7 @@ loadBalancerSourceRanges:
 {{- range $service.spec.ports -}}
 {{- $number := toString (int .nodePort) -}}
 {{- if and (not $ours) (hasKey $taken $number) -}}
-{{- include "gantry.refuse" (printf "node port %s, for %s, belongs to Service %s in namespace %s. Choose another one, or name none and let Kubernetes choose" $number (get $taken $number) $service.metadata.name $service.metadata.namespace) -}}
+{{- include "gantry.refuse" (printf "node port %s, for %s, belongs to Service %s in namespace %s. Choose another port, or leave it unset so that Kubernetes assigns one" $number (get $taken $number) $service.metadata.name $service.metadata.namespace) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -127,7 +127,7 @@ loadBalancerSourceRanges:
 {{- define "gantry.validate.externalAddress" -}}
 {{- $address := .Values.external.address -}}
 {{- if not (regexMatch "^([A-Za-z0-9.-]|\\$HOST|\\$SET)+:(\\$PORT|[0-9]+)$" $address) -}}
-{{- include "gantry.refuse" (printf "external.address: %q; expected host:port, in which $SET, $HOST and $PORT may stand, e.g. mq-$SET.example.com:$PORT" $address) -}}
+{{- include "gantry.refuse" (printf "external.address: %q; expected host:port, which may contain $SET, $HOST and $PORT, e.g. mq-$SET.example.com:$PORT" $address) -}}
 {{- end -}}
 {{- $taken := dict -}}
 {{- range $set := until (int .Values.broker.sets) -}}
@@ -135,7 +135,7 @@ loadBalancerSourceRanges:
 {{- $seen := replace "$PORT" (printf "$PORT of set %d" $set) $own -}}
 {{- if eq $.Values.external.type "LoadBalancer" -}}{{- $seen = replace "$HOST" (printf "$HOST of set %d" $set) $seen -}}{{- end -}}
 {{- if hasKey $taken $seen -}}
-{{- include "gantry.refuse" (printf "external.address: %q gives the sets %d and %d the same address, %s; put $SET into it" $address (get $taken $seen) $set $own) -}}
+{{- include "gantry.refuse" (printf "external.address: %q gives sets %d and %d the same address, %s; include $SET in it" $address (get $taken $seen) $set $own) -}}
 {{- end -}}
 {{- $_ := set $taken $seen $set -}}
 {{- end -}}

@@ -23,8 +23,8 @@ and what builds on it), and then nothing is refused here.
 {{- end -}}
 {{- end -}}
 {{- if and $larger (not (and .Values.sidecar.enabled .Values.sidecar.manageMembers .Values.broker.drain.enabled)) -}}
-{{- $loss := ternary "would have no majority, and serve nobody" "would bear fewer failures" (le (mul 2 $replicas) $most) -}}
-{{- include "gantry.refuse" (printf "broker.replicas: %d, but StatefulSet %s. The pods that go would still be members: a set of %d of which %d are left %s. Remove the members first, in a pod with the image of the command line tool (helm get notes %s):\n%s\nWhen gantry cluster members shows %d of them in each set, scale each StatefulSet down (kubectl scale --replicas=%d) and upgrade again"
+{{- $loss := ternary "would have no quorum and be unavailable" "would tolerate fewer failures" (le (mul 2 $replicas) $most) -}}
+{{- include "gantry.refuse" (printf "broker.replicas: %d, but StatefulSet %s. The removed pods would still be members: a set of %d with %d running %s. Remove the members first, from a gantry CLI pod (helm get notes %s):\n%s\nWhen gantry cluster members shows %d member(s) in each set, scale each StatefulSet down (kubectl scale --replicas=%d) and upgrade again"
   $replicas (join ", " $larger) $most $replicas $loss .Release.Name (join "\n" $commands) $replicas $replicas) -}}
 {{- end -}}
 {{- end -}}
@@ -46,8 +46,8 @@ any more. Whoever confirms it names them, so that a confirmation that stays in t
 {{- if $hidden -}}
 {{- $broker := last $gone -}}
 {{- $kept := and .Values.broker.persistence.enabled (eq .Values.broker.persistence.retention.whenDeleted "Retain") -}}
-{{- $loss := ternary "Acknowledged messages stay in the volumes, and nobody can read them until the sets are back" "Acknowledged messages would be deleted with them" $kept -}}
-{{- include "gantry.refuse" (printf "broker.sets: %d, but %s would go. %s. With operator.enabled=true they are drained first. Without it, drain them yourself, in a pod with the image of the command line tool (helm get notes %s), here %s:\n  gantry topic list\n  gantry topic create TOPIC --broker %s --queues N --permission r --update\n  gantry group lag GROUP\nThe second command, for every topic with as many queues as it has, sends new messages to other sets. When no group has a lag on %s, and no delayed message or retry is due any more, confirm it: --set broker.sets=%d --set 'broker.dropSets={%s}'"
+{{- $loss := ternary "Acknowledged messages stay in the volumes, but are unreadable until the sets are added again" "Acknowledged messages would be deleted with them" $kept -}}
+{{- include "gantry.refuse" (printf "broker.sets: %d, but %s would be removed. %s. With operator.enabled=true, the operator drains the sets first. Otherwise drain them manually from a gantry CLI pod (helm get notes %s), for example %s:\n  gantry topic list\n  gantry topic create TOPIC --broker %s --queues N --permission r --update\n  gantry group lag GROUP\nRun the second command for every topic, with its current queue count, so that producers use the other sets. When no consumer group has lag on %s and no delayed message or retry is pending, confirm the removal: --set broker.sets=%d --set 'broker.dropSets={%s}'"
   (int .Values.broker.sets) (join ", " $hidden) $loss .Release.Name $broker $broker $broker (int .Values.broker.sets) (join "," (sortAlpha $gone))) -}}
 {{- end -}}
 {{- end -}}
@@ -61,7 +61,7 @@ Claims of a StatefulSet cannot be changed; the API server's answer does not say 
 {{- if $old -}}
 {{- $claims := default list $old.spec.volumeClaimTemplates -}}
 {{- if ne (empty $claims) (not .persistence.enabled) -}}
-{{- include "gantry.refuse" (printf "%s.enabled: StatefulSet %s was installed with the other choice, which cannot be changed; %s" .what .name .instead) -}}
+{{- include "gantry.refuse" (printf "%s.enabled: StatefulSet %s was installed with the opposite setting, which cannot be changed; %s" .what .name .instead) -}}
 {{- else if $claims -}}
 {{- include "gantry.validate.claim" (merge (dict "spec" (index $claims 0).spec) .) -}}
 {{- end -}}
@@ -76,13 +76,13 @@ Claims of a StatefulSet cannot be changed; the API server's answer does not say 
 {{- $more := subf (include "gantry.quantity" .persistence.size) (include "gantry.quantity" $size) -}}
 {{- $what := printf "%s.size: %s, but StatefulSet %s has volumes of %s" .what .persistence.size .name $size -}}
 {{- if lt $more 0.0 -}}
-{{- include "gantry.refuse" (printf "%s. Volumes can grow, never shrink" $what) -}}
+{{- include "gantry.refuse" (printf "%s. Volumes cannot shrink" $what) -}}
 {{- else if and (gt $more 0.0) (not .root.Values.rbac.create) -}}
-{{- include "gantry.refuse" (printf "%s, and with rbac.create=false nothing may let them grow. Raise the request of each claim %s-%s-N, delete the StatefulSet with --cascade=orphan, and upgrade again" $what .claim .name) -}}
+{{- include "gantry.refuse" (printf "%s, and with rbac.create=false the chart cannot expand them. Raise the storage request of each claim %s-%s-N, delete the StatefulSet with --cascade=orphan, and upgrade again" $what .claim .name) -}}
 {{- else if and (gt $more 0.0) .root.Values.checkStorageClass -}}
 {{- range default list (include "set checkStorageClass=false where Helm may not list StorageClasses" . | fromJson).items -}}
 {{- if and (or (eq .metadata.name $class) (and (not $class) (include "gantry.isDefaultClass" .))) (not .allowVolumeExpansion) -}}
-{{- include "gantry.refuse" (printf "%s, and their StorageClass %q does not let them grow. If its storage can, set allowVolumeExpansion: true there" $what .metadata.name) -}}
+{{- include "gantry.refuse" (printf "%s, and their StorageClass %q does not allow volume expansion. If the provisioner supports it, set allowVolumeExpansion: true on the StorageClass" $what .metadata.name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -144,7 +144,7 @@ yes
 {{- end -}}
 {{- end -}}
 {{- $there := ternary (printf "it has %s" (join ", " (sortAlpha $shown))) "it has none at all" (not (empty $shown)) -}}
-{{- $byHand := "checkStorageClass=false takes what is written, for volumes that are made by hand" -}}
+{{- $byHand := "for manually provisioned volumes, set checkStorageClass=false" -}}
 {{- $wanted := .persistence.storageClass -}}
 {{- if and $wanted (not (has $wanted $names)) -}}
 {{- include "gantry.refuse" (printf "%s.storageClass: the cluster has no StorageClass %q; %s. Name one that exists (%s)" .what $wanted $there $byHand) -}}

@@ -36,6 +36,6 @@ egress:
 
 {{- define "gantry.validate.network" -}}
 {{- if and .Values.networkPolicy.enabled .Values.monitoring.serviceMonitor.enabled (not .Values.networkPolicy.prometheus) -}}
-{{- include "gantry.refuse" "networkPolicy.prometheus: nobody may scrape, but monitoring.serviceMonitor.enabled is true; say where Prometheus runs, e.g. [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]" -}}
+{{- include "gantry.refuse" "networkPolicy.prometheus: must not be empty when monitoring.serviceMonitor.enabled is true; add a peer that selects Prometheus, e.g. [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]" -}}
 {{- end -}}
 {{- end -}}

@@ -13,7 +13,7 @@
 {{- $resources := default dict (index $.Values $name).resources -}}
 {{- $limits := default dict $resources.limits -}}
 {{- if and (hasKey $limits "memory") (lt (include "gantry.quantity" $limits.memory | float64) (include "gantry.quantity" $least | float64)) -}}
-{{- include "gantry.refuse" (printf "%s.resources.limits.memory: %v is too little to run with; at least %s (without a unit, it is a number of bytes)" $name $limits.memory $least) -}}
+{{- include "gantry.refuse" (printf "%s.resources.limits.memory: %v is too low; use at least %s (a number without a unit means bytes)" $name $limits.memory $least) -}}
 {{- end -}}
 {{- range $key, $request := default dict $resources.requests -}}
 {{- if and (hasKey $limits $key) (gt (include "gantry.quantity" $request | float64) (include "gantry.quantity" (get $limits $key) | float64)) -}}

@@ -7,6 +7,6 @@
 {{- define "gantry.validate.memberSecret" -}}
 {{- $values := .Values.broker.memberSecret -}}
 {{- if and $values.enabled (not $values.existingSecret) (not .Values.rbac.create) -}}
-{{- include "gantry.refuse" "rbac.create is false: nothing may make the secret of the members. Make a Secret whose key \"secret\" has 16 characters or more, and name it in broker.memberSecret.existingSecret" -}}
+{{- include "gantry.refuse" "rbac.create is false, so the chart cannot create the member secret. Create a Secret whose key \"secret\" has at least 16 characters, and name it in broker.memberSecret.existingSecret" -}}
 {{- end -}}
 {{- end -}}

@@ -102,7 +102,7 @@ get those of its keys that they need.
 {{- $keys := include "gantry.tls.config" (dict "root" . "component" "sidecar") | fromJson | keys | sortAlpha -}}
 {{- include "gantry.validate.config" (dict "what" "sidecar.config" "config" .Values.sidecar.config "keys" $keys) -}}
 {{- if and (not .Values.security.existingSecret) (not .Values.rbac.create) -}}
-{{- include "gantry.refuse" "rbac.create is false: nothing may make the Secret with users. Make one with the keys username, password, members-username, members-password and http-token, and name it in security.existingSecret" -}}
+{{- include "gantry.refuse" "rbac.create is false, so the chart cannot create the credentials Secret. Create one with the keys username, password, members-username, members-password and http-token, and name it in security.existingSecret" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

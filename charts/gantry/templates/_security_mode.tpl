@@ -35,7 +35,7 @@ Whether security is on, and whether it is enforced. The values may say `auto`: s
 {{- if hasPrefix $path (toString $config.innerClientAuthenticationCredentials) -}}
 {{- ternary "offered" "enforced" (eq (toString $config.anonymousAllowed) "true") -}}
 {{- else if contains $path (toJson $set) -}}
-{{- include "gantry.refuse" (printf "StatefulSet %s has users, but its ConfigMap is gone, so it is unknown whether clients need one. Set security.enabled=true and security.enforce" $name) -}}
+{{- include "gantry.refuse" (printf "StatefulSet %s has access control enabled, but its ConfigMap is missing, so the chart cannot tell whether it is enforced. Set security.enabled=true and security.enforce" $name) -}}
 {{- else if not (include "gantry.security.possible" .) -}}
 off
 {{- else if or $config $set -}}

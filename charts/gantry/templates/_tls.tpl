@@ -124,17 +124,17 @@ Sidecars and the operator share one more for their HTTP ports. It has neither na
 {{- define "gantry.validate.tls" -}}
 {{- $values := .Values.security.tls -}}
 {{- if and $values.required (not (include "gantry.tls.used" .)) -}}
-{{- include "gantry.refuse" "security.tls.required needs security.enabled, security.enforce and certificates: otherwise the release's own clients use no TLS" -}}
+{{- include "gantry.refuse" "security.tls.required needs security.enabled, security.enforce and certificates: otherwise the release's own clients do not use TLS" -}}
 {{- end -}}
 {{- if include "gantry.tls.served" . -}}
 {{- if and (eq $values.certificates "generated") (not .Values.rbac.create) -}}
-{{- include "gantry.refuse" "rbac.create is false: nothing may make certificates. Set security.tls.certificates to cert-manager, existing or none" -}}
+{{- include "gantry.refuse" "rbac.create is false, so the chart cannot generate certificates. Set security.tls.certificates to cert-manager, existing or none" -}}
 {{- end -}}
 {{- if and (eq $values.certificates "cert-manager") (not $values.issuerRef.name) -}}
 {{- include "gantry.refuse" "security.tls.certificates is cert-manager: expected the name of an issuer in security.tls.issuerRef.name" -}}
 {{- end -}}
 {{- if and (eq $values.certificates "generated") (not .Values.namesrv.enabled) -}}
-{{- include "gantry.refuse" "namesrv.enabled is false, and brokers with generated certificates would not trust the NameServers of others. Set security.tls.certificates to cert-manager, existing or none" -}}
+{{- include "gantry.refuse" "namesrv.enabled is false, and brokers with generated certificates would not trust the NameServers of another release. Set security.tls.certificates to cert-manager, existing or none" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -43,7 +43,7 @@
 {{- $spare := div (sub $replicas 1) 2 -}}
 {{- $away := int .Values.broker.pdb.maxUnavailable -}}
 {{- if and .Values.broker.pdb.enabled (gt $replicas 1) (gt $away $spare) -}}
-{{- include "gantry.refuse" (printf "broker.pdb.maxUnavailable: %d of %d members away leave no majority; at most %d may be" $away $replicas $spare) -}}
+{{- include "gantry.refuse" (printf "broker.pdb.maxUnavailable: %d of %d members unavailable would break the quorum; use at most %d" $away $replicas $spare) -}}
 {{- end -}}
 {{- end -}}
 
@@ -51,7 +51,7 @@
 {{- $grace := int .Values.broker.terminationGracePeriodSeconds -}}
 {{- $drain := int .Values.broker.drain.timeoutSeconds -}}
 {{- if and .Values.broker.drain.enabled (gt (mul 2 $drain) $grace) -}}
-{{- include "gantry.refuse" (printf "broker.drain.timeoutSeconds: %d s are more than half of broker.terminationGracePeriodSeconds (%d s); the other half is for the broker's own end" $drain $grace) -}}
+{{- include "gantry.refuse" (printf "broker.drain.timeoutSeconds: %d s is more than half of broker.terminationGracePeriodSeconds (%d s); the broker needs the other half to shut down" $drain $grace) -}}
 {{- end -}}
 {{- end -}}
 
@@ -64,7 +64,7 @@
 
 {{- define "gantry.validate.namesrv" -}}
 {{- if and (not .Values.namesrv.enabled) (not .Values.namesrv.addresses) -}}
-{{- include "gantry.refuse" "namesrv.enabled is false: name the NameServers to use in namesrv.addresses, as host:port" -}}
+{{- include "gantry.refuse" "namesrv.enabled is false: list the NameServers in namesrv.addresses, as host:port" -}}
 {{- end -}}
 {{- end -}}
 
@@ -73,7 +73,7 @@
 {{- range $set := until (int .Values.broker.sets) -}}
 {{- $broker := include "gantry.set.brokerName" (dict "root" $ "set" $set) -}}
 {{- if has $broker (default list $.Values.broker.dropSets) -}}
-{{- include "gantry.refuse" (printf "broker.dropSets: %s is one of the %d broker sets that broker.sets asks for; remove it from broker.dropSets" $broker (int $.Values.broker.sets)) -}}
+{{- include "gantry.refuse" (printf "broker.dropSets: %s is one of the %d broker sets that broker.sets keeps; remove it from broker.dropSets" $broker (int $.Values.broker.sets)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

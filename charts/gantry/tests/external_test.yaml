@@ -127,7 +127,7 @@ tests:
   - it: one address for two sets
     set: {external.enabled: true, external.type: LoadBalancer, external.address: "mq.example.com:$PORT", broker.sets: 2}
     asserts:
-      - failedTemplate: {errorPattern: "gives the sets 0 and 1 the same address, mq.example.com:10911; put \\$SET into it"}
+      - failedTemplate: {errorPattern: "gives sets 0 and 1 the same address, mq.example.com:10911; include \\$SET in it"}
   - it: one address with a port of its own for each set
     set: {external.enabled: true, external.address: "mq.example.com:$PORT", broker.sets: 2}
     asserts:
@@ -135,19 +135,19 @@ tests:
   - it: an address without a port
     set: {external.enabled: true, external.address: mq-$SET.example.com}
     asserts:
-      - failedTemplate: {errorPattern: "expected host:port, in which \\$SET, \\$HOST and \\$PORT may stand"}
+      - failedTemplate: {errorPattern: "expected host:port, which may contain \\$SET, \\$HOST and \\$PORT"}
   - it: a node port twice
     set: {external.enabled: true, broker.sets: 2, external.nodePorts: [30911, 30911]}
     asserts:
-      - failedTemplate: {errorPattern: "30911 is taken twice, by set 0 and set 1"}
+      - failedTemplate: {errorPattern: "30911 is used twice, by set 0 and set 1"}
   - it: a node port that another set's fast port takes
     set: {external.enabled: true, broker.sets: 2, external.nodePorts: [30911, 30913]}
     asserts:
-      - failedTemplate: {errorPattern: "30911 is taken twice, by set 0 and the fast port of set 1"}
+      - failedTemplate: {errorPattern: "30911 is used twice, by set 0 and the VIP channel of set 1"}
   - it: the NameServers' node port again
     set: {external.enabled: true, external.nodePorts: [30876], external.namesrv.nodePort: 30876}
     asserts:
-      - failedTemplate: {errorPattern: "30876 is taken twice, by external.namesrv.nodePort and set 0"}
+      - failedTemplate: {errorPattern: "30876 is used twice, by external.namesrv.nodePort and set 0"}
   - it: fewer node ports than sets
     set: {external.enabled: true, broker.sets: 2, external.nodePorts: [30911]}
     asserts:

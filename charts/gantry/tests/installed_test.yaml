@@ -75,7 +75,7 @@ tests:
   - it: a smaller volume
     set: {broker.persistence.size: 10Gi}
     asserts:
-      - failedTemplate: {errorPattern: "broker.persistence.size: 10Gi, but StatefulSet mq-gantry-broker-0 has volumes of 20Gi\\. Volumes can grow, never shrink"}
+      - failedTemplate: {errorPattern: "broker.persistence.size: 10Gi, but StatefulSet mq-gantry-broker-0 has volumes of 20Gi\\. Volumes cannot shrink"}
   - it: larger volumes
     set: {broker.persistence.size: 40Gi, checkStorageClass: false}
     asserts:
@@ -100,4 +100,4 @@ tests:
   - it: no volumes any more
     set: {broker.persistence.enabled: false}
     asserts:
-      - failedTemplate: {errorPattern: "broker.persistence.enabled: StatefulSet mq-gantry-broker-0 was installed with the other choice"}
+      - failedTemplate: {errorPattern: "broker.persistence.enabled: StatefulSet mq-gantry-broker-0 was installed with the opposite setting"}

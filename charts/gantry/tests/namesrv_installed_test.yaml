@@ -31,7 +31,7 @@ tests:
     release: {name: with}
     set: {namesrv.persistence.size: 32Mi}
     asserts:
-      - failedTemplate: {errorPattern: "namesrv.persistence.size: 32Mi, but StatefulSet with-gantry-namesrv has volumes of 64Mi\\. Volumes can grow, never shrink"}
+      - failedTemplate: {errorPattern: "namesrv.persistence.size: 32Mi, but StatefulSet with-gantry-namesrv has volumes of 64Mi\\. Volumes cannot shrink"}
   - it: volumes of another StorageClass
     release: {name: with}
     set: {namesrv.persistence.storageClass: slow}
@@ -41,7 +41,7 @@ tests:
     release: {name: with}
     set: {namesrv.persistence.enabled: false}
     asserts:
-      - failedTemplate: {errorPattern: "namesrv.persistence.enabled: StatefulSet with-gantry-namesrv was installed with the other choice, .* delete StatefulSet with-gantry-namesrv"}
+      - failedTemplate: {errorPattern: "namesrv.persistence.enabled: StatefulSet with-gantry-namesrv was installed with the opposite setting, .* delete StatefulSet with-gantry-namesrv"}
   - it: volumes that it did not have
     release: {name: without}
     asserts:

@@ -6,7 +6,7 @@ tests:
   - it: a budget that could lose the majority
     set: {broker.pdb.maxUnavailable: 2}
     asserts:
-      - failedTemplate: {errorPattern: "2 of 3 members away leave no majority; at most 1"}
+      - failedTemplate: {errorPattern: "2 of 3 members unavailable would break the quorum; use at most 1"}
   - it: a budget that would stop every drain of a node's other pods is no error for a set of one
     set: {broker.replicas: 1}
     asserts:
@@ -34,8 +34,8 @@ tests:
   - it: a drain longer than the pod has
     set: {broker.terminationGracePeriodSeconds: 100}
     asserts:
-      - failedTemplate: {errorPattern: "60 s are more than half of broker.terminationGracePeriodSeconds \\(100 s\\)"}
+      - failedTemplate: {errorPattern: "60 s is more than half of broker.terminationGracePeriodSeconds \\(100 s\\)"}
   - it: no NameServers at all
     set: {namesrv.enabled: false}
     asserts:
-      - failedTemplate: {errorPattern: "name the NameServers to use in namesrv.addresses"}
+      - failedTemplate: {errorPattern: "list the NameServers in namesrv.addresses"}

@@ -17,7 +17,7 @@ BEGIN = ' "$comment": "The definitions are written by tests/chart/run --write-sc
 # What a key may hold; a text is one that a program may be able to read, with blanks around it.
 SCALAR = ["string", "number", "boolean"]
 FORMS = {
-    "ignored": {"description": "A key of RocketMQ that has no meaning here.", "type": [*SCALAR, "array"]},
+    "ignored": {"description": "A RocketMQ key that Gantry accepts and ignores.", "type": [*SCALAR, "array"]},
     "text": {"type": SCALAR},
     "list": {"type": ["string", "number", "array"], "items": {"type": ["string", "number"]}},
     "switch": {"type": ["boolean", "string"], "pattern": "^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$"},

@@ -7,10 +7,10 @@ import yaml
 from harness import helm
 
 PAGE = helm.ROOT / "docs" / "operations" / "kubernetes-values.md"
-HEAD = """# Values of the chart
+HEAD = """# Helm chart values
 
-Made from `charts/gantry/values.yaml` and `values.schema.json` by `tests/chart/run --write-page`. Keys that are not here are
-refused. What they are for: [kubernetes.md](kubernetes.md).
+Helm rejects values that are not listed here. [Gantry on Kubernetes](kubernetes.md) explains how to use them.
+`tests/chart/run --write-page` generates this page from `charts/gantry/values.yaml` and `values.schema.json`.
 
 | value | default | meaning |
 |---|---|---|
@@ -42,7 +42,7 @@ def value_at(values, path):
 
 def limits(schema):
     if "enum" in schema:
-        return " One of " + ", ".join(f"`{str(v).lower() if isinstance(v, bool) else v}`" for v in schema["enum"]) + "."
+        return " One of " + ", ".join(f"`{v if v and isinstance(v, str) else json.dumps(v)}`" for v in schema["enum"]) + "."
     low, high = schema.get("minimum"), schema.get("maximum")
     if low is not None and high is not None:
         return f" From {low} to {high}."

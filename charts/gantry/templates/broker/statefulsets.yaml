@@ -3,7 +3,7 @@
 {{- include "gantry.validate.shrink" . }}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}
 {{- $ctx := dict "root" $ "set" (int $set) }}
-{{- include "gantry.validate.volumes" (dict "root" $ "name" (include "gantry.set.name" $ctx) "what" "broker.persistence" "persistence" $values.persistence "claim" "store" "instead" "install a new release and move the topics") }}
+{{- include "gantry.validate.volumes" (dict "root" $ "name" (include "gantry.set.name" $ctx) "what" "broker.persistence" "persistence" $values.persistence "claim" "store" "instead" "install a new release and migrate the topics") }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet

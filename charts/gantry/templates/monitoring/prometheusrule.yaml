@@ -6,7 +6,7 @@
 {{- end }}
 {{- $series := include "gantry.rule.series" . }}
 {{- $forcibly := .Values.broker.config.diskSpaceCleanForciblyRatio | default 85 | int }}
-# What each alert means and what to do: docs/operations/runbooks.md.
+# Each alert has a runbook in docs/operations/runbooks.md.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -33,8 +33,8 @@ spec:
           expr: gantry:members_answering{ {{- $series -}} } <= gantry:voters{ {{- $series -}} } / 2
           for: 2m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryNoQuorum" "severity" "critical") | nindent 10 }}
-            summary: '{{`Broker set {{ $labels.node_id }} has lost its majority`}}'
-            description: '{{`{{ $value }} members of broker set {{ $labels.node_id }} answer: too few to elect a leader. It takes no messages.`}}'
+            summary: '{{`Broker set {{ $labels.node_id }} has lost its quorum`}}'
+            description: '{{`{{ $value }} members of broker set {{ $labels.node_id }} are reachable, too few to elect a leader. The set accepts no messages.`}}'
         # Without a majority, the alert above is enough.
         - alert: GantryNoLeader
           expr: |-
@@ -43,23 +43,23 @@ spec:
           for: 1m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryNoLeader" "severity" "critical") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} has no leader`}}'
-            description: '{{`Enough members of broker set {{ $labels.node_id }} answer, and none of them leads. It takes no messages.`}}'
+            description: '{{`A quorum of broker set {{ $labels.node_id }} is reachable, but no member is the leader. The set accepts no messages.`}}'
         - alert: GantryMemberMissing
           expr: |-
             gantry:members_answering{ {{- $series -}} } < gantry:voters{ {{- $series -}} }
             and gantry:members_answering{ {{- $series -}} } > gantry:voters{ {{- $series -}} } / 2
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryMemberMissing" "severity" "warning") | nindent 10 }}
-            summary: '{{`A member of broker set {{ $labels.node_id }} does not answer`}}'
-            description: '{{`Only {{ $value }} members of broker set {{ $labels.node_id }} answer. It works, but bears fewer failures.`}}'
+            summary: '{{`A member of broker set {{ $labels.node_id }} is unreachable`}}'
+            description: '{{`Only {{ $value }} members of broker set {{ $labels.node_id }} are reachable. The set is available, but tolerates fewer failures.`}}'
         - alert: GantryMemberLagging
           expr: |-
             gantry_raft_lag_bytes{ {{- $series -}} } > {{ int64 $rule.memberLagBytes }}
             and gantry_raft_lag_bytes{ {{- $series -}} } >= gantry_raft_lag_bytes{ {{- $series -}} } offset 5m
           for: 10m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryMemberLagging" "severity" "warning") | nindent 10 }}
-            summary: '{{`A member of broker set {{ $labels.node_id }} stays behind`}}'
-            description: '{{`Member {{ $labels.member }} of broker set {{ $labels.node_id }} is {{ $value | humanize1024 }}B behind the leader and does not catch up.`}}'
+            summary: '{{`A member of broker set {{ $labels.node_id }} is lagging`}}'
+            description: '{{`Member {{ $labels.member }} of broker set {{ $labels.node_id }} is {{ $value | humanize1024 }}B behind the leader and is not catching up.`}}'
         - alert: GantryDiskFilling
           # The value is the time at which the oldest messages will be deleted although not expired.
           expr: |-
@@ -70,13 +70,13 @@ spec:
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDiskFilling" "severity" "warning") | nindent 10 }}
             summary: '{{`The volume of {{ $labels.pod }} will be full at {{ $value | humanizeTimestamp }}`}}'
-            description: '{{`At the pace of the last hour, the volume of {{ $labels.pod }} is`}} {{ $forcibly }} {{`% full at {{ $value | humanizeTimestamp }}. From then on the oldest messages are deleted, consumed or not.`}}'
+            description: '{{`At the growth rate of the last hour, the volume of {{ $labels.pod }} will be`}} {{ $forcibly }} {{`% full at {{ $value | humanizeTimestamp }}. The broker then deletes the oldest messages, even if they are unconsumed.`}}'
         - alert: GantryDiskFull
           expr: gantry_disk_full{ {{- $series -}} } == 1
           for: 1m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDiskFull" "severity" "critical") | nindent 10 }}
             summary: '{{`The volume of {{ $labels.pod }} is full`}}'
-            description: '{{`{{ $labels.pod }} refuses messages, as its volume is full.`}}'
+            description: '{{`{{ $labels.pod }} rejects messages because its volume is full.`}}'
         - alert: GantryConsumerLagGrowing
           {{- $groups := "" }}
           {{- with $rule.ignoredGroups }}{{ $groups = printf ",consumer_group!~%s" (quote .) }}{{ end }}
@@ -89,25 +89,25 @@ spec:
             > {{ printf $sum (printf "%s offset 15m" $lag) }}
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryConsumerLagGrowing" "severity" "warning") | nindent 10 }}
-            summary: '{{`Consumer group {{ $labels.consumer_group }} falls behind in {{ $labels.topic }}`}}'
-            description: '{{`{{ $value }} messages of topic {{ $labels.topic }} wait for consumer group {{ $labels.consumer_group }}, and their number grows.`}}'
+            summary: '{{`Consumer group {{ $labels.consumer_group }} has growing lag on topic {{ $labels.topic }}`}}'
+            description: '{{`The lag of consumer group {{ $labels.consumer_group }} on topic {{ $labels.topic }} is {{ $value }} messages and growing.`}}'
         - alert: GantryDeadLetters
           {{- $dead := printf "rocketmq_send_to_dlq_messages_total{%s}" $series }}
           # The first dead letter makes the series: increase() does not see it.
           expr: |-
             sum by (namespace, cluster, consumer_group, topic) (({{ $dead }} unless {{ $dead }} offset 10m) or increase({{ $dead }}[10m])) > 0
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDeadLetters" "severity" "warning") | nindent 10 }}
-            summary: '{{`Consumer group {{ $labels.consumer_group }} gives messages up`}}'
+            summary: '{{`Consumer group {{ $labels.consumer_group }} is dead-lettering messages`}}'
             description: '{{`About {{ $value | printf "%.0f" }} messages of topic {{ $labels.topic }} went to the dead-letter topic of consumer group {{ $labels.consumer_group }} in the last ten minutes.`}}'
         - alert: GantryRestarts
           expr: changes(process_start_time_seconds{ {{- $series -}} }[1h]) > {{ $rule.restartsPerHour }}
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryRestarts" "severity" "warning") | nindent 10 }}
-            summary: '{{`{{ $labels.pod }} restarts again and again`}}'
+            summary: '{{`{{ $labels.pod }} is restarting repeatedly`}}'
             description: '{{`A container of {{ $labels.pod }} (port {{ $labels.endpoint }}) has restarted {{ $value }} times within an hour.`}}'
         - alert: GantryMetricsLeftOut
           expr: max by (namespace, job, path, of) (gantry_metrics_left_out{ {{- $series -}} }) > 0
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryMetricsLeftOut" "severity" "info") | nindent 10 }}
-            summary: '{{`Metrics of {{ $labels.job }} are not complete`}}'
-            description: '{{`{{ $labels.path }} leaves out {{ $value }} {{ $labels.of }}: alerts about consumers do not see them.`}}'
+            summary: '{{`Metrics of {{ $labels.job }} are incomplete`}}'
+            description: '{{`{{ $labels.path }} omits {{ $value }} {{ $labels.of }}, so consumer alerts do not cover them.`}}'
 {{- end }}

@@ -1,7 +1,7 @@
 {{- include "gantry.values.complete" . -}}
 {{- if .Values.autoscaling }}
 {{- if not .Values.operator.enabled }}
-{{- include "gantry.refuse" "autoscaling: it is the operator that scales consumers; set operator.enabled=true" }}
+{{- include "gantry.refuse" "autoscaling: requires the operator; set operator.enabled=true" }}
 {{- end }}
 {{- range $name, $scaling := .Values.autoscaling }}
 ---
