@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The servers take the configuration files that the chart writes, and read them as they are meant."""
 import json
+import os
 import re
 import tempfile
 from pathlib import Path
@@ -10,9 +11,9 @@ from suite import Skip, expect, test
 
 
 def program(name):
-    path = helm.ROOT / "build" / "release" / "bin" / name
+    path = Path(os.environ.get("GANTRY_BIN_DIR", helm.ROOT / "build" / "release" / "bin")) / name
     if not path.exists():
-        raise Skip(f"no {path.relative_to(helm.ROOT)} (./dev build)")
+        raise Skip(f"no {path} (./dev build)")
     return path
 
 
