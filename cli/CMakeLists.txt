@@ -1,24 +1,82 @@
 # SPDX-License-Identifier: Apache-2.0
 # All of the tool but its process, so that tests can run whole commands.
 gantry_library(NAME cli
-               SRCS acl_commands.cc backup_commands.cc bench_commands.cc bench_report.cc broker_set.cc catch_up.cc cluster_command.cc command_line.cc
-                    completion_command.cc console.cc console_command.cc console_logins.cc console_questions.cc
-                    demo_service.cc demo_shop.cc
-                    doctor_command.cc doctor_rules.cc doctor_survey.cc
-                    confirm.cc consume_command.cc consume_load.cc context.cc dead_letters.cc dlq_commands.cc
-                    explain_command.cc group_create_command.cc
-                    failure.cc find_messages.cc group_commands.cc group_data.cc group_description.cc group_pop_command.cc
-                    latency_histogram.cc lite_commands.cc log_commands.cc
-                    mirror.cc mirror_command.cc mirror_queue.cc mirror_topic.cc
-                    members_commands.cc message_commands.cc new_password.cc message_output.cc offline_log.cc places.cc
-                    plain_acl.cc plain_acl_file.cc escaped_output.cc
-                    pop_load.cc produce_command.cc produce_load.cc progress.cc pull_loop.cc recover_command.cc
-                    recovery_plan.cc replier.cc request_load.cc reset_offset.cc rocksdb_values.cc run.cc stored_acl.cc table.cc text.cc
-                    timer_commands.cc top_command.cc top_data.cc top_view.cc topic_commands.cc topic_data.cc
-                    trace_command.cc up_command.cc user_commands.cc
-               DEPS access backup base errors log json config http io runtime protocol net client process replog state members
-                    secrets tls broker_app namesrv_app
-               LINK CLI11::CLI11 yaml-cpp)
+  SRCS
+    run.cc
+    acl/acl_commands.cc
+    acl/plain_acl.cc
+    acl/plain_acl_file.cc
+    acl/rocksdb_values.cc
+    acl/stored_acl.cc
+    bench/bench_commands.cc
+    bench/bench_report.cc
+    bench/consume_load.cc
+    bench/latency_histogram.cc
+    bench/pop_load.cc
+    bench/produce_load.cc
+    bench/replier.cc
+    bench/request_load.cc
+    cluster/catch_up.cc
+    cluster/cluster_command.cc
+    cluster/members_commands.cc
+    cluster/recover_command.cc
+    cluster/recovery_plan.cc
+    commands/backup_commands.cc
+    commands/completion_command.cc
+    commands/consume_command.cc
+    commands/dead_letters.cc
+    commands/dlq_commands.cc
+    commands/explain_command.cc
+    commands/find_messages.cc
+    commands/group_commands.cc
+    commands/group_create_command.cc
+    commands/group_description.cc
+    commands/group_pop_command.cc
+    commands/lite_commands.cc
+    commands/log_commands.cc
+    commands/message_commands.cc
+    commands/message_output.cc
+    commands/new_password.cc
+    commands/offline_log.cc
+    commands/produce_command.cc
+    commands/pull_loop.cc
+    commands/reset_offset.cc
+    commands/timer_commands.cc
+    commands/topic_commands.cc
+    commands/trace_command.cc
+    commands/up_command.cc
+    commands/user_commands.cc
+    common/broker_set.cc
+    common/command_line.cc
+    common/confirm.cc
+    common/context.cc
+    common/escaped_output.cc
+    common/failure.cc
+    common/group_data.cc
+    common/places.cc
+    common/progress.cc
+    common/table.cc
+    common/text.cc
+    common/topic_data.cc
+    console/console.cc
+    console/console_command.cc
+    console/console_logins.cc
+    console/console_questions.cc
+    demo/demo_service.cc
+    demo/demo_shop.cc
+    doctor/doctor_command.cc
+    doctor/doctor_rules.cc
+    doctor/doctor_survey.cc
+    mirror/mirror.cc
+    mirror/mirror_command.cc
+    mirror/mirror_queue.cc
+    mirror/mirror_topic.cc
+    top/top_command.cc
+    top/top_data.cc
+    top/top_view.cc
+  DEPS access backup base errors log json config http io runtime protocol net client process replog state members
+       secrets tls broker_app namesrv_app
+  LINK CLI11::CLI11 yaml-cpp)
 if(GANTRY_SANITIZE)
   # Half of a build with sanitizers would go into the option parser and JSON.
   target_compile_options(gantry_cli PRIVATE -O0)
@@ -28,13 +86,14 @@ target_include_directories(gantry_cli PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_cli PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")
 
 # The files of the console become string literals, as they are.
-file(GLOB console_files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/console" console/*.html console/*.css console/*.js)
+file(GLOB console_files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/console/web"
+     console/web/*.html console/web/*.css console/web/*.js)
 foreach(name IN LISTS console_files)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS console/${name})
-  file(READ console/${name} text)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS console/web/${name})
+  file(READ console/web/${name} text)
   string(APPEND console_literals "{\"${name}\", R\"console(${text})console\"},\n")
 endforeach()
 file(CONFIGURE OUTPUT console_files.inc CONTENT "@console_literals@" @ONLY)
 target_include_directories(gantry_cli PRIVATE "${CMAKE_CURRENT_BINARY_DIR}")
 
-gantry_executable(NAME gantry SRCS main.cc terminal_screen.cc DEPS cli)
+gantry_executable(NAME gantry SRCS main.cc common/terminal_screen.cc DEPS cli)

@@ -14,8 +14,8 @@
 #include <streambuf>
 #include <thread>
 
+#include "cli/common/terminal_screen.h"
 #include "cli/run.h"
-#include "cli/terminal_screen.h"
 #include "process/signals.h"
 
 namespace {

@@ -3,10 +3,10 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/command_line.h"
-#include "cli/commands.h"
-#include "cli/escaped_output.h"
-#include "cli/text.h"
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/escaped_output.h"
+#include "cli/common/text.h"
 
 namespace gantry::cli {
 namespace {

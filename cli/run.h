@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/environment.h"
+#include "cli/common/environment.h"
 
 namespace gantry::cli {
 

@@ -74,7 +74,7 @@ def routes(ports, known):
             status, headers, _ = request(port, re.sub(r"\{\w+\}", "x", path), "PATCH")
             if status == 405:
                 yield from (f"{server} {method} {path}" for method in re.findall(r"[A-Z]+", headers["Allow"]))
-    for name in re.findall(r'^ +\{"(\w+)", \{', (ROOT / "cli/console_questions.cc").read_text(), re.M):
+    for name in re.findall(r'^ +\{"(\w+)", \{', (ROOT / "cli/console/console_questions.cc").read_text(), re.M):
         yield f"console /api/{name}"
     for program in ("sidecar", "operator"):
         for method, path in re.findall(r'[.>](get|put|post|del)\(\s*"(/[^"]*)"', sources(program)):

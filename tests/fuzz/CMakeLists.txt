@@ -39,8 +39,8 @@ gantry_fuzzer(NAME recovery_fuzz SRCS recovery_fuzz.cc DEPS replog protocol io)
 gantry_fuzzer(NAME pop_fuzz SRCS pop_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME state_fuzz SRCS state_fuzz.cc DEPS state)
 gantry_fuzzer(NAME sql_fuzz SRCS sql_fuzz.cc DEPS filter)
-gantry_fuzzer(NAME access_fuzz SRCS access_fuzz.cc ../../cli/plain_acl.cc ../../cli/plain_acl_file.cc
-              ../../cli/stored_acl.cc
+gantry_fuzzer(NAME access_fuzz SRCS access_fuzz.cc ../../cli/acl/plain_acl.cc ../../cli/acl/plain_acl_file.cc
+              ../../cli/acl/stored_acl.cc
               DEPS access json protocol LINK fmt::fmt yaml-cpp)
 gantry_fuzzer(NAME tls_fuzz SRCS tls_fuzz.cc DEPS sim tls)
 gantry_fuzzer(NAME http_request_fuzz SRCS http_request_fuzz.cc DEPS http LINK PkgConfig::HTTPLIB)

@@ -11,8 +11,8 @@
 
 #include "access/acl_info.h"
 #include "access/signature.h"
-#include "cli/plain_acl.h"
-#include "cli/stored_acl.h"
+#include "cli/acl/plain_acl.h"
+#include "cli/acl/stored_acl.h"
 #include "protocol/access_bodies.h"
 #include "protocol/command.h"
 

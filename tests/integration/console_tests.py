@@ -139,7 +139,7 @@ def messages(context):
     browser.choose("td button")
     browser.sees(r"0000  ff 00 41 42 +\.\.AB")
     assert not (errors := browser.errors()), errors
-    assert sum(file.stat().st_size for file in (ROOT / "cli/console").iterdir()) <= 200_000
+    assert sum(file.stat().st_size for file in (ROOT / "cli/console/web").iterdir()) <= 200_000
 
 
 @test("console.strangers-change-nothing-and-borrow-no-rights")

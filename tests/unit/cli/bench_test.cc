@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/load_stats.h"
+#include "cli/bench/load_stats.h"
 #include "protocol/batch.h"
 #include "tests/unit/cli/fake_cluster.h"
 

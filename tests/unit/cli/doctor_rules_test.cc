@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The limits of the rules. tests/integration has the doctor at real brokers.
-#include "cli/doctor_rules.h"
+#include "cli/doctor/doctor_rules.h"
 
 #include <gtest/gtest.h>
 

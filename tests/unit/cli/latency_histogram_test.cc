@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/latency_histogram.h"
+#include "cli/bench/latency_histogram.h"
 
 #include <gtest/gtest.h>
 

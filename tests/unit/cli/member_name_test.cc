@@ -2,7 +2,7 @@
 // What a person may call a member of a broker set.
 #include <gtest/gtest.h>
 
-#include "cli/broker_set.h"
+#include "cli/common/broker_set.h"
 
 namespace gantry::cli {
 namespace {

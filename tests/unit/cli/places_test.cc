@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/places.h"
+#include "cli/common/places.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Files that RocketMQ accepts are compared with it in tests/integration/plain_acl_tests.py.
-#include "cli/plain_acl.h"
+#include "cli/acl/plain_acl.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

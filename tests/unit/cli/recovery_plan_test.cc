@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which member of a broken broker set goes on, as the command line proposes it.
-#include "cli/recovery_plan.h"
+#include "cli/cluster/recovery_plan.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

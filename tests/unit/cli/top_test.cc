@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "cli/top_view.h"
+#include "cli/top/top_view.h"
 #include "tests/unit/cli/fake_cluster.h"
 
 namespace gantry::test {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "cli/failure.h"
+#include "cli/common/failure.h"
 #include "cli/run.h"
 #include "tests/unit/cli/fake_cluster.h"
 

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+// What users may do. Each broker set has its own rules, so a command goes to all of them.
+#include <fmt/core.h>
+#include <fmt/ranges.h>
+
+#include <filesystem>
+#include <fstream>
+#include <set>
+
+#include "access/acl_info.h"
+#include "cli/acl/plain_acl.h"
+#include "cli/acl/rocksdb_values.h"
+#include "cli/acl/stored_acl.h"
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "config/option.h"
+#include "protocol/access_bodies.h"
+
+namespace gantry::cli {
+namespace {
+
+using protocol::AclInfo;
+using protocol::AclPolicyInfo;
+using protocol::AclRuleInfo;
+
+std::string subject_of(const std::string& user) { return "User:" + user; }
+
+Outcome list_rules(Context& context, const std::string& user) {
+  const auto masters = context.masters();
+  if (!masters) return std::unexpected(masters.error());
+  Json list = Json::array();
+  Table table({{"USER"}, {"DECISION"}, {"ACTIONS"}, {"RESOURCE"}, {"FROM"}, {"POLICY"}});
+  std::set<std::vector<std::string>> shown;  // broker sets usually have the same
+  for (const BrokerNode& node : *masters) {
+    const auto acls = context.broker(node.address).rules();
+    if (!acls) return fail(acls.error());
+    for (const AclInfo& acl : *acls) {
+      if (!user.empty() && acl.subject != subject_of(user)) continue;
+      for (const AclPolicyInfo& policy : acl.policies) {
+        for (const AclRuleInfo& rule : policy.rules) {
+          std::vector<std::string> row = {
+              acl.subject.substr(acl.subject.find(':') + 1),      rule.decision,
+              fmt::format("{}", fmt::join(rule.actions, ",")),    rule.resource,
+              fmt::format("{}", fmt::join(rule.source_ips, ",")), policy.type};
+          if (!shown.insert(row).second) continue;
+          list.push_back({{"user", row[0]},
+                          {"decision", rule.decision},
+                          {"actions", rule.actions},
+                          {"resource", rule.resource},
+                          {"from", rule.source_ips},
+                          {"policy", policy.type}});
+          table.add(std::move(row));
+        }
+      }
+    }
+  }
+  if (context.options.json) {
+    print_json(context, {{"rules", list}});
+  } else {
+    context.env.out << table.text();
+  }
+  return {};
+}
+
+struct NewRule {
+  std::string user, actions, resource;
+  std::vector<std::string> sources;
+};
+
+Outcome put_rule(Context& context, const NewRule& rule, const std::string& decision) {
+  const AclInfo acl{
+      subject_of(rule.user),
+      {{"Custom",
+        {{rule.resource, config::split_list(rule.actions, ','), rule.sources, decision}}}}};
+  const auto masters = context.masters();
+  if (!masters) return std::unexpected(masters.error());
+  for (const BrokerNode& node : *masters) {
+    if (auto done = context.broker(node.address).put_rules(acl); !done) return fail(done.error());
+  }
+  return {};
+}
+
+Outcome remove_rules(Context& context, const std::string& user, const std::string& resource) {
+  const auto masters = context.masters();
+  if (!masters) return std::unexpected(masters.error());
+  for (const BrokerNode& node : *masters) {
+    if (auto done = context.broker(node.address).delete_rules(subject_of(user), resource); !done) {
+      return fail(done.error());
+    }
+  }
+  return {};
+}
+
+// --- import ---
+
+Outcome import_at(Context& context, const BrokerNode& node, const ImportedUsers& acl, int& made) {
+  client::Broker broker = context.broker(node.address);
+  const auto known = broker.users();
+  if (!known) return fail(known.error());
+  std::set<std::string, std::less<>> names;
+  for (const protocol::UserInfo& user : *known) names.insert(user.username);
+  for (const ImportedUsers::Account& account : acl.accounts) {
+    if (names.contains(account.user.username)) {
+      context.warn(fmt::format("user {} is there already at broker {} and stays as it is",
+                               account.user.username, node.name));
+      continue;
+    }
+    if (auto done = broker.create_user(account.user); !done) return fail(done.error());
+    ++made;
+    if (account.acl.policies.empty()) continue;
+    if (auto done = broker.put_rules(account.acl); !done) return fail(done.error());
+  }
+  return {};
+}
+
+Result<ImportedUsers> read_plain_acl(const std::string& file) {
+  std::ifstream in(file);
+  if (!in) return make_error(ErrorCode::kNotFound, "it cannot be read");
+  constexpr std::size_t kFileBytesMax = 16U << 20;
+  std::string yaml(kFileBytesMax + 1, '\0');
+  in.read(yaml.data(), std::ssize(yaml));
+  if (in.bad()) return make_error(ErrorCode::kIo, "it cannot be read");
+  if (!in.eof()) return make_error(ErrorCode::kInvalidArgument, "it is larger than 16 MiB");
+  yaml.resize(static_cast<std::size_t>(in.gcount()));
+  return parse_plain_acl(yaml);
+}
+
+// `directory` is a store, or the authConfigPath of one.
+Result<ImportedUsers> read_stored_acl(std::filesystem::path directory) {
+  const auto has = [&](const char* database) {
+    std::error_code error;
+    return std::filesystem::exists(directory / database / "CURRENT", error) || error;
+  };
+  if (has("config/users")) directory /= "config";
+  if (!has("users")) {
+    return make_error(ErrorCode::kNotFound, "expected a RocksDB in config/users or in users");
+  }
+  const auto users = rocksdb_values(directory / "users");
+  if (!users) return std::unexpected(users.error());
+  const auto acls =
+      has("acls") ? rocksdb_values(directory / "acls") : Result<std::vector<std::string>>();
+  if (!acls) return std::unexpected(acls.error());
+  return parse_stored_acl(*users, *acls);
+}
+
+Outcome import_users(Context& context, const std::string& path, const BrokerFilter& to) {
+  std::error_code ignored;
+  const bool is_store = std::filesystem::is_directory(path, ignored);
+  const auto acl = is_store ? read_stored_acl(path) : read_plain_acl(path);
+  if (!acl) {
+    const bool is_missing = acl.error().code == ErrorCode::kNotFound;
+    return fail(is_missing ? ExitCode::kNotFound : ExitCode::kFailed,
+                is_missing ? Cause::kNotFound : Cause::kBadValue,
+                fmt::format("{}: {}", path, acl.error().message));
+  }
+  // Before anything is made: a second import would leave a user without its rules.
+  for (const ImportedUsers::Account& account : acl->accounts) {
+    if (account.acl.policies.empty()) continue;
+    if (const auto rules = access::rules_of(account.acl); !rules) {
+      return fail(
+          ExitCode::kFailed, Cause::kBadValue,
+          fmt::format("{}: user {}: {}", path, account.user.username, rules.error().message));
+    }
+  }
+  const auto masters = context.masters(to);
+  if (!masters) return std::unexpected(masters.error());
+  if (is_store && masters->size() > 1) {
+    return bad_usage("a store has the users of one broker, so name that one with --broker");
+  }
+  int made = 0;
+  for (const BrokerNode& node : *masters) {
+    if (auto done = import_at(context, node, *acl, made); !done) return done;
+  }
+  for (const std::string& sentence : acl->left_out) context.warn(sentence);
+  context.env.out << fmt::format("{} users made at {} brokers.\n", made, masters->size());
+  return {};
+}
+
+void add_rule_command(Command family, Context& context, const std::string& name,
+                      const std::string& what, const std::string& decision) {
+  auto rule = std::make_shared<NewRule>();
+  Command command =
+      add_command(family, context, name, what,
+                  fmt::format("  gantry acl {0} billing pub,sub 'Topic:orders*'\n"
+                              "  gantry acl {0} billing sub Group:billing --from 10.0.0.0/8\n",
+                              name),
+                  [&context, rule, decision] { return put_rule(context, *rule, decision); });
+  command.add_option("user", rule->user, "Name of the user").required().type_name("USER");
+  command
+      .add_option("actions", rule->actions,
+                  "pub, sub, create, update, delete, get, list or all; with commas between them")
+      .required()
+      .type_name("ACTIONS");
+  command
+      .add_option("resource", rule->resource,
+                  "Topic:NAME, Group:NAME or Cluster:NAME; a star at the end stands for the rest")
+      .required()
+      .type_name("RESOURCE");
+  command.add_option("--from", rule->sources, "Only from this address or network (may be repeated)")
+      .one_each_time()
+      .type_name("NETWORK");
+}
+
+}  // namespace
+
+void add_acl_commands(Command app, Context& context) {
+  Command family = add_family(app, "acl", "Show and change what users may do");
+  auto user = std::make_shared<std::string>();
+  Command list = add_command(family, context, "list", "List the rules",
+                             "  gantry acl list\n"
+                             "  gantry acl list billing\n",
+                             [&context, user] { return list_rules(context, *user); });
+  list.add_option("user", *user, "Only this user").type_name("USER");
+  add_rule_command(family, context, "allow", "Let a user do something", "Allow");
+  add_rule_command(family, context, "deny", "Forbid a user something that another rule allows",
+                   "Deny");
+
+  auto of = std::make_shared<std::string>();
+  auto resource = std::make_shared<std::string>();
+  Command remove = add_command(
+      family, context, "remove", "Remove the rule for a resource, or all rules of a user",
+      "  gantry acl remove billing 'Topic:orders*'\n"
+      "  gantry acl remove billing\n",
+      [&context, of, resource] { return remove_rules(context, *of, *resource); });
+  remove.add_option("user", *of, "Name of the user").required().type_name("USER");
+  remove.add_option("resource", *resource, "As in the rule").type_name("RESOURCE");
+
+  auto path = std::make_shared<std::string>();
+  auto to = std::make_shared<BrokerFilter>();
+  Command import = add_command(family, context, "import",
+                               "Take over the users and rules of Apache RocketMQ from its files",
+                               "  gantry acl import conf/plain_acl.yml\n"
+                               "  gantry acl import ~/store --broker broker-a\n",
+                               [&context, path, to] { return import_users(context, *path, *to); });
+  import
+      .add_option("path", *path,
+                  "A plain_acl.yml (ACL 1.0), or a store directory (ACL 2.0; needs RocksDB's ldb)")
+      .required()
+      .type_name("PATH");
+  import.add_option("--broker", to->broker, "Only to this broker set").type_name("NAME");
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,490 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <random>
+#include <utility>
+
+#include "cli/bench/bench_report.h"
+#include "cli/bench/consume_load.h"
+#include "cli/bench/pop_load.h"
+#include "cli/bench/produce_load.h"
+#include "cli/bench/request_load.h"
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/json_output.h"
+#include "cli/common/places.h"
+#include "cli/common/text.h"
+#include "cli/common/wait.h"
+#include "client/send_request.h"
+
+namespace gantry::cli {
+namespace {
+
+using std::chrono::duration_cast;
+using std::chrono::steady_clock;
+
+// Every broker has it, with many queues.
+constexpr const char* kDefaultTopic = "BenchmarkTest";
+constexpr double kDefaultSeconds = 10;
+
+struct BenchOptions {
+  std::string topic = kDefaultTopic;
+  std::string size = "1k";
+  std::string from = "earliest";
+  std::string sql;
+  std::string group = "GANTRY_BENCH_CONSUMER";
+  std::vector<std::string> properties;
+  std::string deliver_after;
+  int connections = 4;
+  int threads = 1;
+  int inflight = 32;
+  int batch = 32;      // of a pull
+  int send_batch = 1;  // of a send
+  std::int64_t count = 0;
+  double seconds = 0;
+  double warmup = 0;
+  double rate = 0;
+  bool progress = false;
+};
+
+steady_clock::time_point after(steady_clock::time_point begin, double time) {
+  return begin + duration_cast<steady_clock::duration>(std::chrono::duration<double>(time));
+}
+
+// How long the run may last: as asked for, without end when a count ends it.
+steady_clock::time_point deadline(const BenchOptions& options, steady_clock::time_point begin) {
+  if (options.seconds > 0) return after(begin, options.seconds);
+  if (options.count > 0) return begin + std::chrono::hours(24);
+  return after(begin, kDefaultSeconds);
+}
+
+using Queues = std::vector<client::QueueAddress>;
+
+// Those that `choose` finds in the topic's route; a Failure when there are none.
+std::expected<Queues, Failure> queues_of(Context& context, const std::string& topic,
+                                         decltype(client::writable_queues)& choose,
+                                         std::string_view kind) {
+  const auto route = context.route(topic);
+  if (!route) return std::unexpected(route.error());
+  Queues queues = choose(topic, *route);
+  if (!queues.empty()) return queues;
+  return fail(ExitCode::kFailed, Cause::kNoQueue,
+              fmt::format("topic {} has no {} queue", topic, kind),
+              fmt::format("See its permission with: gantry topic describe {}", topic));
+}
+
+std::expected<Queues, Failure> writable(Context& context, const std::string& topic) {
+  return queues_of(context, topic, client::writable_queues, "writable");
+}
+
+std::expected<Queues, Failure> readable(Context& context, const std::string& topic) {
+  return queues_of(context, topic, client::readable_queues, "readable");
+}
+
+std::expected<std::vector<std::pair<std::string, std::string>>, Failure> parse_properties(
+    const std::vector<std::string>& texts) {
+  client::OutgoingMessage message;
+  for (const std::string& text : texts) {
+    auto property = parse_property(text);
+    if (!property) return bad_usage(property.error().message);
+    message.properties.push_back(std::move(*property));
+  }
+  // What does not fit is better said before the first message.
+  if (const auto text = client::property_text(message, "ID"); !text) {
+    return bad_usage(text.error().message);
+  }
+  return std::move(message.properties);
+}
+
+std::expected<ProduceLoadOptions, Failure> produce_options(const Context& context,
+                                                           const BenchOptions& options) {
+  const auto bytes = parse_bytes(options.size);
+  if (!bytes) return bad_usage("--size: " + bytes.error().message);
+  auto properties = parse_properties(options.properties);
+  if (!properties) return std::unexpected(properties.error());
+  ProduceLoadOptions load;
+  load.security = context.security();
+  if (!options.deliver_after.empty()) {
+    const auto delay = parse_duration(options.deliver_after);
+    if (!delay) return bad_usage("--deliver-after: " + delay.error().message);
+    load.deliver_after = *delay;
+  }
+  load.properties = std::move(*properties);
+  load.topic = options.topic;
+  load.body_bytes = *bytes;
+  load.threads = options.threads;
+  load.connections = options.connections;
+  load.inflight = options.inflight;
+  load.batch = options.send_batch;
+  load.count = options.count;
+  load.rate = options.rate;
+  load.timeout = std::chrono::milliseconds(context.options.timeout_ms);
+  return load;
+}
+
+// Runs a load second by second until it is done or its time is over. `wait` waits for the load's
+// own end, `take` takes its counts.
+template <class Wait, class Take>
+void run_seconds(Context& context, const BenchOptions& options, BenchReport& report, Wait&& wait,
+                 Take&& take) {
+  if (options.warmup > 0) {
+    wait(after(steady_clock::now(), options.warmup));
+    take();
+  }
+  report.begin();
+  const auto begin = steady_clock::now();
+  const auto end = deadline(options, begin);
+  for (auto tick = begin + std::chrono::seconds(1);; tick += std::chrono::seconds(1)) {
+    const bool done = wait(std::min(tick, end));
+    const auto now = steady_clock::now();
+    if (done || now >= end || context.env.stop.stop_requested()) return;
+    report.add(take());
+    if (report.failed_only()) return;  // as with a wrong expression, which is refused for ever
+  }
+}
+
+Outcome finish(Context& context, const BenchReport& report) {
+  if (context.options.json) {
+    print_json(context, report.json());
+  } else {
+    context.env.out << report.text();
+  }
+  context.env.out << std::flush;
+  return report.outcome();
+}
+
+// After failures the leader may be another one.
+void follow_route(Context& context, const std::string& topic, const LoadStats& stats,
+                  ProduceLoad& load) {
+  if (stats.errors == 0) return;
+  if (const auto queues = writable(context, topic)) load.set_queues(*queues);
+}
+
+// --- produce ---
+
+Outcome bench_produce(Context& context, const BenchOptions& options) {
+  const auto load_options = produce_options(context, options);
+  if (!load_options) return std::unexpected(load_options.error());
+  const auto queues = writable(context, options.topic);
+  if (!queues) return std::unexpected(queues.error());
+  BenchReport report(context, "sent", options.progress);
+  ProduceLoad load(*load_options, *queues);
+  run_seconds(
+      context, options, report,
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&] {
+        LoadStats stats = load.take_stats();
+        follow_route(context, options.topic, stats, load);
+        return stats;
+      });
+  load.finish();
+  report.end();
+  report.add(load.take_stats());
+  return finish(context, report);
+}
+
+// --- consume ---
+
+std::expected<std::vector<ConsumeLoad::Start>, Failure> starts(Context& context,
+                                                               const std::string& topic,
+                                                               const Place& from, bool to_the_end) {
+  auto queues = readable(context, topic);
+  if (!queues) return std::unexpected(queues.error());
+  std::vector<ConsumeLoad::Start> starts;
+  for (client::QueueAddress& queue : *queues) {
+    client::Broker broker = context.broker(queue.address);
+    const auto offset = offset_of(broker, queue.queue, from);
+    if (!offset) return fail(offset.error());
+    ConsumeLoad::Start start{std::move(queue), *offset, {}};
+    if (to_the_end) {
+      const auto max = broker.max_offset(start.queue.queue);
+      if (!max) return fail(max.error());
+      start.stop_at = *max;
+    }
+    starts.push_back(std::move(start));
+  }
+  return starts;
+}
+
+ConsumeLoadOptions consume_options(const Context& context, const BenchOptions& options) {
+  ConsumeLoadOptions load;
+  load.security = context.security();
+  load.pull.messages_max = options.batch;
+  if (!options.sql.empty()) {
+    load.pull.expression = options.sql;
+    load.pull.expression_type = "SQL92";
+  }
+  load.threads = options.threads;
+  load.connections = options.connections;
+  load.count = options.count;
+  return load;
+}
+
+// Runs a load that ends by itself, or is cut off, and shows what it has done.
+template <class Load>
+Outcome watch(Context& context, const BenchOptions& options, Load& load) {
+  BenchReport report(context, "received", options.progress);
+  run_seconds(
+      context, options, report,
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&] { return load.take_stats(); });
+  report.end();
+  report.add(load.take_stats());
+  return finish(context, report);
+}
+
+Outcome bench_consume(Context& context, const BenchOptions& options) {
+  const auto place = parse_place(options.from, context.env.clock.wall_ms());
+  if (!place) return bad_usage("--from: " + place.error().message);
+  const bool waits = options.seconds > 0 || options.count > 0;
+  const auto queues = starts(context, options.topic, *place, !waits);
+  if (!queues) return std::unexpected(queues.error());
+  BenchOptions bounded = options;
+  if (!waits) bounded.seconds = 86'400;  // the ends of the queues end it
+  ConsumeLoad load(consume_options(context, options), *queues);
+  return watch(context, bounded, load);
+}
+
+Outcome bench_pop(Context& context, const BenchOptions& options) {
+  const auto queues = readable(context, options.topic);
+  if (!queues) return std::unexpected(queues.error());
+  PopLoadOptions load_options;
+  load_options.security = context.security();
+  load_options.topic = options.topic;
+  load_options.pop.group = options.group;
+  load_options.pop.messages_max = options.batch;
+  load_options.threads = options.threads;
+  load_options.connections = options.connections;
+  load_options.count = options.count;
+  load_options.timeout = std::chrono::milliseconds(context.options.timeout_ms);
+  PopLoad load(load_options, *queues);
+  return watch(context, options, load);
+}
+
+// --- request and reply ---
+
+Outcome bench_request(Context& context, const BenchOptions& options) {
+  const auto bytes = parse_bytes(options.size);
+  if (!bytes) return bad_usage("--size: " + bytes.error().message);
+  const auto queues = writable(context, options.topic);
+  if (!queues) return std::unexpected(queues.error());
+  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
+  if (!begin) return std::unexpected(begin.error());
+  RequestLoadOptions load_options;
+  load_options.security = context.security();
+  load_options.topic = options.topic;
+  load_options.body_bytes = *bytes;
+  load_options.threads = options.threads;
+  load_options.connections = options.connections;
+  load_options.inflight = options.inflight;
+  load_options.count = options.count;
+  load_options.timeout = std::chrono::milliseconds(context.options.timeout_ms);
+  BenchReport report(context, "answered", options.progress);
+  RequestLoad load(load_options, *queues, *begin);
+  run_seconds(
+      context, options, report,
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&] { return load.take_stats(); });
+  load.finish();
+  report.end();
+  report.add(load.take_stats());
+  return finish(context, report);
+}
+
+// --- both ---
+
+// `missing`: messages that were sent and have not arrived, those of the warm-up too.
+Outcome finish_both(Context& context, const BenchReport& sent, const BenchReport& received,
+                    std::int64_t missing) {
+  if (context.options.json) {
+    print_json(context, {{"sent", sent.json()}, {"received", received.json()}});
+  } else {
+    context.env.out << sent.text() << '\n' << received.text();
+  }
+  context.env.out << std::flush;
+  if (auto outcome = sent.outcome(); !outcome) return outcome;
+  if (auto outcome = received.outcome(); !outcome) return outcome;
+  if (missing <= 0 || context.env.stop.stop_requested()) return {};
+  return fail(ExitCode::kFailed, Cause::kPartlyDone,
+              fmt::format("{} messages that were sent have not arrived", format_count(missing)));
+}
+
+Outcome bench_both(Context& context, const BenchOptions& options) {
+  auto load_options = produce_options(context, options);
+  if (!load_options) return std::unexpected(load_options.error());
+  const auto writable_queues = writable(context, options.topic);
+  if (!writable_queues) return std::unexpected(writable_queues.error());
+  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
+  if (!begin) return std::unexpected(begin.error());
+  ConsumeLoadOptions consume = consume_options(context, options);
+  consume.count = 0;
+  consume.mark_prefix = fmt::format("{:08x}-", std::random_device{}());
+  load_options->mark_prefix = consume.mark_prefix;
+  BenchReport sent(context, "sent", false);
+  BenchReport received(context, "received", options.progress);
+  ConsumeLoad consumer(consume, *begin);
+  ProduceLoad producer(*load_options, *writable_queues);
+  std::int64_t sent_before = 0;  // in the warm-up
+  std::int64_t received_before = 0;
+  bool counting = options.warmup <= 0;
+  run_seconds(
+      context, options, received,
+      [&](steady_clock::time_point until) { return producer.wait_done(context.env.stop, until); },
+      [&] {
+        const LoadStats stats = producer.take_stats();
+        follow_route(context, options.topic, stats, producer);
+        LoadStats arrived = consumer.take_stats();
+        if (counting) {
+          sent.add(stats);
+        } else {
+          counting = true;
+          sent_before = stats.messages;
+          received_before = arrived.messages;
+          sent.begin();
+        }
+        return arrived;
+      });
+  producer.finish();
+  sent.end();
+  sent.add(producer.take_stats());
+  const std::int64_t all = sent_before + sent.total().messages;
+  consumer.wait_count(all, context.env.stop,
+                      steady_clock::now() + std::chrono::milliseconds(context.options.timeout_ms));
+  received.end();
+  received.add(consumer.take_stats());
+  return finish_both(context, sent, received, all - received_before - received.total().messages);
+}
+
+// --- command line ---
+
+void add_common(Command command, BenchOptions& options) {
+  command.add_option("topic", options.topic, "Name of the topic").type_name("TOPIC").show_default();
+  command.add_option("-c,--count", options.count, "Stop after that many messages").positive();
+  command.add_option("-s,--seconds", options.seconds, "Stop after that time").positive();
+  command
+      .add_option("--warmup", options.warmup, "Do not measure that many seconds at the beginning")
+      .not_negative();
+  command.add_option("--connections", options.connections, "Connections to each broker")
+      .between(1, 10000)
+      .show_default();
+  command.add_option("--threads", options.threads, "Threads the connections are dealt to")
+      .between(1, 256)
+      .show_default();
+  command.add_flag("--progress", options.progress,
+                   "Show every second on stderr, also when it is no terminal");
+}
+
+void add_sizes(Command command, BenchOptions& options) {
+  command.add_option("--size", options.size, "Size of a body").type_name("SIZE").show_default();
+  command.add_option("--inflight", options.inflight, "Requests on their way on each connection")
+      .between(1, 10000)
+      .show_default();
+}
+
+void add_sending(Command command, BenchOptions& options) {
+  add_sizes(command, options);
+  command.add_option("-r,--rate", options.rate, "Messages each second; 0: as fast as it goes")
+      .not_negative();
+}
+
+void add_receiving(Command command, BenchOptions& options) {
+  command.add_option("--batch", options.batch, "Messages of one pull at most")
+      .between(1, 1024)
+      .show_default();
+}
+
+void add_produce(Command family, Context& context) {
+  auto options = std::make_shared<BenchOptions>();
+  Command command = add_command(
+      family, context, "produce", "Send as fast as it goes, or at a rate (10 s, unless bounded)",
+      "  gantry bench produce\n"
+      "  gantry bench produce orders --size 256 --connections 8 --inflight 64 --seconds 30\n"
+      "  gantry bench produce orders --batch 32\n"
+      "  gantry bench produce orders --deliver-after 1h\n"
+      "  gantry bench produce orders --rate 5000 --seconds 60 --json\n",
+      [&context, options] { return bench_produce(context, *options); });
+  add_common(command, *options);
+  add_sending(command, *options);
+  const Argument batch =
+      command.add_option("--batch", options->send_batch, "Messages of one request, stored together")
+          .between(1, 1024)
+          .show_default();
+  command.add_option("-p,--property", options->properties, "A property, name=value (repeatable)")
+      .one_each_time()
+      .type_name("NAME=VALUE");
+  command.add_option("--deliver-after", options->deliver_after, "Not before then")
+      .type_name("DURATION")
+      .excludes(batch);
+}
+
+void add_consume(Command family, Context& context) {
+  auto options = std::make_shared<BenchOptions>();
+  Command command =
+      add_command(family, context, "consume",
+                  "Pull as fast as it goes: up to the end, or for --seconds, or --count",
+                  "  gantry bench consume\n"
+                  "  gantry bench consume orders --from latest --seconds 30\n"
+                  "  gantry bench consume orders --sql \"region = 'eu'\"\n",
+                  [&context, options] { return bench_consume(context, *options); });
+  add_common(command, *options);
+  add_receiving(command, *options);
+  command.add_option("--from", options->from, "earliest, latest, a time or offset:N")
+      .type_name("PLACE")
+      .show_default();
+  command.add_option("--sql", options->sql, "Only messages this SQL92 expression is true for")
+      .type_name("EXPRESSION");
+}
+
+void add_pop(Command family, Context& context) {
+  auto options = std::make_shared<BenchOptions>();
+  Command command =
+      add_command(family, context, "pop",
+                  "Take messages by POP and acknowledge each of them (10 s, unless bounded)",
+                  "  gantry bench pop orders\n"
+                  "  gantry bench pop orders --connections 16 --count 1000000\n",
+                  [&context, options] { return bench_pop(context, *options); });
+  add_common(command, *options);
+  command.add_option("--batch", options->batch, "Messages of one pop at most")
+      .between(1, 32)
+      .show_default();
+  command.add_option("-g,--group", options->group, "Consumer group; it gets no message twice")
+      .type_name("GROUP")
+      .show_default();
+}
+
+void add_request(Command family, Context& context) {
+  auto options = std::make_shared<BenchOptions>();
+  Command command =
+      add_command(family, context, "request",
+                  "Request and reply: latency from a request to its reply (10 s, unless bounded)",
+                  "  gantry bench request orders --size 128 --seconds 30\n",
+                  [&context, options] { return bench_request(context, *options); });
+  add_common(command, *options);
+  add_sizes(command, *options);
+}
+
+void add_both(Command family, Context& context) {
+  auto options = std::make_shared<BenchOptions>();
+  Command command = add_command(family, context, "e2e",
+                                "Send and receive at once; latency from sending to arrival",
+                                "  gantry bench e2e orders --rate 1000 --seconds 30\n",
+                                [&context, options] { return bench_both(context, *options); });
+  add_common(command, *options);
+  add_sending(command, *options);
+  add_receiving(command, *options);
+}
+
+}  // namespace
+
+void add_bench_commands(Command app, Context& context) {
+  Command family = add_family(app, "bench", "Measure throughput and latency");
+
+  add_produce(family, context);
+  add_consume(family, context);
+  add_pop(family, context);
+  add_request(family, context);
+  add_both(family, context);
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// Takes messages by POP and acknowledges each of them, as fast as it goes. Runs on shards of its
+// own; the main thread starts it and takes the counts.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "cli/bench/load_stats.h"
+#include "cli/bench/watched.h"
+#include "client/pop_request.h"
+#include "client/topic_queues.h"
+#include "net/client_security.h"
+
+namespace gantry::cli {
+
+struct PopLoadOptions {
+  net::ClientSecurity security{};
+  std::string topic;
+  client::PopOptions pop;
+  int threads = 1;
+  int connections = 4;     // to each broker
+  std::int64_t count = 0;  // done after that many messages; 0: no limit
+  std::chrono::milliseconds timeout{5000};
+};
+
+class PopLoad {
+ public:
+  // `queues`: those of the topic, at least one. Starts at once.
+  PopLoad(PopLoadOptions options, const std::vector<client::QueueAddress>& queues);
+  ~PopLoad();
+  PopLoad(const PopLoad&) = delete;
+  PopLoad& operator=(const PopLoad&) = delete;
+
+  // What was counted since the last call. A message counts when it is acknowledged.
+  LoadStats take_stats();
+  // Waits until `count` messages have been acknowledged; false at `until` or when stopped.
+  bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
+
+ private:
+  class Taker;
+  class Worker;
+  const std::int64_t count_;
+  Watched<std::int64_t> acknowledged_;  // before workers_, who use it to their end
+  std::vector<std::unique_ptr<Worker>> workers_;
+};
+
+}  // namespace gantry::cli

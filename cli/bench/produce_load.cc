@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/bench/produce_load.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <random>
+
+#include "base/clock.h"
+#include "cli/bench/arrival_mark.h"
+#include "cli/bench/load_stats.h"
+#include "client/send_request.h"
+#include "net/remoting_client.h"
+#include "protocol/batch.h"
+#include "protocol/message_id.h"
+#include "runtime/shard.h"
+
+namespace gantry::cli {
+namespace {
+
+using client::QueueAddress;
+using std::chrono::microseconds;
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+constexpr std::string_view kLoadGroup = "GANTRY_BENCH_PRODUCER";
+
+// Printable bytes that do not compress to nothing.
+std::string make_body(std::int64_t bytes, std::uint32_t seed) {
+  std::mt19937 random(seed);
+  std::uniform_int_distribution<int> letter('a', 'z');
+  std::string body(static_cast<std::size_t>(bytes), '\0');
+  for (char& c : body) c = static_cast<char>(letter(random));
+  return body;
+}
+
+protocol::UniqueIdGenerator make_ids(std::uint32_t random) {
+  protocol::RecordHost host;
+  host.ip[0] = 127;
+  host.ip[3] = 1;
+  return {host, static_cast<std::uint32_t>(::getpid()), random};
+}
+
+}  // namespace
+
+// One connection to each broker. Lives on the worker's shard.
+class ProduceLoad::Sender {
+ public:
+  Sender(runtime::Shard& shard, const ProduceLoadOptions& options, LoadStats& stats,
+         Watched<int>& busy, std::int64_t count, std::uint32_t random,
+         std::vector<QueueAddress> queues)
+      : shard_(shard),
+        options_(options),
+        stats_(stats),
+        busy_(busy),
+        left_(options.count > 0 ? count : INT64_MAX),
+        random_(random),
+        queues_(std::move(queues), random),
+        ids_(make_ids(random)),
+        client_(std::make_unique<net::RemotingClient>(shard, nullptr, options.security)),
+        period_(options.rate > 0 ? std::chrono::duration_cast<steady_clock::duration>(
+                                       std::chrono::duration<double>(options.connections *
+                                                                     options.batch / options.rate))
+                                 : steady_clock::duration{}) {
+    message_.topic = options.topic;
+    message_.body = make_body(options.body_bytes, random);
+    if (!options.mark_prefix.empty()) message_.properties.emplace_back(kArrivalMark, "");
+    message_.properties.insert(message_.properties.end(), options.properties.begin(),
+                               options.properties.end());
+  }
+
+  ~Sender() {
+    // The client's end answers what is on its way; nobody wants to hear of it.
+    ending_ = true;
+    client_.reset();
+  }
+  Sender(const Sender&) = delete;
+  Sender& operator=(const Sender&) = delete;
+
+  void start() {
+    // Connections with a common rate take turns.
+    next_due_ = steady_clock::now() + (period_.count() > 0 ? period_ * (random_ % 1000) / 1000
+                                                           : steady_clock::duration{});
+    pump();
+  }
+
+  void stop() {
+    left_ = 0;
+    pause_.reset();
+    report_if_idle();
+  }
+  void set_queues(std::vector<QueueAddress> queues) {
+    queues_ = client::RoundRobin(std::move(queues), random_);
+  }
+
+ private:
+  void report_if_idle() {
+    if (left_ > 0 || inflight_ > 0 || reported_) return;
+    reported_ = true;
+    busy_.change([](int& senders) { --senders; });
+  }
+
+  void pump() {
+    report_if_idle();
+    const auto now = steady_clock::now();
+    if (now < not_before_) {
+      pump_at(not_before_);
+      return;
+    }
+    while (left_ > 0 && inflight_ < options_.inflight) {
+      if (period_.count() == 0) {
+        send(steady_clock::now());
+        continue;
+      }
+      if (next_due_ > now) {
+        pump_at(next_due_);
+        return;
+      }
+      // The latency of a message counts from when it was due: a slow broker does not get fewer.
+      send(next_due_);
+      next_due_ += period_;
+    }
+  }
+
+  void pump_at(steady_clock::time_point when) {
+    pause_ = shard_.at(when, [this] { pump(); });
+  }
+
+  void send(steady_clock::time_point begin) {
+    const std::int64_t messages = std::min<std::int64_t>(left_, options_.batch);
+    left_ -= messages;
+    ++inflight_;
+    if (!options_.mark_prefix.empty()) {
+      message_.properties.front().second = arrival_mark(options_.mark_prefix, begin);
+    }
+    const QueueAddress& target = queues_.next();
+    client_->call(target.address, request(messages, target.queue), options_.timeout,
+                  [this, begin, messages, queue = target.queue,
+                   address = target.address](Result<protocol::Command> answer) {
+                    on_answer(begin, messages, queue, address, std::move(answer));
+                  });
+  }
+
+  protocol::Command request(std::int64_t messages, const protocol::MessageQueue& queue) {
+    const std::int64_t now_ms = system_clock().wall_ms();
+    if (options_.deliver_after.count() > 0) {
+      message_.deliver_at_ms = now_ms + options_.deliver_after.count();
+    }
+    const auto properties = client::property_text(message_, ids_.next(now_ms));
+    if (options_.batch == 1) {
+      return client::send_request(message_, *properties, queue, kLoadGroup, now_ms);
+    }
+    std::string items;
+    items.reserve(static_cast<std::size_t>(messages) *
+                  (message_.body.size() + 2 * properties->size()));
+    for (std::int64_t i = 0; i < messages; ++i) {
+      const auto own = client::property_text(message_, ids_.next(now_ms));
+      protocol::append_batch_item(items, {message_.flag, message_.body, *own});
+    }
+    return client::send_batch_request(message_, std::move(items), *properties, queue, kLoadGroup,
+                                      now_ms);
+  }
+
+  void on_answer(steady_clock::time_point begin, std::int64_t messages,
+                 const protocol::MessageQueue& queue, const std::string& address,
+                 Result<protocol::Command> answer) {
+    if (ending_) return;
+    --inflight_;
+    auto receipt = answer ? client::parse_send_answer(*answer, queue, "broker " + address)
+                          : Result<client::SendReceipt>(std::unexpected(answer.error()));
+    if (receipt) {
+      stats_.latency.record(std::chrono::duration_cast<microseconds>(steady_clock::now() - begin));
+      stats_.messages += messages;
+      stats_.bytes += messages * options_.body_bytes;
+    } else {
+      stats_.count_error(receipt.error().message);
+      not_before_ = steady_clock::now() + kErrorPause;
+    }
+    pump();
+  }
+
+  runtime::Shard& shard_;
+  const ProduceLoadOptions& options_;
+  LoadStats& stats_;
+  Watched<int>& busy_;
+  std::int64_t left_;
+  const std::uint32_t random_;
+  client::RoundRobin queues_;
+  protocol::UniqueIdGenerator ids_;
+  std::unique_ptr<net::RemotingClient> client_;
+  const steady_clock::duration period_;
+  client::OutgoingMessage message_;
+  int inflight_ = 0;
+  bool ending_ = false;
+  bool reported_ = false;
+  steady_clock::time_point next_due_;
+  steady_clock::time_point not_before_;
+  std::unique_ptr<runtime::Timer> pause_;
+};
+
+class ProduceLoad::Worker {
+ public:
+  Worker(int number, const ProduceLoadOptions& options, Watched<int>& busy,
+         const std::vector<QueueAddress>& queues)
+      : options_(options), shard_(fmt::format("produce-{}", number)) {
+    std::random_device random;
+    for (int i = number; i < options.connections; i += options.threads) {
+      const std::int64_t count =
+          options.count / options.connections + (i < options.count % options.connections ? 1 : 0);
+      senders_.push_back(
+          std::make_unique<Sender>(shard_, options_, stats_, busy, count, random(), queues));
+    }
+    shard_.post([this] {
+      for (auto& sender : senders_) sender->start();
+    });
+    shard_.start();
+  }
+
+  ~Worker() {
+    shard_.post([this] { senders_.clear(); });
+    shard_.stop();
+    shard_.join();
+  }
+  Worker(const Worker&) = delete;
+  Worker& operator=(const Worker&) = delete;
+
+  void take_stats(LoadStats& into) {
+    shard_.call([&] {
+      into.merge(stats_);
+      stats_ = {};
+    });
+  }
+
+  void set_queues(const std::vector<QueueAddress>& queues) {
+    shard_.post([this, queues] {
+      for (auto& sender : senders_) sender->set_queues(queues);
+    });
+  }
+
+  void stop_sending() {
+    shard_.post([this] {
+      for (auto& sender : senders_) sender->stop();
+    });
+  }
+
+ private:
+  const ProduceLoadOptions options_;
+  runtime::Shard shard_;
+  LoadStats stats_;
+  std::vector<std::unique_ptr<Sender>> senders_;
+};
+
+ProduceLoad::ProduceLoad(ProduceLoadOptions options, std::vector<QueueAddress> queues)
+    : timeout_(options.timeout), busy_(options.connections) {
+  options.threads = std::clamp(options.threads, 1, options.connections);
+  for (int i = 0; i < options.threads; ++i) {
+    workers_.push_back(std::make_unique<Worker>(i, options, busy_, queues));
+  }
+}
+
+ProduceLoad::~ProduceLoad() = default;
+
+LoadStats ProduceLoad::take_stats() {
+  LoadStats stats;
+  for (auto& worker : workers_) worker->take_stats(stats);
+  return stats;
+}
+
+void ProduceLoad::set_queues(const std::vector<QueueAddress>& queues) {
+  for (auto& worker : workers_) worker->set_queues(queues);
+}
+
+void ProduceLoad::finish() {
+  for (auto& worker : workers_) worker->stop_sending();
+  wait_done({}, steady_clock::now() + timeout_ + std::chrono::seconds(1));
+}
+
+bool ProduceLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
+  return busy_.wait(stop, until, [](int senders) { return senders == 0; });
+}
+
+}  // namespace gantry::cli

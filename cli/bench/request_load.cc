@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/bench/request_load.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <random>
+#include <set>
+#include <unordered_map>
+#include <utility>
+
+#include "base/clock.h"
+#include "cli/bench/load_stats.h"
+#include "cli/bench/replier.h"
+#include "client/answer.h"
+#include "client/send_request.h"
+#include "net/remoting_client.h"
+#include "protocol/heartbeat.h"
+#include "protocol/properties.h"
+#include "runtime/shard.h"
+
+namespace gantry::cli {
+namespace {
+
+using client::QueueAddress;
+using protocol::RequestCode;
+using std::chrono::microseconds;
+using std::chrono::steady_clock;
+
+constexpr std::string_view kRequesterGroup = "GANTRY_BENCH_REQUESTER";
+constexpr const char* kTimeToLive = "TTL";  // of a request, in ms
+
+// Brokers forget a client that they have not heard of for two minutes.
+constexpr std::chrono::seconds kHeartbeatPeriod{30};
+// How often replies that are overdue are given up.
+constexpr std::chrono::seconds kCheckPeriod{1};
+
+}  // namespace
+
+// One connection to each broker, on which replies come. Lives on the worker's shard.
+class RequestLoad::Asker final : public net::ConnectionHandler {
+ public:
+  Asker(runtime::Shard& shard, const RequestLoadOptions& options, LoadStats& stats,
+        Watched<int>& busy, std::int64_t count, std::string client_id,
+        std::vector<QueueAddress> queues)
+      : shard_(shard),
+        options_(options),
+        stats_(stats),
+        busy_(busy),
+        left_(options.count > 0 ? count : INT64_MAX),
+        client_id_(std::move(client_id)),
+        queues_(std::move(queues)),
+        client_(std::make_unique<net::RemotingClient>(shard, this, options.security)) {
+    for (const QueueAddress& queue : queues_.all()) brokers_.insert(queue.address);
+    message_.topic = options.topic;
+    message_.body.assign(static_cast<std::size_t>(options.body_bytes), 'x');
+  }
+
+  ~Asker() override {
+    // The client's end answers what is on its way; nobody wants to hear of it.
+    ending_ = true;
+    client_.reset();
+  }
+  Asker(const Asker&) = delete;
+  Asker& operator=(const Asker&) = delete;
+
+  void start() {
+    heartbeats_ = shard_.every(kHeartbeatPeriod, [this] { say_who(); });
+    checks_ = shard_.every(kCheckPeriod, [this] { give_up_overdue(); });
+    say_who();
+  }
+
+  void stop() {
+    left_ = 0;
+    pause_.reset();
+    report_if_idle();
+  }
+
+  // A reply, or something else that brokers tell their clients.
+  void on_request(net::Connection& connection, protocol::CommandView& request) override {
+    if (!request.is_oneway()) {
+      protocol::Command answer =
+          protocol::Command::response(protocol::to_int(protocol::ResponseCode::kSuccess));
+      answer.opaque = request.opaque;
+      connection.send(answer);
+    }
+    if (request.code != protocol::to_int(RequestCode::kPushReplyMessageToClient)) return;
+    const auto id = protocol::find_property(request.ext.get("properties"), kCorrelationId);
+    const auto asked = waiting_.find(std::string(id.value_or("")));
+    if (asked == waiting_.end()) return;  // it was given up
+    stats_.latency.record(
+        std::chrono::duration_cast<microseconds>(steady_clock::now() - asked->second));
+    ++stats_.messages;
+    stats_.bytes += static_cast<std::int64_t>(request.body.size());
+    waiting_.erase(asked);
+    ask();
+  }
+
+ private:
+  // Brokers find the connection for a reply by the client's name.
+  void say_who() {
+    protocol::HeartbeatData data;
+    data.client_id = client_id_;
+    data.producer_groups = {std::string(kRequesterGroup)};
+    protocol::Command heartbeat =
+        protocol::Command::request(protocol::to_int(RequestCode::kHeartBeat));
+    heartbeat.body = data.to_json();
+    for (const std::string& broker : brokers_) {
+      client_->call(broker, heartbeat, options_.timeout,
+                    [this, broker](const Result<protocol::Command>& answer) {
+                      if (!ending_) on_known(broker, answer);
+                    });
+    }
+  }
+
+  void on_known(const std::string& broker, const Result<protocol::Command>& answer) {
+    const auto known = answer ? client::require_success(*answer, "broker " + broker)
+                              : Result<void>(std::unexpected(answer.error()));
+    if (!known) return begin_again(known.error());
+    known_to_.insert(broker);
+    ask();
+  }
+
+  void give_up_overdue() {
+    const auto oldest = steady_clock::now() - options_.timeout;
+    const std::size_t overdue =
+        std::erase_if(waiting_, [&](const auto& asked) { return asked.second < oldest; });
+    for (std::size_t i = 0; i < overdue; ++i) {
+      stats_.count_error(fmt::format("no reply within {} ms", options_.timeout.count()));
+    }
+    if (overdue > 0) ask();
+  }
+
+  void report_if_idle() {
+    if (left_ > 0 || !waiting_.empty() || reported_) return;
+    reported_ = true;
+    busy_.change([](int& askers) { --askers; });
+  }
+
+  void ask() {
+    report_if_idle();
+    if (known_to_.size() < brokers_.size()) return;
+    while (left_ > 0 && std::cmp_less(waiting_.size(), options_.inflight)) {
+      --left_;
+      send(fmt::format("{}-{}", client_id_, ++asked_));
+    }
+  }
+
+  // Perhaps on a new connection, of which the broker knows nothing.
+  void begin_again(const Error& error) {
+    stats_.count_error(error.message);
+    pause_ = shard_.after(kErrorPause, [this] { say_who(); });
+  }
+
+  void send(const std::string& id) {
+    waiting_.emplace(id, steady_clock::now());
+    message_.properties = {{kCorrelationId, id},
+                           {std::string(protocol::property::kReplyToClient), client_id_},
+                           {kTimeToLive, std::to_string(options_.timeout.count())}};
+    const QueueAddress& target = queues_.next();
+    client_->call(target.address,
+                  client::send_request(message_, *client::property_text(message_, id), target.queue,
+                                       kRequesterGroup, system_clock().wall_ms()),
+                  options_.timeout,
+                  [this, id, queue = target.queue,
+                   who = "broker " + target.address](const Result<protocol::Command>& answer) {
+                    if (ending_) return;
+                    const auto sent =
+                        answer ? client::parse_send_answer(*answer, queue, who)
+                               : Result<client::SendReceipt>(std::unexpected(answer.error()));
+                    if (sent) return;  // the reply is what counts
+                    waiting_.erase(id);
+                    begin_again(sent.error());
+                  });
+  }
+
+  runtime::Shard& shard_;
+  const RequestLoadOptions& options_;
+  LoadStats& stats_;
+  Watched<int>& busy_;
+  std::int64_t left_;
+  const std::string client_id_;
+  client::RoundRobin queues_;
+  std::set<std::string> brokers_;   // their addresses
+  std::set<std::string> known_to_;  // those that have answered a heartbeat
+  std::unique_ptr<net::RemotingClient> client_;
+  client::OutgoingMessage message_;
+  std::int64_t asked_ = 0;
+  std::unordered_map<std::string, steady_clock::time_point>
+      waiting_;  // correlation id -> when asked
+  bool ending_ = false;
+  bool reported_ = false;
+  std::unique_ptr<runtime::Timer> pause_;
+  std::unique_ptr<runtime::Timer> heartbeats_;
+  std::unique_ptr<runtime::Timer> checks_;
+};
+
+class RequestLoad::Worker {
+ public:
+  Worker(int number, const RequestLoadOptions& options, Watched<int>& busy,
+         const std::string& askers, const std::vector<QueueAddress>& queues)
+      : options_(options), shard_(fmt::format("request-{}", number)) {
+    for (int i = number; i < options.connections; i += options.threads) {
+      const std::int64_t count =
+          options.count / options.connections + (i < options.count % options.connections ? 1 : 0);
+      askers_.push_back(std::make_unique<Asker>(shard_, options_, stats_, busy, count,
+                                                fmt::format("{}-{}", askers, i), queues));
+    }
+    shard_.post([this] {
+      for (auto& asker : askers_) asker->start();
+    });
+    shard_.start();
+  }
+
+  ~Worker() {
+    shard_.post([this] { askers_.clear(); });
+    shard_.stop();
+    shard_.join();
+  }
+  Worker(const Worker&) = delete;
+  Worker& operator=(const Worker&) = delete;
+
+  void take_stats(LoadStats& into) {
+    shard_.call([&] {
+      into.merge(stats_);
+      stats_ = {};
+    });
+  }
+
+  void stop_asking() {
+    shard_.post([this] {
+      for (auto& asker : askers_) asker->stop();
+    });
+  }
+
+ private:
+  const RequestLoadOptions options_;
+  runtime::Shard shard_;
+  LoadStats stats_;
+  std::vector<std::unique_ptr<Asker>> askers_;
+};
+
+RequestLoad::RequestLoad(RequestLoadOptions options, const std::vector<QueueAddress>& writable,
+                         const std::vector<ConsumeLoad::Start>& readable)
+    : timeout_(options.timeout), busy_(options.connections) {
+  const std::string askers =
+      fmt::format("gantry-bench@{}-{:08x}", ::getpid(), std::random_device{}());
+  replier_ = std::make_unique<Replier>(options.timeout, askers, options.security, readable);
+  options.threads = std::clamp(options.threads, 1, options.connections);
+  for (int i = 0; i < options.threads; ++i) {
+    workers_.push_back(std::make_unique<Worker>(i, options, busy_, askers, writable));
+  }
+}
+
+RequestLoad::~RequestLoad() = default;
+
+LoadStats RequestLoad::take_stats() {
+  LoadStats stats;
+  for (auto& worker : workers_) worker->take_stats(stats);
+  replier_->take_stats(stats);
+  return stats;
+}
+
+void RequestLoad::finish() {
+  for (auto& worker : workers_) worker->stop_asking();
+  wait_done({}, steady_clock::now() + timeout_ + 2 * kCheckPeriod);
+}
+
+bool RequestLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
+  return busy_.wait(stop, until, [](int askers) { return askers == 0; });
+}
+
+}  // namespace gantry::cli

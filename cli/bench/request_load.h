@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Request and reply: connections that ask in messages, and a consumer that replies to each of them.
+// Runs on shards of its own; the main thread starts it, takes the counts and stops it.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "cli/bench/consume_load.h"
+#include "cli/bench/load_stats.h"
+#include "cli/bench/watched.h"
+#include "client/topic_queues.h"
+#include "net/client_security.h"
+
+namespace gantry::cli {
+
+class Replier;
+
+struct RequestLoadOptions {
+  net::ClientSecurity security{};
+  std::string topic;
+  std::int64_t body_bytes = 1024;  // of a request, and of its reply
+  int threads = 1;
+  int connections = 4;     // that ask
+  int inflight = 32;       // requests of each connection that wait for their reply
+  std::int64_t count = 0;  // of all connections; 0: until stopped
+  std::chrono::milliseconds timeout{5000};
+};
+
+class RequestLoad {
+ public:
+  // Asks in `writable` queues and replies to what comes from `readable` ones. Neither is empty.
+  // Starts at once.
+  RequestLoad(RequestLoadOptions options, const std::vector<client::QueueAddress>& writable,
+              const std::vector<ConsumeLoad::Start>& readable);
+  ~RequestLoad();
+  RequestLoad(const RequestLoad&) = delete;
+  RequestLoad& operator=(const RequestLoad&) = delete;
+
+  // What was counted since the last call: replies that came, and how long after their request.
+  LoadStats take_stats();
+  // Asks no more and waits for the replies still to come, at most for the time limit of a request.
+  // Those that do not come count as errors.
+  void finish();
+  // Waits until `count` requests have ended; false at `until` or when stopped.
+  bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
+
+ private:
+  class Asker;
+  class Worker;
+  const std::chrono::milliseconds timeout_;
+  Watched<int> busy_;  // askers with something to do; before workers_, who use it to their end
+  std::unique_ptr<Replier> replier_;
+  std::vector<std::unique_ptr<Worker>> workers_;
+};
+
+}  // namespace gantry::cli

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/dead_letters.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "cli/common/group_data.h"
+#include "cli/common/places.h"
+#include "protocol/group_topics.h"
+#include "protocol/properties.h"
+
+namespace gantry::cli {
+namespace {
+
+constexpr std::size_t kPullMax = 32;
+
+// Releases of Apache RocketMQ before 5 made the topic for writing only.
+std::unexpected<Failure> not_readable(const std::string& topic) {
+  return fail(ExitCode::kFailed, Cause::kNotReadable,
+              fmt::format("topic {} has no queue that can be read", topic),
+              fmt::format("Allow it with: gantry topic create '{}' --queues 1 --permission rw "
+                          "--update",
+                          topic));
+}
+
+}  // namespace
+
+std::string LetterQueue::name() const {
+  return fmt::format("{}:{}", at.queue.broker_name, at.queue.queue_id);
+}
+
+std::expected<std::vector<LetterQueue>, Failure> letter_queues(Context& context,
+                                                               const std::string& group,
+                                                               const std::string& queue) {
+  QueueName only;
+  if (!queue.empty()) {
+    auto parsed = parse_queue_name(queue);
+    if (!parsed) return bad_usage(parsed.error().message);
+    only = *std::move(parsed);
+  }
+  const std::string topic = protocol::dlq_topic(group);
+  const auto route = context.route(topic);
+  if (!route) {
+    if (route.error().code != ExitCode::kNotFound) return std::unexpected(route.error());
+    // The first dead letter makes the topic.
+    if (const auto known = find_group(context, group); !known) {
+      return std::unexpected(known.error());
+    }
+    return std::vector<LetterQueue>{};
+  }
+  const auto readable = client::readable_queues(topic, *route);
+  if (readable.empty()) return not_readable(topic);
+  std::vector<LetterQueue> found;
+  for (const client::QueueAddress& at : readable) {
+    if (!queue.empty() && (at.queue.broker_name != only.broker || at.queue.queue_id != only.id)) {
+      continue;
+    }
+    const auto begin = context.broker(at.address).min_offset(at.queue);
+    if (!begin) return fail(begin.error());
+    const auto end = context.broker(at.address).max_offset(at.queue);
+    if (!end) return fail(end.error());
+    if (*begin < *end) found.push_back({at, *begin, *end});
+  }
+  return found;
+}
+
+std::expected<std::vector<client::Message>, Failure> read_letters(Context& context,
+                                                                  const LetterQueue& queue,
+                                                                  std::int64_t offset,
+                                                                  std::size_t count_max) {
+  std::vector<client::Message> letters;
+  offset = std::max(offset, queue.begin);
+  while (letters.size() < count_max && offset < queue.end) {
+    const auto count = static_cast<int>(std::min(kPullMax, count_max - letters.size()));
+    auto pulled = context.broker(queue.at.address).pull(queue.at.queue, offset, count);
+    if (!pulled) return fail(pulled.error());
+    std::ranges::move(pulled->messages, std::back_inserter(letters));
+    if (pulled->answer.next_offset <= offset) break;
+    offset = pulled->answer.next_offset;
+  }
+  return letters;
+}
+
+std::string_view topic_of_letter(const client::Message& letter) {
+  return letter.property(protocol::property::kRetryTopic);
+}
+
+}  // namespace gantry::cli

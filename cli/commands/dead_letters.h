@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// The dead letters of a consumer group: messages that it has failed to consume too often, or given
+// up. They lie in the topic %DLQ%group, in one queue on each broker, until retention deletes them.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/common/context.h"
+#include "cli/common/failure.h"
+#include "client/message.h"
+#include "client/topic_queues.h"
+
+namespace gantry::cli {
+
+struct LetterQueue {
+  client::QueueAddress at;
+  std::int64_t begin = 0, end = 0;  // their offsets
+
+  std::string name() const;  // BROKER:ID
+};
+
+// The queues that have some; `queue`: only this one, BROKER:ID.
+std::expected<std::vector<LetterQueue>, Failure> letter_queues(Context& context,
+                                                               const std::string& group,
+                                                               const std::string& queue);
+
+// In the queue's order, at most `count_max` from `offset` on.
+std::expected<std::vector<client::Message>, Failure> read_letters(Context& context,
+                                                                  const LetterQueue& queue,
+                                                                  std::int64_t offset,
+                                                                  std::size_t count_max);
+
+// The topic that the group had it from; empty: the message does not say.
+std::string_view topic_of_letter(const client::Message& letter);
+
+}  // namespace gantry::cli

@@ -1,0 +1,342 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <map>
+#include <random>
+#include <span>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/dead_letters.h"
+#include "cli/commands/message_output.h"
+#include "cli/common/command_line.h"
+#include "cli/common/confirm.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "cli/common/text.h"
+#include "client/producer.h"
+#include "protocol/group_topics.h"
+
+namespace gantry::cli {
+namespace {
+
+using client::Message;
+
+struct ListOptions {
+  std::string group;
+  std::string queue;
+  std::int64_t from = -1;
+  int count_max = 20;
+};
+
+struct ResendOptions {
+  std::string group;
+  std::string queue;
+  std::vector<std::int64_t> offsets;
+  std::int64_t from = 0;
+  int count_max = 0;
+  std::string topic;
+  bool yes = false;
+};
+
+// --- list ---
+
+struct Letter {
+  std::string queue;
+  Message message;
+};
+
+std::unexpected<Failure> which_queue(const std::vector<LetterQueue>& queues) {
+  std::string names;
+  for (const LetterQueue& queue : queues) names += ' ' + queue.name();
+  return bad_usage("an offset belongs to one queue, and several have dead letters",
+                   "Choose one with --queue:" + names);
+}
+
+std::expected<std::vector<Letter>, Failure> letters_to_show(
+    Context& context, const ListOptions& options, const std::vector<LetterQueue>& queues) {
+  const bool newest = options.from < 0;
+  if (!newest && queues.size() > 1) return which_queue(queues);
+  const auto max = static_cast<std::size_t>(options.count_max);
+  std::vector<Letter> letters;
+  for (const LetterQueue& queue : queues) {
+    auto read =
+        read_letters(context, queue, newest ? queue.end - options.count_max : options.from, max);
+    if (!read) return std::unexpected(read.error());
+    for (Message& message : *read) letters.push_back({queue.name(), std::move(message)});
+  }
+  if (newest) {
+    std::ranges::stable_sort(letters, std::ranges::greater{}, [](const Letter& letter) {
+      return std::pair(letter.message.store_timestamp_ms, letter.message.queue_offset);
+    });
+    letters.resize(std::min(letters.size(), max));
+  }
+  return letters;
+}
+
+// All that a dead letter says of its end is how often it was delivered.
+std::string why(const Message& letter) {
+  return fmt::format("{} deliver{} failed", letter.reconsume_times,
+                     letter.reconsume_times == 1 ? "y" : "ies");
+}
+
+Outcome list_letters(Context& context, const ListOptions& options) {
+  const auto queues = letter_queues(context, options.group, options.queue);
+  if (!queues) return std::unexpected(queues.error());
+  const auto letters = letters_to_show(context, options, *queues);
+  if (!letters) return std::unexpected(letters.error());
+  std::int64_t total = 0;
+  for (const LetterQueue& queue : *queues) total += queue.end - queue.begin;
+  if (context.options.json) {
+    Json list = Json::array();
+    for (const Letter& letter : *letters) {
+      list.push_back({{"queue", letter.queue},
+                      {"offset", letter.message.queue_offset},
+                      {"fromTopic", topic_of_letter(letter.message)},
+                      {"deliveries", letter.message.reconsume_times},
+                      {"message", message_json(letter.message, context.options.body_bytes_max)}});
+    }
+    print_json(context, {{"group", options.group}, {"total", total}, {"letters", list}});
+    return {};
+  }
+  Table table({{"DIED"},
+               {"QUEUE"},
+               {"OFFSET", Align::kRight},
+               {"FROM TOPIC"},
+               {"WHY"},
+               {"MESSAGE"},
+               {"TAG"},
+               {"KEYS"}});
+  for (const auto& [queue, message] : *letters) {
+    table.add({format_time(message.store_timestamp_ms), queue, std::to_string(message.queue_offset),
+               std::string(topic_of_letter(message)), why(message), std::string(message.id()),
+               std::string(message.tag()), std::string(message.keys())});
+  }
+  if (table.rows() > 0) context.env.out << table.text() << '\n';
+  context.env.out << fmt::format("Group {} has {} dead letter{}.\n", options.group,
+                                 total == 0 ? "no" : format_count(total), total == 1 ? "" : "s");
+  return {};
+}
+
+// --- resend ---
+
+struct Chosen {
+  std::int64_t offset = 0;
+  std::string topic;  // where it goes
+};
+
+std::expected<LetterQueue, Failure> queue_to_resend(Context& context,
+                                                    const ResendOptions& options) {
+  auto queues = letter_queues(context, options.group, options.queue);
+  if (!queues) return std::unexpected(queues.error());
+  if (queues->empty()) {
+    return fail(ExitCode::kNotFound, Cause::kNoMessage,
+                fmt::format("group {} has no dead letters{}{}", options.group,
+                            options.queue.empty() ? "" : " in queue ", options.queue));
+  }
+  if (queues->size() > 1) return which_queue(*queues);
+  return std::move(queues->front());
+}
+
+std::expected<Chosen, Failure> choose(const ResendOptions& options, const Message& letter) {
+  const std::string topic =
+      options.topic.empty() ? std::string(topic_of_letter(letter)) : options.topic;
+  if (topic.empty()) {
+    return fail(ExitCode::kFailed, Cause::kNotResent,
+                fmt::format("the dead letter at offset {} does not say which topic it is from",
+                            letter.queue_offset),
+                "Say where it shall go with --topic.");
+  }
+  if (!letter.body_crc_valid || !letter.body_error.empty()) {
+    return fail(
+        ExitCode::kFailed, Cause::kNotResent,
+        fmt::format("the body of the dead letter at offset {} cannot be read{}{}",
+                    letter.queue_offset, letter.body_error.empty() ? "" : ": ", letter.body_error),
+        "Leave this one out; nothing was sent.");
+  }
+  return Chosen{letter.queue_offset, topic};
+}
+
+std::expected<std::vector<Chosen>, Failure> choose_all(Context& context,
+                                                       const ResendOptions& options,
+                                                       const LetterQueue& queue) {
+  std::vector<Chosen> chosen;
+  const auto add = [&](const Message& letter) -> Outcome {
+    auto one = choose(options, letter);
+    if (!one) return std::unexpected(one.error());
+    chosen.push_back(*std::move(one));
+    return {};
+  };
+  for (const std::int64_t offset : options.offsets) {
+    const auto letter = context.broker(queue.at.address).message_of_queue(queue.at.queue, offset);
+    if (!letter) return fail(letter.error());
+    if (auto added = add(*letter); !added) return std::unexpected(added.error());
+  }
+  constexpr std::size_t kReadAtOnce = 256;
+  const auto max = static_cast<std::size_t>(options.count_max);
+  for (std::int64_t from = options.from; chosen.size() < max;) {
+    const auto letters =
+        read_letters(context, queue, from, std::min(kReadAtOnce, max - chosen.size()));
+    if (!letters) return std::unexpected(letters.error());
+    if (letters->empty()) break;
+    for (const Message& letter : *letters) {
+      if (auto added = add(letter); !added) return std::unexpected(added.error());
+    }
+    from = letters->back().queue_offset + 1;
+  }
+  return chosen;
+}
+
+Outcome confirm_resend(Context& context, const ResendOptions& options,
+                       const std::vector<Chosen>& chosen) {
+  std::map<std::string, int> topics;
+  for (const Chosen& letter : chosen) ++topics[letter.topic];
+  std::string where;
+  for (const auto& [topic, count] : topics) {
+    if (const auto route = context.route(topic); !route) return std::unexpected(route.error());
+    where += fmt::format("{}{} to {}", where.empty() ? "" : ", ", count, topic);
+  }
+  return confirm(context, options.yes,
+                 fmt::format("Send dead letters of group {} again ({})? Every group that consumes "
+                             "the topic gets them.",
+                             options.group, where));
+}
+
+// The command that goes on with the rest.
+std::string rest_of(const ResendOptions& options, const LetterQueue& queue,
+                    std::span<const Chosen> rest) {
+  std::string command = fmt::format("gantry dlq resend {} --queue {}", options.group, queue.name());
+  if (!options.topic.empty()) command += " --topic " + options.topic;
+  if (options.offsets.empty()) {
+    return command + fmt::format(" --from {} --count {}", rest.front().offset, rest.size());
+  }
+  for (const Chosen& letter : rest) command += fmt::format(" --offset {}", letter.offset);
+  return command;
+}
+
+Result<client::Producer::Sent> send_again(Context& context, client::Producer& producer,
+                                          const LetterQueue& queue, const Chosen& chosen) {
+  const auto letter =
+      context.broker(queue.at.address).message_of_queue(queue.at.queue, chosen.offset);
+  if (!letter) return std::unexpected(letter.error());
+  return producer.send(client::sent_again(*letter, chosen.topic));
+}
+
+// One after the other: whatever happens, it is known which ones were sent.
+Outcome send_all(Context& context, const ResendOptions& options, const LetterQueue& queue,
+                 const std::vector<Chosen>& chosen, Json& sent_list) {
+  client::Producer::Options producer_options;
+  producer_options.group = "GANTRY_CLI_PRODUCER";
+  producer_options.send_timeout = std::chrono::milliseconds(context.options.timeout_ms);
+  producer_options.random = std::random_device{}();
+  producer_options.pid = static_cast<std::uint32_t>(::getpid());
+  client::Producer producer(context.connections(), **context.name_server(), producer_options,
+                            context.env.clock);
+  for (std::size_t i = 0; i < chosen.size(); ++i) {
+    const auto sent = context.env.stop.stop_requested()
+                          ? make_error(ErrorCode::kBusy, "stopped")
+                          : send_again(context, producer, queue, chosen[i]);
+    if (!sent) {
+      const bool silent = sent.error().code == ErrorCode::kTimeout;
+      const std::string what = fmt::format(
+          "{} of {} sent; the dead letter at offset {} was not{}: {}", i, chosen.size(),
+          chosen[i].offset, silent ? ", or its answer was lost" : "", sent.error().message);
+      return fail(exit_code_of(sent.error().code), cause_of(sent.error()), what,
+                  "Go on with: " + rest_of(options, queue, std::span(chosen).subspan(i)));
+    }
+    const auto& [receipt, id, attempts] = *sent;
+    sent_list.push_back({{"letter", chosen[i].offset},
+                         {"topic", chosen[i].topic},
+                         {"broker", receipt.queue.broker_name},
+                         {"queue", receipt.queue.queue_id},
+                         {"offset", receipt.queue_offset},
+                         {"id", id}});
+    if (context.options.json) continue;
+    context.env.out << fmt::format("{} -> {} {}:{} @{} {}\n", chosen[i].offset, chosen[i].topic,
+                                   receipt.queue.broker_name, receipt.queue.queue_id,
+                                   receipt.queue_offset, id);
+  }
+  return {};
+}
+
+Outcome resend(Context& context, const ResendOptions& options) {
+  if (options.offsets.empty() == (options.count_max == 0)) {
+    return bad_usage(
+        "which dead letters?",
+        fmt::format("Choose some by --offset, or so many with --count, the oldest first. "
+                    "See them with: gantry dlq list {}",
+                    options.group));
+  }
+  const auto queue = queue_to_resend(context, options);
+  if (!queue) return std::unexpected(queue.error());
+  const auto chosen = choose_all(context, options, *queue);
+  if (!chosen) return std::unexpected(chosen.error());
+  if (chosen->empty()) {
+    return fail(ExitCode::kNotFound, Cause::kNoMessage,
+                fmt::format("queue {} has no dead letter from offset {} on, it holds offsets {} to "
+                            "{}",
+                            queue->name(), options.from, queue->begin, queue->end - 1));
+  }
+  if (auto agreed = confirm_resend(context, options, *chosen); !agreed) return agreed;
+  Json sent = Json::array();
+  auto outcome = send_all(context, options, *queue, *chosen, sent);
+  if (context.options.json) {
+    print_json(context, {{"group", options.group}, {"queue", queue->name()}, {"sent", sent}});
+  } else if (outcome) {
+    context.env.out << fmt::format(
+        "{} sent. Dead letters stay where they are until they are too old; the next one has offset "
+        "{} or more.\n",
+        sent.size(), std::ranges::max(*chosen, {}, &Chosen::offset).offset + 1);
+  }
+  return outcome;
+}
+
+void add_resend(Command family, Context& context) {
+  auto options = std::make_shared<ResendOptions>();
+  Command command =
+      add_command(family, context, "resend", "Send dead letters to the topic that they came from",
+                  "  gantry dlq resend billing --offset 17 --offset 21\n"
+                  "  gantry dlq resend billing --count 100                  the oldest\n"
+                  "  gantry dlq resend billing --count 100 --from 100       those behind\n",
+                  [&context, options] { return resend(context, *options); });
+  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
+  const Argument offset =
+      command.add_option("-o,--offset", options->offsets, "The one at this offset (repeatable)")
+          .one_each_time()
+          .type_name("OFFSET");
+  command.add_option("--count", options->count_max, "So many, the oldest first")
+      .positive()
+      .excludes(offset);
+  command.add_option("--from", options->from, "With --count: from this offset on")
+      .not_negative()
+      .excludes(offset);
+  command.add_option("-q,--queue", options->queue, "Those of this queue, BROKER:ID")
+      .type_name("QUEUE");
+  command.add_option("-t,--topic", options->topic, "Send them to this topic instead")
+      .type_name("TOPIC");
+  command.add_flag("-y,--yes", options->yes, "Do not ask");
+}
+
+}  // namespace
+
+void add_dlq_commands(Command app, Context& context) {
+  Command family = add_family(
+      app, "dlq", "Show messages that a group has failed to consume, and send them again");
+
+  auto options = std::make_shared<ListOptions>();
+  Command list = add_command(family, context, "list", "List a group's dead letters, newest first",
+                             "  gantry dlq list billing\n"
+                             "  gantry dlq list billing --from 1200 --max 100\n",
+                             [&context, options] { return list_letters(context, *options); });
+  list.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
+  list.add_option("--from", options->from, "From this offset on, in the order of their death")
+      .not_negative()
+      .type_name("OFFSET");
+  list.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
+  list.add_option("--max", options->count_max, "So many").positive().show_default();
+
+  add_resend(family, context);
+}
+
+}  // namespace gantry::cli

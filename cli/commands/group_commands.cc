@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/core.h>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/group_description.h"
+#include "cli/commands/reset_offset.h"
+#include "cli/common/command_line.h"
+#include "cli/common/confirm.h"
+#include "cli/common/group_data.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "cli/common/text.h"
+#include "protocol/command.h"
+
+namespace gantry::cli {
+namespace {
+
+// --- list ---
+
+Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
+  const auto masters = context.masters(filter);
+  if (!masters) return std::unexpected(masters.error());
+  auto groups = collect_groups(context, *masters);
+  if (!groups) return std::unexpected(groups.error());
+  const std::size_t found = groups->size();
+  if (!all) std::erase_if(*groups, [](const auto& entry) { return is_system_group(entry.first); });
+  Json list = Json::array();
+  Table table({{"GROUP"},
+               {"MEMBERS", Align::kRight},
+               {"LAG", Align::kRight},
+               {"TPS", Align::kRight},
+               {"MODEL"},
+               {"BROKERS", Align::kRight}});
+  for (const auto& [name, group] : *groups) {
+    const auto members = collect_members(context, name, group.brokers);
+    if (!members) return std::unexpected(members.error());
+    const auto stats = collect_stats(context, name, "", group.brokers);
+    if (!stats) return std::unexpected(stats.error());
+    list.push_back({{"group", name},
+                    {"members", members->members.size()},
+                    {"lag", total_lag(*stats)},
+                    {"tps", stats->consume_tps},
+                    {"model", model_text(*members)},
+                    {"consumeType", type_text(*members)},
+                    {"system", is_system_group(name)},
+                    {"brokers", group.brokers.size()}});
+    table.add({name, std::to_string(members->members.size()), std::to_string(total_lag(*stats)),
+               fmt::format("{:.1f}", stats->consume_tps), std::string(model_text(*members)),
+               std::to_string(group.brokers.size())});
+  }
+  if (context.options.json) {
+    print_json(context, {{"groups", list}});
+    return {};
+  }
+  context.env.out << table.text();
+  if (const std::size_t hidden = found - groups->size(); hidden > 0) {
+    context.env.out << fmt::format("\n{} group{} of the system not shown (--all shows all).\n",
+                                   hidden, hidden == 1 ? "" : "s");
+  }
+  return {};
+}
+
+// --- lag ---
+
+Outcome show_lag(Context& context, const std::string& name, const std::string& topic) {
+  const auto group = find_group(context, name);
+  if (!group) return std::unexpected(group.error());
+  if (!topic.empty()) {
+    if (const auto route = context.route(topic); !route) return std::unexpected(route.error());
+  }
+  const auto stats = collect_stats(context, name, topic, group->brokers);
+  if (!stats) return std::unexpected(stats.error());
+  if (context.options.json) {
+    Json queues = Json::array();
+    for (const auto& [queue, offsets] : stats->offset_table) {
+      queues.push_back({{"topic", queue.topic},
+                        {"broker", queue.broker_name},
+                        {"queue", queue.queue_id},
+                        {"brokerOffset", offsets.broker_offset},
+                        {"consumerOffset", offsets.consumer_offset},
+                        {"pullOffset", offsets.pull_offset},
+                        {"lag", offsets.lag()},
+                        {"lastConsumedMs", offsets.last_timestamp_ms}});
+    }
+    print_json(context, {{"group", name},
+                         {"lag", total_lag(*stats)},
+                         {"tps", stats->consume_tps},
+                         {"queues", queues}});
+    return {};
+  }
+  Table table({{"TOPIC"},
+               {"BROKER"},
+               {"QUEUE", Align::kRight},
+               {"BROKER OFFSET", Align::kRight},
+               {"CONSUMER OFFSET", Align::kRight},
+               {"LAG", Align::kRight},
+               {"LAST CONSUMED"}});
+  for (const auto& [queue, offsets] : stats->offset_table) {
+    table.add({queue.topic, queue.broker_name, std::to_string(queue.queue_id),
+               std::to_string(offsets.broker_offset), std::to_string(offsets.consumer_offset),
+               std::to_string(offsets.lag()), format_time(offsets.last_timestamp_ms)});
+  }
+  if (table.rows() == 0) {
+    context.env.out << fmt::format("Group {} has no offsets{}{}.\n", name,
+                                   topic.empty() ? "" : " for topic ", topic);
+    return {};
+  }
+  context.env.out << table.text()
+                  << fmt::format("\nLag {}, consumed per second {:.1f}\n",
+                                 format_count(total_lag(*stats)), stats->consume_tps);
+  return {};
+}
+
+// --- delete ---
+
+Outcome delete_group(Context& context, const std::string& name, bool yes) {
+  const auto group = find_group(context, name);
+  if (!group) return std::unexpected(group.error());
+  const auto members = collect_members(context, name, group->brokers);
+  if (!members) return std::unexpected(members.error());
+  if (const std::size_t online = members->members.size(); online > 0) {
+    return fail(
+        ExitCode::kFailed, Cause::kGroupInUse,
+        fmt::format("group {} has {} member{} online", name, online, online == 1 ? "" : "s"),
+        "stop them first: a member that is online makes its group again");
+  }
+  if (auto agreed =
+          confirm(context, yes, fmt::format("Delete group {} with its offsets and retries?", name));
+      !agreed) {
+    return agreed;
+  }
+  for (const BrokerNode& node : group->brokers) {
+    if (auto done = context.broker(node.address).delete_group(name); !done) {
+      return fail(done.error());
+    }
+  }
+  if (context.options.json) {
+    print_json(context, {{"group", name}, {"deleted", true}});
+  } else {
+    context.env.out << fmt::format("Group {} is deleted.\n", name);
+  }
+  return {};
+}
+
+void add_delete(Command family, Context& context) {
+  auto group = std::make_shared<std::string>();
+  auto yes = std::make_shared<bool>(false);
+  Command command =
+      add_command(family, context, "delete", "Delete a group that has no members any more",
+                  "  gantry group delete billing\n"
+                  "  gantry group delete billing --yes      do not ask\n",
+                  [&context, group, yes] { return delete_group(context, *group, *yes); });
+  command.add_option("group", *group, "Name of the group").required().type_name("GROUP");
+  command.add_flag("-y,--yes", *yes, "Do not ask");
+}
+
+void add_reset(Command family, Context& context) {
+  auto options = std::make_shared<ResetOptions>();
+  Command command = add_command(
+      family, context, "reset-offset", "Let a group go on at another place",
+      "  gantry group reset-offset billing --topic orders --to earliest\n"
+      "  gantry group reset-offset billing --topic orders --to '15m ago' --dry-run\n"
+      "  gantry group reset-offset billing --topic orders --to offset:1200 --queue broker-a:3\n",
+      [&context, options] { return reset_offset(context, *options); });
+  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
+  command.add_option("-t,--topic", options->topic, "The topic").required().type_name("TOPIC");
+  command
+      .add_option("--to", options->to,
+                  "earliest, latest, a time ('2024-05-01 10:00:00', '15m ago'), or offset:N")
+      .required()
+      .type_name("PLACE");
+  command.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
+  command.add_flag("--dry-run", options->dry_run, "Only show what would change");
+  command.add_flag("-y,--yes", options->yes, "Do not ask");
+}
+
+}  // namespace
+
+void add_group_commands(Command app, Context& context) {
+  Command family =
+      add_family(app, "group", "Create, show and delete consumer groups, and move their offsets");
+  add_group_create_command(family, context);
+
+  auto all = std::make_shared<bool>(false);
+  auto filter = std::make_shared<BrokerFilter>();
+  Command list =
+      add_command(family, context, "list", "List the groups with members and lag",
+                  "  gantry group list\n"
+                  "  gantry group list --json | jq '.groups[] | select(.lag > 1000)'\n",
+                  [&context, all, filter] { return list_groups(context, *all, *filter); });
+  list.add_flag("-a,--all", *all, "Also the groups every broker has for itself");
+  add_broker_filter(list, *filter);
+
+  auto described = std::make_shared<std::string>();
+  Command describe =
+      add_command(family, context, "describe", "Show a group's members, subscriptions and settings",
+                  "  gantry group describe billing\n",
+                  [&context, described] { return describe_group(context, *described); });
+  describe.add_option("group", *described, "Name of the group").required().type_name("GROUP");
+
+  auto group = std::make_shared<std::string>();
+  auto topic = std::make_shared<std::string>();
+  Command lag = add_command(family, context, "lag", "Show how far a group is behind, by queue",
+                            "  gantry group lag billing\n"
+                            "  gantry group lag billing --topic orders --json | jq .lag\n",
+                            [&context, group, topic] { return show_lag(context, *group, *topic); });
+  lag.add_option("group", *group, "Name of the group").required().type_name("GROUP");
+  lag.add_option("-t,--topic", *topic, "Only this topic").type_name("TOPIC");
+
+  add_reset(family, context);
+  add_group_pop_command(family, context);
+  add_delete(family, context);
+}
+
+}  // namespace gantry::cli

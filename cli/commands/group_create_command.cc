@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// gantry group create: makes a consumer group, or changes the settings that are named.
+#include <fmt/core.h>
+
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/group_data.h"
+#include "cli/common/json_output.h"
+#include "cli/common/text.h"
+
+namespace gantry::cli {
+namespace {
+
+using Config = protocol::SubscriptionGroupConfig;
+
+struct GroupOptions {
+  std::string group;
+  std::int32_t retries = -1;  // not given
+  std::string delivery;
+  std::vector<std::string> attributes;
+  bool update = false;
+  BrokerFilter brokers;
+};
+
+std::expected<Config, Failure> with_options(Config config, const GroupOptions& options) {
+  config.group_name = options.group;
+  if (options.retries >= 0) config.retry_max_times = options.retries;
+  if (!options.delivery.empty()) config.consume_message_orderly = options.delivery == "fifo";
+  for (const std::string& text : options.attributes) {
+    auto attribute = parse_attribute(text);
+    if (!attribute) return bad_usage(attribute.error().message);
+    config.attributes.insert_or_assign(attribute->first, attribute->second);
+  }
+  return config;
+}
+
+Outcome create_group(Context& context, const GroupOptions& options) {
+  const auto masters = context.masters(options.brokers);
+  if (!masters) return std::unexpected(masters.error());
+  // All brokers are compared before one of them is changed.
+  std::vector<std::pair<BrokerNode, Config>> changes;
+  for (const BrokerNode& node : *masters) {
+    const auto groups = context.broker(node.address).groups();
+    if (!groups) return fail(groups.error());
+    const auto found = groups->find(options.group);
+    const bool exists = found != groups->end();
+    const Config before = exists ? found->second : Config();
+    auto wanted = with_options(before, options);
+    if (!wanted) return std::unexpected(wanted.error());
+    if (exists && *wanted == before) continue;
+    if (exists && !options.update) {
+      return fail(
+          ExitCode::kFailed, Cause::kBadSettings,
+          fmt::format("group {} exists on broker {} with other settings", options.group, node.name),
+          "Give --update to change it.");
+    }
+    // Brokers keep the attributes that a request does not name.
+    for (const auto& [key, value] : before.attributes) {
+      if (wanted->attributes.at(key) == value) wanted->attributes.erase(key);
+    }
+    changes.emplace_back(node, as_request(*std::move(wanted)));
+  }
+  Json changed = Json::array();
+  for (const auto& [node, config] : changes) {
+    if (auto done = context.broker(node.address).update_group(config); !done)
+      return fail(done.error());
+    changed.push_back(node.name);
+  }
+  if (context.options.json) {
+    print_json(context, {{"group", options.group}, {"changedBrokers", changed}});
+  } else if (changes.empty()) {
+    context.env.out << fmt::format("Group {} already exists.\n", options.group);
+  } else {
+    context.env.out << fmt::format("Group {} is set up on {} broker{}.\n", options.group,
+                                   changes.size(), changes.size() == 1 ? "" : "s");
+  }
+  return {};
+}
+
+}  // namespace
+
+void add_group_create_command(Command groups, Context& context) {
+  auto options = std::make_shared<GroupOptions>();
+  Command command =
+      add_command(groups, context, "create", "Make a group on all brokers, or change it",
+                  "  gantry group create billing\n"
+                  "  gantry group create billing --retries 3 --delivery fifo --update\n"
+                  "  gantry group create agents --attribute lite.bind.topic=sessions\n",
+                  [&context, options] { return create_group(context, *options); });
+  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
+  command
+      .add_option(
+          "--retries", options->retries,
+          "Retries before a message becomes a dead letter, unless the consumer sets its own")
+      .not_negative();
+  command.add_option("--delivery", options->delivery, "How gRPC consumers get their messages")
+      .one_of({"concurrent", "fifo"});
+  command.add_option("--attribute", options->attributes, "An attribute (repeatable)")
+      .one_each_time()
+      .type_name("KEY=VALUE");
+  command.add_flag("--update", options->update, "Change the group when it exists");
+  add_broker_filter(command, options->brokers);
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/group_description.h"
+
+#include <fmt/core.h>
+
+#include "cli/common/group_data.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "cli/common/text.h"
+#include "protocol/command.h"
+
+namespace gantry::cli {
+namespace {
+
+Json members_json(const GroupMembers& members) {
+  Json list = Json::array();
+  for (const protocol::ClientConnection& member : members.members) {
+    list.push_back({{"clientId", member.client_id},
+                    {"address", member.client_addr},
+                    {"language", protocol::language_name(member.language)},
+                    {"version", member.version}});
+  }
+  return list;
+}
+
+Json subscriptions_json(const GroupMembers& members) {
+  Json list = Json::array();
+  for (const auto& [topic, subscription] : members.subscriptions) {
+    list.push_back({{"topic", topic},
+                    {"type", subscription.expression_type},
+                    {"expression", subscription.sub_string}});
+  }
+  return list;
+}
+
+Json config_json(const protocol::SubscriptionGroupConfig& config) {
+  return {{"consumeEnable", config.consume_enable},
+          {"consumeOrderly", config.consume_message_orderly},
+          {"broadcastEnable", config.consume_broadcast_enable},
+          {"retryQueues", config.retry_queue_nums},
+          {"retryMaxTimes", config.retry_max_times},
+          {"consumeTimeoutMinutes", config.consume_timeout_minute}};
+}
+
+std::map<std::string, std::int64_t> lag_by_topic(const protocol::ConsumeStats& stats) {
+  std::map<std::string, std::int64_t> lags;
+  for (const auto& [queue, offsets] : stats.offset_table) lags[queue.topic] += offsets.lag();
+  return lags;
+}
+
+Json queues_json(const protocol::ConsumeStats& stats, const QueueOwners& owners) {
+  Json list = Json::array();
+  for (const auto& [queue, offsets] : stats.offset_table) {
+    Json entry = {{"topic", queue.topic},
+                  {"broker", queue.broker_name},
+                  {"queue", queue.queue_id},
+                  {"lag", offsets.lag()}};
+    if (const auto owner = owners.queues.find(queue); owner != owners.queues.end()) {
+      entry["owner"] = owner->second.client_id;
+      entry["lastPullMs"] = owner->second.last_pull_ms;
+    }
+    list.push_back(std::move(entry));
+  }
+  return list;
+}
+
+// Those that stand still: nobody has them, or whoever does no longer pulls.
+std::string queues_text(const protocol::ConsumeStats& stats, const QueueOwners& owners) {
+  Table table({{"TOPIC"},
+               {"BROKER"},
+               {"QUEUE", Align::kRight},
+               {"LAG", Align::kRight},
+               {"LAST PULL"},
+               {"OWNER"}});
+  for (const auto& [queue, offsets] : stats.offset_table) {
+    const auto owner = owners.queues.find(queue);
+    const bool known = owner != owners.queues.end();
+    const std::int64_t last_ms = known ? owner->second.last_pull_ms : 0;
+    table.add({queue.topic, queue.broker_name, std::to_string(queue.queue_id),
+               std::to_string(offsets.lag()), last_ms > 0 ? format_time(last_ms) : "-",
+               known ? owner->second.client_id : "-"});
+  }
+  return table.rows() > 0 ? '\n' + table.text() : std::string();
+}
+
+std::string description_text(const std::string& name, const GroupInfo& group,
+                             const GroupMembers& members, const protocol::ConsumeStats& stats,
+                             const QueueOwners& owners) {
+  Fields fields;
+  fields.add("Group", name);
+  fields.add("State", members.members.empty() ? "offline" : "online");
+  fields.add("Model", std::string(model_text(members)));
+  fields.add("Consumes by", std::string(type_text(members)));
+  fields.add("Lag", format_count(total_lag(stats)));
+  fields.add("Consumed per second", fmt::format("{:.1f}", stats.consume_tps));
+  fields.add("May consume", group.config.consume_enable ? "yes" : "no");
+  fields.add("Retries", fmt::format("at most {}, {} queue{}", group.config.retry_max_times,
+                                    group.config.retry_queue_nums,
+                                    group.config.retry_queue_nums == 1 ? "" : "s"));
+  std::string text = fields.text();
+  Table lags({{"TOPIC"}, {"LAG", Align::kRight}, {"SUBSCRIPTION"}});
+  auto by_topic = lag_by_topic(stats);
+  for (const auto& [topic, subscription] : members.subscriptions) by_topic.try_emplace(topic, 0);
+  for (const auto& [topic, behind] : by_topic) {
+    const auto found = members.subscriptions.find(topic);
+    lags.add({topic, std::to_string(behind),
+              found == members.subscriptions.end()
+                  ? "-"
+                  : fmt::format("{} {}", found->second.expression_type, found->second.sub_string)});
+  }
+  if (lags.rows() > 0) text += '\n' + lags.text();
+  text += queues_text(stats, owners);
+  Table clients({{"CLIENT"}, {"ADDRESS"}, {"LANGUAGE"}, {"VERSION", Align::kRight}});
+  for (const protocol::ClientConnection& member : members.members) {
+    clients.add({member.client_id, member.client_addr,
+                 std::string(protocol::language_name(member.language)),
+                 std::to_string(member.version)});
+  }
+  if (clients.rows() > 0) text += '\n' + clients.text();
+  return text;
+}
+
+}  // namespace
+
+Outcome describe_group(Context& context, const std::string& name) {
+  const auto group = find_group(context, name);
+  if (!group) return std::unexpected(group.error());
+  const auto members = collect_members(context, name, group->brokers);
+  if (!members) return std::unexpected(members.error());
+  const auto stats = collect_stats(context, name, "", group->brokers);
+  if (!stats) return std::unexpected(stats.error());
+  const QueueOwners owners = collect_owners(context, name, *members, group->brokers);
+  if (owners.silent > 0) {
+    context.warn(fmt::format("{} of {} members do not say which queues they have", owners.silent,
+                             members->members.size()));
+  }
+  if (context.options.json) {
+    print_json(context, {{"group", name},
+                         {"online", !members->members.empty()},
+                         {"model", model_text(*members)},
+                         {"consumeType", type_text(*members)},
+                         {"lag", total_lag(*stats)},
+                         {"tps", stats->consume_tps},
+                         {"config", config_json(group->config)},
+                         {"lagByTopic", lag_by_topic(*stats)},
+                         {"queues", queues_json(*stats, owners)},
+                         {"subscriptions", subscriptions_json(*members)},
+                         {"members", members_json(*members)}});
+    return {};
+  }
+  context.env.out << description_text(name, *group, *members, *stats, owners);
+  return {};
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// gantry group pop: whether a group's consumers take the messages of a topic by POP.
+#include <fmt/core.h>
+
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/group_data.h"
+#include "cli/common/json_output.h"
+#include "protocol/query_assignment.h"
+
+namespace gantry::cli {
+namespace {
+
+struct PopOptions {
+  std::string group;
+  std::string topic;
+  std::int32_t share = 0;
+  bool off = false;
+};
+
+// At every broker that has the topic: each assigns its own queues.
+Outcome set_mode(Context& context, const PopOptions& options) {
+  protocol::SetMessageRequestMode mode;
+  mode.topic = options.topic;
+  mode.consumer_group = options.group;
+  mode.mode =
+      options.off ? protocol::MessageRequestMode::kPull : protocol::MessageRequestMode::kPop;
+  mode.pop_share_queue_num = options.share;
+  const auto masters = context.masters_of(options.topic);
+  if (!masters) return std::unexpected(masters.error());
+  for (const BrokerNode& node : *masters) {
+    if (auto done = context.broker(node.address).set_request_mode(mode); !done) {
+      return fail(done.error());
+    }
+  }
+  const std::string_view name = protocol::message_request_mode_name(mode.mode);
+  if (context.options.json) {
+    print_json(context, {{"group", options.group}, {"topic", options.topic}, {"mode", name}});
+  } else {
+    context.env.out << fmt::format("Consumers of group {} {} the messages of {}.\n", options.group,
+                                   options.off ? "pull" : "pop", options.topic);
+  }
+  return {};
+}
+
+}  // namespace
+
+void add_group_pop_command(Command groups, Context& context) {
+  auto options = std::make_shared<PopOptions>();
+  Command command = add_command(
+      groups, context, "pop", "Let a group's consumers take messages from any queue (POP)",
+      "  gantry group pop billing --topic orders\n"
+      "  gantry group pop billing --topic orders --off      each queue has one consumer again\n"
+      "Consumers change while they run, if they leave the choice of queues to the broker: in Java\n"
+      "with consumer.setClientRebalance(false).\n",
+      [&context, options] { return set_mode(context, *options); });
+  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
+  command.add_option("-t,--topic", options->topic, "The topic").required().type_name("TOPIC");
+  command
+      .add_option("--share", options->share,
+                  "From the queues of that many other consumers; 0: from all queues")
+      .not_negative();
+  command.add_flag("--off", options->off, "Each queue belongs to one consumer again");
+}
+
+}  // namespace gantry::cli

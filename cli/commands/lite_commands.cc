@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+// gantry lite: what is in lite topics, and how far their consumers are.
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "cli/common/text.h"
+#include "protocol/lite.h"
+
+namespace gantry::cli {
+namespace {
+
+// --- describe ---
+
+struct LiteOptions {
+  std::string topic;
+  std::string lite;
+};
+
+Outcome describe_lite(Context& context, const LiteOptions& options) {
+  const auto masters = context.masters_of(options.topic);
+  if (!masters) return std::unexpected(masters.error());
+  Json list = Json::array();
+  Table table(
+      {{"BROKER"}, {"FIRST", Align::kRight}, {"END", Align::kRight}, {"NEWEST"}, {"SUBSCRIBERS"}});
+  for (const BrokerNode& node : *masters) {
+    const auto info = context.broker(node.address).lite_topic(options.topic, options.lite);
+    if (!info) return fail(info.error());
+    if (!info->here && info->subscribers.empty()) continue;
+    Json subscribers = Json::array();
+    std::string names;
+    for (const protocol::LiteSubscriber& subscriber : info->subscribers) {
+      subscribers.push_back({{"group", subscriber.group}, {"clientId", subscriber.client_id}});
+      if (!names.empty()) names += ", ";
+      names += fmt::format("{}/{}", subscriber.group, subscriber.client_id);
+    }
+    const auto& offsets = info->offsets;
+    list.push_back({{"broker", node.name},
+                    {"first", offsets.min},
+                    {"end", offsets.max},
+                    {"newestMs", offsets.last_ms},
+                    {"subscribers", subscribers}});
+    table.add({node.name, std::to_string(offsets.min), std::to_string(offsets.max),
+               info->here ? format_time(offsets.last_ms) : "-", std::move(names)});
+  }
+  if (list.empty()) {
+    return fail(ExitCode::kNotFound, Cause::kNotFound,
+                fmt::format("topic {} has no lite topic {}", options.topic, options.lite),
+                "It begins with its first message, and goes some time after its last one.");
+  }
+  if (context.options.json) {
+    print_json(context, {{"topic", options.topic}, {"lite", options.lite}, {"brokers", list}});
+  } else {
+    context.env.out << table.text();
+  }
+  return {};
+}
+
+// --- lag ---
+
+struct LagOptions {
+  std::string group;
+  std::int32_t top = 10;
+};
+
+struct BrokerLag {
+  std::string broker;
+  protocol::LiteLag lag;
+};
+
+Outcome show_lite_lag(Context& context, const LagOptions& options) {
+  const auto masters = context.masters();
+  if (!masters) return std::unexpected(masters.error());
+  std::int64_t total = 0;
+  std::string topic;
+  std::vector<BrokerLag> most;
+  for (const BrokerNode& node : *masters) {
+    auto info = context.broker(node.address).lite_group(options.group, options.top);
+    if (!info) return fail(info.error());
+    topic = info->topic;
+    total += info->lag;
+    if (!info->most) continue;
+    for (protocol::LiteLag& lag : *info->most) most.push_back({node.name, std::move(lag)});
+  }
+  std::ranges::stable_sort(most, std::greater{},
+                           [](const BrokerLag& entry) { return entry.lag.messages; });
+  most.resize(std::min(most.size(), static_cast<std::size_t>(options.top)));
+  Json list = Json::array();
+  Table table({{"LITE TOPIC"}, {"BROKER"}, {"LAG", Align::kRight}});
+  for (const auto& [broker, lag] : most) {
+    list.push_back({{"lite", lag.lite}, {"broker", broker}, {"lag", lag.messages}});
+    table.add({lag.lite, broker, std::to_string(lag.messages)});
+  }
+  if (context.options.json) {
+    print_json(context,
+               {{"group", options.group}, {"topic", topic}, {"lag", total}, {"most", list}});
+    return {};
+  }
+  context.env.out << fmt::format("Group {} has to consume {} messages of the lite topics of {}.\n",
+                                 options.group, format_count(total), topic);
+  if (table.rows() > 0) context.env.out << '\n' << table.text();
+  return {};
+}
+
+}  // namespace
+
+void add_lite_commands(Command app, Context& context) {
+  Command family = add_family(app, "lite", "Lite topics: many short-lived queues in one topic");
+  auto lite = std::make_shared<LiteOptions>();
+  Command describe = add_command(family, context, "describe", "Show a lite topic and its consumers",
+                                 "  gantry lite describe chats chat-4711\n",
+                                 [&context, lite] { return describe_lite(context, *lite); });
+  describe.add_option("topic", lite->topic, "The topic that it is in")
+      .required()
+      .type_name("TOPIC");
+  describe.add_option("lite", lite->lite, "Its name").required().type_name("NAME");
+  auto lag = std::make_shared<LagOptions>();
+  Command lags =
+      add_command(family, context, "lag",
+                  "Show how many messages a group has to consume, and where most of them are",
+                  "  gantry lite lag agents --top 20\n",
+                  [&context, lag] { return show_lite_lag(context, *lag); });
+  lags.add_option("group", lag->group, "Name of the group").required().type_name("GROUP");
+  lags.add_option("--top", lag->top, "How many lite topics to show")
+      .between(0, 10'000)
+      .show_default();
+}
+
+}  // namespace gantry::cli

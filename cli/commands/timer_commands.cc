@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+// Messages with a delivery time of their own, while they wait. Brokers count them by topic; the
+// messages themselves lie in the topic rmq_sys_wheel_timer, in the order in which they came.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <set>
+
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "cli/common/text.h"
+#include "protocol/properties.h"
+#include "protocol/timer_bodies.h"
+
+namespace gantry::cli {
+namespace {
+
+namespace property = protocol::property;
+using client::Message;
+
+constexpr std::string_view kTimerTopic = "rmq_sys_wheel_timer";
+// TIMER_OUT_MS names the second before the one in which a message is due.
+constexpr std::int64_t kOutBeforeMs = 1000;
+
+struct TimerOptions {
+  std::string topic;
+  int count_max = 20;
+  int scan = 10'000;
+  BrokerFilter brokers;
+};
+
+struct Timer {
+  std::int64_t due_ms = 0;
+  std::string topic;
+  std::string broker;
+  std::string id;
+  std::string tag;
+  std::string keys;
+};
+
+struct Timers {
+  std::map<std::string, std::int64_t> waiting;  // by topic
+  std::vector<Timer> next;                      // by time
+  std::int64_t unseen = 0;                      // records of the timer topic that were not read
+};
+
+std::int64_t due_ms_of(const Message& record) {
+  const std::string_view text = record.property(property::kTimerOutMs);
+  std::int64_t out_ms = 0;
+  std::from_chars(text.data(), text.data() + text.size(), out_ms);
+  return out_ms + kOutBeforeMs;
+}
+
+// What waits at one broker, by unique key: a later record of a message takes the place of the one
+// before, and a recall removes it.
+class Waiting {
+ public:
+  Waiting(std::string broker, std::int64_t now_ms) : broker_(std::move(broker)), now_ms_(now_ms) {}
+
+  void add(const Message& record) {
+    const std::int64_t due_ms = due_ms_of(record);
+    if (due_ms <= now_ms_) return;
+    const std::string topic(record.property(property::kRealTopic));
+    if (const auto recalled = record.property(property::kTimerRecalledKey); !recalled.empty()) {
+      // Releases of Apache RocketMQ before 5.5 name the topic, too.
+      timers_.erase(std::string(recalled));
+      if (recalled.starts_with(topic + '+')) {
+        timers_.erase(std::string(recalled.substr(topic.size() + 1)));
+      }
+      return;
+    }
+    timers_.insert_or_assign(std::string(record.id()),
+                             Timer{due_ms, topic, broker_, std::string(record.id()),
+                                   std::string(record.tag()), std::string(record.keys())});
+  }
+  void move_to(std::vector<Timer>& all) {
+    for (auto& [id, timer] : timers_) all.push_back(std::move(timer));
+  }
+
+ private:
+  const std::string broker_;
+  const std::int64_t now_ms_;
+  std::map<std::string, Timer> timers_;
+};
+
+Outcome read_broker(Context& context, const TimerOptions& options, const BrokerNode& node,
+                    Timers& timers) {
+  client::Broker broker = context.broker(node.address);
+  const auto metrics = broker.timer_metrics();
+  if (!metrics) return fail(metrics.error());
+  for (const auto& [topic, counted] : metrics->topics) {
+    if (counted.count > 0 && (options.topic.empty() || topic == options.topic)) {
+      timers.waiting[topic] += counted.count;
+    }
+  }
+  const protocol::MessageQueue queue{std::string(kTimerTopic), node.name, 0};
+  const auto begin = broker.min_offset(queue);
+  if (!begin) return fail(begin.error());
+  const auto end = broker.max_offset(queue);
+  if (!end) return fail(end.error());
+  Waiting waiting(node.name, context.env.clock.wall_ms());
+  std::int64_t offset = std::max(*begin, *end - options.scan);
+  timers.unseen += offset - *begin;
+  while (offset < *end && !context.env.stop.stop_requested()) {
+    constexpr int kPullMax = 32;
+    const auto pulled = broker.pull(queue, offset, kPullMax);
+    if (!pulled) return fail(pulled.error());
+    for (const Message& record : pulled->messages) waiting.add(record);
+    if (pulled->answer.next_offset <= offset) break;
+    offset = pulled->answer.next_offset;
+  }
+  waiting.move_to(timers.next);
+  return {};
+}
+
+void print(Context& context, const TimerOptions& options, const Timers& timers,
+           std::int64_t total) {
+  const std::int64_t now_ms = context.env.clock.wall_ms();
+  Table next({{"DUE"}, {"IN"}, {"TOPIC"}, {"BROKER"}, {"MESSAGE"}, {"TAG"}, {"KEYS"}});
+  for (const Timer& timer : timers.next) {
+    next.add({format_time(timer.due_ms), format_age(timer.due_ms - now_ms), timer.topic,
+              timer.broker, timer.id, timer.tag, timer.keys});
+  }
+  if (next.rows() > 0) context.env.out << next.text();
+  if (total == 0) {  // Apache RocketMQ counts a message some time after it has come
+    if (next.rows() > 0) return;
+    context.env.out << fmt::format("No message{}{} waits for its time.\n",
+                                   options.topic.empty() ? "" : " of topic ", options.topic);
+    return;
+  }
+  Table waiting({{"TOPIC"}, {"WAITING", Align::kRight}});
+  for (const auto& [topic, count] : timers.waiting) waiting.add({topic, format_count(count)});
+  context.env.out << (next.rows() > 0 ? "\n" : "") << waiting.text();
+}
+
+Outcome list_timers(Context& context, const TimerOptions& options) {
+  const auto masters = context.masters(options.brokers);
+  if (!masters) return std::unexpected(masters.error());
+  Timers timers;
+  for (const BrokerNode& node : *masters) {
+    if (auto read = read_broker(context, options, node, timers); !read) return read;
+  }
+  std::erase_if(timers.next, [&](const Timer& timer) {
+    return !options.topic.empty() && timer.topic != options.topic;
+  });
+  std::int64_t total = 0;
+  for (const auto& [topic, count] : timers.waiting) total += count;
+  const bool missing = timers.unseen > 0 && std::cmp_less(timers.next.size(), total);
+  std::ranges::sort(timers.next, {}, &Timer::due_ms);
+  timers.next.resize(std::min(timers.next.size(), static_cast<std::size_t>(options.count_max)));
+  if (missing) {
+    context.warn(
+        fmt::format("only messages among the newest {} were looked at; others may come "
+                    "earlier. Look at more with --scan",
+                    options.scan));
+  }
+  if (context.options.json) {
+    Json list = Json::array();
+    for (const Timer& timer : timers.next) {
+      list.push_back({{"dueMs", timer.due_ms},
+                      {"topic", timer.topic},
+                      {"broker", timer.broker},
+                      {"id", timer.id},
+                      {"tag", timer.tag},
+                      {"keys", timer.keys}});
+    }
+    print_json(context, {{"waiting", total},
+                         {"waitingByTopic", timers.waiting},
+                         {"next", list},
+                         {"complete", !missing}});
+    return {};
+  }
+  print(context, options, timers, total);
+  return {};
+}
+
+}  // namespace
+
+void add_timer_commands(Command app, Context& context) {
+  Command family = add_family(app, "timer", "Show messages that wait for their delivery time");
+
+  auto options = std::make_shared<TimerOptions>();
+  Command list =
+      add_command(family, context, "list", "List what is due next, and how much waits by topic",
+                  "  gantry timer list\n"
+                  "  gantry timer list --topic reminders --max 100\n",
+                  [&context, options] { return list_timers(context, *options); });
+  list.add_option("-t,--topic", options->topic, "Only messages for this topic").type_name("TOPIC");
+  list.add_option("--max", options->count_max, "So many messages").positive().show_default();
+  list.add_option("--scan", options->scan,
+                  "Look for them among so many, the newest, of each broker")
+      .positive()
+      .show_default();
+  add_broker_filter(list, options->brokers);
+}
+
+}  // namespace gantry::cli

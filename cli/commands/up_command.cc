@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <iterator>
+
+#include "broker/app.h"
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "cli/common/wait.h"
+#include "cli/console/console.h"
+#include "cli/demo/demo_shop.h"
+#include "config/broker_config.h"
+#include "config/namesrv_config.h"
+#include "log/log.h"
+#include "namesrv/app.h"
+#include "process/open_files.h"
+#include "process/threads.h"
+
+namespace gantry::cli {
+namespace {
+
+constexpr const char* kOwnAddress = "127.0.0.1";
+constexpr std::chrono::seconds kRegistrationTimeout{30};
+
+struct UpOptions {
+  std::string data;
+  int namesrv_port = 9876;
+  int broker_port = 10911;
+  int grpc_port = -1;  // below 0: as the broker chooses
+  int http_port = 5557;
+  int console_port = ConsoleOptions::kUsualPort;
+  bool demo = false;
+  std::vector<std::string> settings;
+  std::string log_level = "warn";
+};
+
+std::string key_of(std::string_view pair) { return std::string(pair.substr(0, pair.find('='))); }
+
+// `own` first; what the user set under the same key replaces it.
+std::vector<std::string> merged(std::vector<std::string> own,
+                                const std::vector<std::string>& user) {
+  std::erase_if(own, [&](const std::string& pair) {
+    return std::ranges::find(user, key_of(pair), key_of) != user.end();
+  });
+  own.insert(own.end(), user.begin(), user.end());
+  return own;
+}
+
+config::Inputs broker_inputs(const UpOptions& options, int namesrv_port) {
+  config::Inputs inputs;
+  inputs.overrides = merged(
+      {"brokerName=broker-a", fmt::format("brokerIP1={}", kOwnAddress),
+       fmt::format("bindAddress={}", kOwnAddress),
+       fmt::format("listenPort={}", options.broker_port),
+       fmt::format("httpAddress={}", kOwnAddress), fmt::format("httpPort={}", options.http_port),
+       fmt::format("namesrvAddr={}:{}", kOwnAddress, namesrv_port),
+       fmt::format("storePathRootDir={}/broker", options.data)},
+      options.settings);
+  if (options.grpc_port >= 0)
+    inputs.overrides =
+        merged({fmt::format("grpcServerPort={}", options.grpc_port)}, inputs.overrides);
+  return inputs;
+}
+
+// What both servers must agree on.
+constexpr std::array<std::string_view, 6> kOfBoth = {
+    "tlsServerMode",         "tlsServerCertPath",      "tlsServerKeyPath",
+    "authenticationEnabled", "initAuthenticationUser", "innerClientAuthenticationCredentials"};
+
+Result<config::Loaded<config::NamesrvConfig>> namesrv_config(const UpOptions& options) {
+  config::Inputs inputs;
+  inputs.overrides = {fmt::format("bindAddress={}", kOwnAddress),
+                      fmt::format("listenPort={}", options.namesrv_port),
+                      fmt::format("httpAddress={}", kOwnAddress),
+                      "httpPort=0",
+                      fmt::format("kvConfigPath={}/namesrv/kvConfig.json", options.data),
+                      fmt::format("configStorePath={}/namesrv/namesrv.properties", options.data)};
+  std::ranges::copy_if(options.settings, std::back_inserter(inputs.overrides),
+                       [](const std::string& pair) {
+                         return std::ranges::find(kOfBoth, key_of(pair)) != kOfBoth.end();
+                       });
+  return config::load_namesrv_config(inputs);
+}
+
+Outcome prepare(const UpOptions& options) {
+  std::error_code error;
+  std::filesystem::create_directories(std::filesystem::path(options.data) / "namesrv", error);
+  if (error) {
+    return fail(ExitCode::kFailed, Cause::kSystemFailure,
+                fmt::format("{}: {}", options.data, error.message()),
+                "Name a directory that can be written, with --data.");
+  }
+  const auto level = log::parse_level(options.log_level);
+  if (!level) return bad_usage("--log-level: " + level.error().message);
+  log::Options log_options;
+  log_options.level = *level;
+  log::init_logging(std::move(log_options));
+  process::raise_open_files_limit();
+  const auto enough = process::check_threads(broker::BrokerApp::kThreads +
+                                             namesrv::NamesrvApp::kThreads + Console::kThreads);
+  if (!enough) return fail(ExitCode::kFailed, Cause::kSystemFailure, enough.error().message);
+  return {};
+}
+
+std::unexpected<Failure> start_failed(std::string_view what, const Error& error) {
+  return fail(
+      ExitCode::kFailed, cause_of_failed_start(error),
+      fmt::format("the {} does not start: {}", what, error.message),
+      error.code == ErrorCode::kConflict
+          ? "Choose other ports with --namesrv-port, --broker-port, --grpc-port, --http-port and "
+            "--console-port, or "
+            "stop what uses them."
+          : "");
+}
+
+void say_what_is_next(Context& context, const UpOptions& options, int namesrv_port,
+                      const broker::BrokerApp& broker, const std::string& console) {
+  const std::string namesrv = fmt::format("{}:{}", kOwnAddress, namesrv_port);
+  const std::string http = fmt::format("http://{}:{}", kOwnAddress, broker.http_port());
+  const std::string grpc =
+      broker.grpc_port() == 0 ? "" : fmt::format("{}:{}", kOwnAddress, broker.grpc_port());
+  if (context.options.json) {
+    context.env.out << to_line(
+                           {{"namesrv", namesrv},
+                            {"broker", fmt::format("{}:{}", kOwnAddress, broker.remoting_port())},
+                            {"grpc", grpc},
+                            {"http", http},
+                            {"console", console},
+                            {"data", options.data}})
+                    << '\n'
+                    << std::flush;
+    return;
+  }
+  Fields fields;
+  fields.add("Console", console);
+  fields.add("NameServer", namesrv);
+  fields.add("Broker", fmt::format("{}:{}", kOwnAddress, broker.remoting_port()));
+  if (!grpc.empty()) fields.add("gRPC", grpc);
+  fields.add("Metrics", http + "/metrics");
+  fields.add("Data", options.data);
+  const std::string tool =
+      namesrv_port == 9876 ? "gantry" : fmt::format("gantry --namesrv {}", namesrv);
+  context.env.out << "Gantry is up.\n"
+                  << fields.text()
+                  << fmt::format(
+                         "\nNext, in another terminal:\n"
+                         "  {0} topic create demo\n"
+                         "  {0} produce demo 'hello'\n"
+                         "  {0} consume demo --follow\n"
+                         "Clients of RocketMQ take the NameServer address {1}.\n"
+                         "Ctrl-C stops.\n",
+                         tool, namesrv)
+                  << std::flush;
+}
+
+// A broker serves before the NameServer knows it; clients need both.
+bool wait_for_registration(Context& context, int namesrv_port) {
+  client::NameServer names(context.connections(),
+                           {fmt::format("{}:{}", kOwnAddress, namesrv_port)});
+  return wait_until(context.env.stop, kRegistrationTimeout, std::chrono::milliseconds(50), [&] {
+    const auto info = names.cluster_info();
+    return info && !info->broker_addr_table.empty();
+  });
+}
+
+Outcome up(Context& context, const UpOptions& options) {
+  if (auto ready = prepare(options); !ready) return ready;
+  auto names = namesrv_config(options);
+  if (!names) return bad_usage(names.error().message);
+  namesrv::NamesrvApp namesrv(std::move(names->config));
+  if (auto started = namesrv.start(); !started) return start_failed("NameServer", started.error());
+  const int namesrv_port = namesrv.remoting_port();
+
+  const config::Inputs inputs = broker_inputs(options, namesrv_port);
+  auto loaded = config::load_broker_config(inputs);
+  if (!loaded) return fail(ExitCode::kUsage, Cause::kBadConfiguration, loaded.error().message);
+  for (const std::string& warning : loaded->warnings) context.warn(warning);
+  broker::BrokerApp broker(std::move(loaded->config), {.inputs = inputs});
+  if (const auto enough =
+          process::check_threads(broker::BrokerApp::kThreads + broker.socket_threads());
+      !enough) {
+    return fail(ExitCode::kFailed, Cause::kSystemFailure, enough.error().message);
+  }
+  if (auto started = broker.start(); !started) return start_failed("broker", started.error());
+
+  context.options.namesrv = fmt::format("{}:{}", kOwnAddress, namesrv_port);
+  Console console(context, {.port = options.console_port});
+  const auto console_address = console.listen();
+  if (!console_address) return start_failed("console", console_address.error());
+
+  if (wait_for_registration(context, namesrv_port)) {
+    say_what_is_next(context, options, namesrv_port, broker, *console_address);
+  } else if (!context.env.stop.stop_requested()) {
+    context.warn("the broker has not registered at the NameServer yet; see its log");
+  }
+  Outcome outcome;
+  if (options.demo) {
+    outcome = run_demo_shop(context, fmt::format("{}:{}", kOwnAddress, broker.remoting_port()));
+  } else {
+    sleep_until(context.env.stop, std::chrono::steady_clock::time_point::max());
+  }
+  if (!context.options.json) context.env.out << "Stopping.\n" << std::flush;
+  console.stop();
+  broker.stop();
+  namesrv.stop();
+  return outcome;
+}
+
+}  // namespace
+
+void add_up_command(Command app, Context& context) {
+  auto options = std::make_shared<UpOptions>();
+  Command command = add_command(
+      app, context, "up", "Run a NameServer and a broker here, on loopback, in one process",
+      "  gantry up --data ./data\n"
+      "  gantry up --data ./data --demo\n"
+      "  gantry up --data ./data --set flushDiskType=SYNC_FLUSH --set autoCreateTopicEnable=false\n"
+      "  gantry up --data /tmp/g --namesrv-port 19876 --broker-port 20911 --http-port 15557\n",
+      [&context, options] { return up(context, *options); });
+  command.add_option("-d,--data", options->data, "Directory for all data; made when missing")
+      .required()
+      .type_name("DIR");
+  const auto port = [&](const std::string& name, int& value, const std::string& what) {
+    command.add_option(name, value, what).between(0, 65535).show_default();
+  };
+  port("--namesrv-port", options->namesrv_port, "Port of the NameServer; 0: any free one");
+  port("--broker-port", options->broker_port,
+       "Port of the broker (it also takes the ports +1 and -2); 0: any free ones");
+  command
+      .add_option(
+          "--grpc-port", options->grpc_port,
+          "Port for gRPC clients: 8081, or none with another --broker-port; 0: any free one")
+      .between(0, 65535);
+  port("--http-port", options->http_port, "Port of metrics and health; 0: any free one");
+  port("--console-port", options->console_port, "Port of the console; 0: any free one");
+  command.add_flag("--demo", options->demo,
+                   "Run a small shop with three services, to watch and to break");
+  command
+      .add_option("--set", options->settings,
+                  "A setting of the broker; those of TLS and users are the NameServer's, too")
+      .one_each_time()
+      .type_name("KEY=VALUE");
+  command.add_option("--log-level", options->log_level, "debug, info, warn or error")
+      .show_default();
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+// Users of the brokers. Each broker set has its own, so a command goes to all of them.
+#include <fmt/core.h>
+
+#include <map>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/new_password.h"
+#include "cli/common/command_line.h"
+#include "cli/common/confirm.h"
+#include "cli/common/json_output.h"
+#include "cli/common/table.h"
+#include "protocol/access_bodies.h"
+
+namespace gantry::cli {
+namespace {
+
+using protocol::UserInfo;
+
+// Asks every broker set, and stops at the first that refuses.
+template <class Ask>
+Outcome at_each(Context& context, Ask ask) {
+  const auto masters = context.masters();
+  if (!masters) return std::unexpected(masters.error());
+  for (const BrokerNode& node : *masters) {
+    client::Broker broker = context.broker(node.address);
+    if (const Result<void> done = ask(broker); !done) return fail(done.error());
+  }
+  return {};
+}
+
+Outcome list_users(Context& context) {
+  const auto masters = context.masters();
+  if (!masters) return std::unexpected(masters.error());
+  std::map<std::string, std::pair<UserInfo, int>> users;  // and on how many broker sets
+  for (const BrokerNode& node : *masters) {
+    const auto found = context.broker(node.address).users();
+    if (!found) return fail(found.error());
+    for (const UserInfo& user : *found) {
+      const auto known = users.try_emplace(user.username, user, 0).first;
+      ++known->second.second;
+    }
+  }
+  Json list = Json::array();
+  Table table({{"USER"}, {"TYPE"}, {"STATUS"}, {"BROKERS", Align::kRight}});
+  for (const auto& [name, entry] : users) {
+    const auto& [user, brokers] = entry;
+    const std::string status = user.status.value_or("") == "disable" ? "disabled" : "enabled";
+    table.add({name, user.type.value_or(""), status, std::to_string(brokers)});
+    list.push_back({{"user", name},
+                    {"type", user.type.value_or("")},
+                    {"status", status},
+                    {"brokers", brokers}});
+  }
+  if (context.options.json) {
+    print_json(context, {{"users", list}});
+  } else {
+    context.env.out << table.text();
+  }
+  return {};
+}
+
+struct NewUser {
+  std::string name, password_file;
+  bool is_super = false;
+};
+
+void show_password(Context& context, const NewUser& user, const std::string& password) {
+  if (!user.password_file.empty()) return;
+  if (context.options.json) {
+    print_json(context, {{"user", user.name}, {"password", password}});
+  } else {
+    context.env.out << fmt::format("{}\n", password);
+  }
+}
+
+Outcome create_user(Context& context, const NewUser& user) {
+  const auto password = new_password(context, user.password_file);
+  if (!password) return std::unexpected(password.error());
+  UserInfo info{.username = user.name, .password = *password, .type = {}, .status = {}};
+  info.type = user.is_super ? "Super" : "Normal";
+  auto made = at_each(context, [&](client::Broker& broker) { return broker.create_user(info); });
+  if (made) show_password(context, user, *password);
+  return made;
+}
+
+Outcome change_password(Context& context, const NewUser& user) {
+  const auto password = new_password(context, user.password_file);
+  if (!password) return std::unexpected(password.error());
+  const UserInfo info{.username = user.name, .password = *password, .type = {}, .status = {}};
+  auto done = at_each(context, [&](client::Broker& broker) { return broker.update_user(info); });
+  if (done) show_password(context, user, *password);
+  return done;
+}
+
+Outcome set_status(Context& context, const std::string& name, const std::string& status) {
+  const UserInfo info{.username = name, .password = {}, .type = {}, .status = status};
+  return at_each(context, [&](client::Broker& broker) { return broker.update_user(info); });
+}
+
+Outcome delete_user(Context& context, const std::string& name, bool yes) {
+  if (auto agreed = confirm(context, yes, fmt::format("Delete user {} with its rules?", name));
+      !agreed) {
+    return agreed;
+  }
+  return at_each(context, [&](client::Broker& broker) { return broker.delete_user(name); });
+}
+
+void add_name(Command command, std::string& name) {
+  command.add_option("user", name, "Name of the user").required().type_name("USER");
+}
+
+}  // namespace
+
+void add_user_commands(Command app, Context& context) {
+  Command family = add_family(app, "user", "Make, change and delete users of the brokers");
+  add_command(family, context, "list", "List the users", "  gantry user list\n",
+              [&context] { return list_users(context); });
+
+  auto made = std::make_shared<NewUser>();
+  Command create =
+      add_command(family, context, "create", "Make a user and print its password",
+                  "  gantry user create billing\n"
+                  "  gantry user create ops --super --password-file /run/secrets/ops\n",
+                  [&context, made] { return create_user(context, *made); });
+  add_name(create, made->name);
+  create.add_flag("--super", made->is_super, "The user may do everything");
+  create
+      .add_option("--password-file", made->password_file,
+                  "Take the password from this file's first line (-: stdin)")
+      .type_name("FILE");
+
+  auto changed = std::make_shared<NewUser>();
+  Command password =
+      add_command(family, context, "password", "Give a user a new password and print it",
+                  "  gantry user password billing\n",
+                  [&context, changed] { return change_password(context, *changed); });
+  add_name(password, changed->name);
+  password
+      .add_option("--password-file", changed->password_file,
+                  "Take the password from this file's first line (-: stdin)")
+      .type_name("FILE");
+
+  for (const bool enable : {true, false}) {
+    auto name = std::make_shared<std::string>();
+    Command command =
+        add_command(family, context, enable ? "enable" : "disable",
+                    enable ? "Let a user in again" : "Refuse a user, and keep its rules",
+                    fmt::format("  gantry user {} billing\n", enable ? "enable" : "disable"),
+                    [&context, name, enable] {
+                      return set_status(context, *name, enable ? "enable" : "disable");
+                    });
+    add_name(command, *name);
+  }
+
+  auto deleted = std::make_shared<std::string>();
+  auto yes = std::make_shared<bool>(false);
+  Command remove = add_command(
+      family, context, "delete", "Delete a user with its rules", "  gantry user delete billing\n",
+      [&context, deleted, yes] { return delete_user(context, *deleted, *yes); });
+  add_name(remove, *deleted);
+  remove.add_flag("-y,--yes", *yes, "Do not ask");
+}
+
+}  // namespace gantry::cli

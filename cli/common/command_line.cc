@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/common/command_line.h"
+
+#include <CLI/CLI.hpp>
+#include <utility>
+
+namespace gantry::cli {
+
+Argument& Argument::required() {
+  option_->required();
+  return *this;
+}
+
+Argument& Argument::type_name(const std::string& name) {
+  option_->type_name(name);
+  return *this;
+}
+
+Argument& Argument::show_default() {
+  option_->capture_default_str();
+  return *this;
+}
+
+Argument& Argument::one_each_time() {
+  option_->allow_extra_args(false);
+  return *this;
+}
+
+Argument& Argument::between(std::int64_t low, std::int64_t high) {
+  option_->check(CLI::Range(low, high));
+  return *this;
+}
+
+Argument& Argument::positive() {
+  option_->check(CLI::PositiveNumber);
+  return *this;
+}
+
+Argument& Argument::not_negative() {
+  option_->check(CLI::NonNegativeNumber);
+  return *this;
+}
+
+Argument& Argument::one_of(const std::vector<std::string>& words) {
+  option_->check(CLI::IsMember(words));
+  return *this;
+}
+
+Argument& Argument::one_of_in_any_case(const std::vector<std::string>& words) {
+  option_->transform(CLI::IsMember(words, CLI::ignore_case));
+  return *this;
+}
+
+Argument& Argument::excludes(const Argument& other) {
+  option_->excludes(other.option_);
+  return *this;
+}
+
+template <class Value>
+Argument Command::add_option(const std::string& names, Value& value, const std::string& what) {
+  return Argument(*app_->add_option(names, value, what));
+}
+template Argument Command::add_option(const std::string&, std::string&, const std::string&);
+template Argument Command::add_option(const std::string&, int&, const std::string&);
+template Argument Command::add_option(const std::string&, std::int64_t&, const std::string&);
+template Argument Command::add_option(const std::string&, double&, const std::string&);
+template Argument Command::add_option(const std::string&, std::vector<std::string>&,
+                                      const std::string&);
+template Argument Command::add_option(const std::string&, std::vector<std::int64_t>&,
+                                      const std::string&);
+
+void Command::add_flag(const std::string& names, bool& value, const std::string& what) {
+  app_->add_flag(names, value, what);
+}
+
+Command add_family(Command parent, const std::string& name, const std::string& what) {
+  CLI::App& family = *parent.app().add_subcommand(name, what);
+  family.require_subcommand(1);
+  family.fallthrough();
+  return Command(family);
+}
+
+Command add_command(Command parent, Context& context, const std::string& name,
+                    const std::string& what, const std::string& examples,
+                    std::function<Outcome()> run) {
+  CLI::App& command = *parent.app().add_subcommand(name, what);
+  command.footer("Examples:\n" + examples +
+                 "Every command also takes --namesrv, --timeout and --json; see gantry --help.");
+  command.fallthrough();
+  command.require_subcommand(0, 1);
+  // CLI11 calls this after the callback of a command that was named below.
+  command.callback([&context, &command, run = std::move(run)] {
+    if (command.get_subcommands().empty()) context.command = run;
+  });
+  return Command(command);
+}
+
+void add_broker_filter(Command command, BrokerFilter& filter) {
+  command.add_option("--cluster", filter.cluster, "Only brokers of this cluster").type_name("NAME");
+  command.add_option("--broker", filter.broker, "Only this broker").type_name("NAME");
+}
+
+}  // namespace gantry::cli

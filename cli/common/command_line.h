@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Describes commands, options and arguments. Only few files include the parser behind it (CLI11),
+// because each of them takes many seconds to compile.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "cli/common/context.h"
+#include "cli/common/failure.h"
+
+namespace CLI {
+class App;
+class Option;
+}  // namespace CLI
+
+namespace gantry::cli {
+
+// An option with a value, or an argument without a name. The functions can be chained.
+class Argument {
+ public:
+  explicit Argument(CLI::Option& option) : option_(&option) {}
+
+  Argument& required();
+  Argument& type_name(const std::string& name);  // what the help calls the value
+  Argument& show_default();
+  Argument& one_each_time();  // repeated for several values
+  Argument& between(std::int64_t low, std::int64_t high);
+  Argument& positive();
+  Argument& not_negative();
+  Argument& one_of(const std::vector<std::string>& words);
+  Argument& one_of_in_any_case(const std::vector<std::string>& words);
+  Argument& excludes(const Argument& other);
+
+ private:
+  CLI::Option* option_;
+};
+
+// The tool itself, a family of commands or a command.
+class Command {
+ public:
+  explicit Command(CLI::App& app) : app_(&app) {}
+  CLI::App& app() const { return *app_; }
+
+  // `names`: "-q,--queues"; without dashes it is an argument. Value: std::string, int, int64,
+  // double, or a vector of strings or int64.
+  template <class Value>
+  Argument add_option(const std::string& names, Value& value, const std::string& what);
+  void add_flag(const std::string& names, bool& value, const std::string& what);
+
+ private:
+  CLI::App* app_;
+};
+
+// A family of commands, e.g. `topic`; one of them must be named.
+Command add_family(Command parent, const std::string& name, const std::string& what);
+
+// `run` is called after the whole command line has been parsed, unless a command of this one was
+// named.
+Command add_command(Command parent, Context& context, const std::string& name,
+                    const std::string& what, const std::string& examples,
+                    std::function<Outcome()> run);
+
+void add_broker_filter(Command command, BrokerFilter& filter);
+
+}  // namespace gantry::cli

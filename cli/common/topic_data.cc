@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/common/topic_data.h"
+
+#include <set>
+
+#include "protocol/group_topics.h"
+
+namespace gantry::cli {
+
+std::expected<TopicMap, Failure> collect_topics(Context& context,
+                                                const std::vector<BrokerNode>& masters) {
+  TopicMap topics;
+  std::set<std::string, std::less<>> system;
+  for (const BrokerNode& node : masters) {
+    client::Broker broker = context.broker(node.address);
+    auto configs = broker.topic_configs();
+    if (!configs) return fail(configs.error());
+    auto names = broker.system_topics();
+    if (!names) return fail(names.error());
+    system.insert(names->begin(), names->end());
+    system.insert({node.cluster, node.name});
+    for (auto& [name, config] : *configs) {
+      ListedTopic& topic = topics[name];
+      if (topic.brokers.empty()) topic.config = config;
+      topic.brokers.emplace_back(node.name, std::move(config));
+    }
+  }
+  for (auto& [name, topic] : topics) {
+    topic.system = system.contains(name) || name.starts_with("rmq_sys_");
+  }
+  return topics;
+}
+
+void keep_own_topics(TopicMap& topics) {
+  std::erase_if(topics, [](const auto& entry) {
+    return entry.second.system || protocol::is_retry_topic(entry.first) ||
+           protocol::is_dlq_topic(entry.first);
+  });
+}
+
+}  // namespace gantry::cli

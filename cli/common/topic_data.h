@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the brokers together know about topics.
+#pragma once
+
+#include <expected>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "cli/common/context.h"
+#include "cli/common/failure.h"
+#include "protocol/topic_config.h"
+
+namespace gantry::cli {
+
+struct ListedTopic {
+  protocol::TopicConfig config;  // of the first broker that has it
+  std::vector<std::pair<std::string, protocol::TopicConfig>> brokers;
+  bool system = false;
+};
+using TopicMap = std::map<std::string, ListedTopic, std::less<>>;
+
+std::expected<TopicMap, Failure> collect_topics(Context& context,
+                                                const std::vector<BrokerNode>& masters);
+// Without those of the system, and those that consumer groups have for themselves.
+void keep_own_topics(TopicMap& topics);
+
+}  // namespace gantry::cli

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// Serves the console for the browser. Its pages are in cli/console/console. Each of their questions
+// is answered by a command of this tool (ADR 0025). Owned by the main thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "cli/common/context.h"
+#include "cli/console/console_logins.h"
+#include "cli/console/console_questions.h"
+#include "http/http_server.h"
+#include "log/log.h"
+
+namespace gantry::cli {
+
+struct ConsoleOptions {
+  static constexpr int kUsualPort = 5580;
+
+  std::string address = "127.0.0.1";
+  int port = kUsualPort;
+  std::vector<std::string> hosts{};  // DNS names that browsers may use, besides localhost
+  Login login = Login::kAddress;
+  http::Tokens tokens{};  // for Login::kToken
+  tls::Context tls{};     // with it, only probes may use plain HTTP
+};
+
+class Console {
+ public:
+  static constexpr int kWorkers = 4;
+  static constexpr int kThreads = kWorkers + 2;
+
+  // `context` must outlive the console, and its options must stay as they are.
+  Console(const Context& context, ConsoleOptions options);
+
+  // Returns the address to open. With Login::kAddress that logs in, and if the usual port is taken,
+  // the console takes any free one.
+  Result<std::string> listen();
+  void stop() { server_.stop(); }
+
+ private:
+  // Wraps a handler in the checks that every request of a browser has to pass.
+  http::Handler guarded(http::Handler handler) const;
+  // A null `question` only checks the log-in.
+  http::Response answer(const ConsoleQuestion* question, const http::Request& request);
+
+  const Context& context_;
+  const ConsoleOptions options_;
+  const std::string printed_token_;
+  const std::vector<ConsoleQuestion> questions_ = console_questions();
+  ConsoleLogins logins_;
+  RateLimit refusals_{1000};
+  http::HttpServer server_;  // the last member, because its threads use the others
+};
+
+}  // namespace gantry::cli

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// gantry up --demo: a small shop sends orders, and three services consume them.
+#pragma once
+
+#include <string>
+
+#include "cli/common/context.h"
+
+namespace gantry::cli {
+
+// Runs until the user wants to stop. What fails meanwhile is reported, and the shop goes on.
+Outcome run_demo_shop(Context& context, const std::string& broker);
+
+}  // namespace gantry::cli

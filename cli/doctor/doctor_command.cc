@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// gantry doctor: what is wrong with a cluster, or soon will be.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "cli/commands/commands.h"
+#include "cli/common/command_line.h"
+#include "cli/common/json_output.h"
+#include "cli/common/text.h"
+#include "cli/doctor/doctor_rules.h"
+
+namespace gantry::cli {
+namespace {
+
+struct DoctorOptions {
+  std::string patience = "5m";
+  bool strict = false;
+};
+
+std::string_view severity_name(Severity severity) {
+  constexpr std::array<std::string_view, 3> kNames = {"problem", "warning", "advice"};
+  return kNames[std::to_underlying(severity)];
+}
+
+void print_for_programs(Context& context, const std::vector<Finding>& findings) {
+  Json list = Json::array();
+  for (const auto& [severity, check, subject, what, remedy] : findings) {
+    list.push_back({{"severity", severity_name(severity)},
+                    {"check", check},
+                    {"subject", subject},
+                    {"what", what},
+                    {"remedy", remedy}});
+  }
+  print_json(context, {{"findings", list}});
+}
+
+void print_for_people(Context& context, const Survey& survey,
+                      const std::vector<Finding>& findings) {
+  for (const auto& [severity, check, subject, what, remedy] : findings) {
+    context.env.out << fmt::format("{}: {} [{}]\n  {}\n  Next: {}\n\n", severity_name(severity),
+                                   printable(subject), check, printable(what), printable(remedy));
+  }
+  context.env.out << fmt::format("Brokers: {}. Topics: {}. Groups: {}. Findings: {}.\n",
+                                 survey.brokers.size(), survey.topics.size(), survey.groups.size(),
+                                 findings.size());
+}
+
+Outcome examine(Context& context, const DoctorOptions& options) {
+  const auto patience = parse_duration(options.patience);
+  if (!patience) return bad_usage("--max-wait: " + patience.error().message);
+  const auto survey = survey_cluster(context);
+  if (!survey) return std::unexpected(survey.error());
+  const std::vector<Finding> findings = diagnose(*survey, patience->count());
+  if (context.options.json) {
+    print_for_programs(context, findings);
+  } else {
+    print_for_people(context, *survey, findings);
+  }
+  context.env.out << std::flush;
+  const Severity failing = options.strict ? Severity::kWarning : Severity::kProblem;
+  if (findings.empty() || findings.front().severity > failing) return {};
+  return fail(ExitCode::kFailed, Cause::kNeedsAttention, "the cluster needs attention");
+}
+
+}  // namespace
+
+void add_doctor_command(Command app, Context& context) {
+  auto options = std::make_shared<DoctorOptions>();
+  Command command =
+      add_command(app, context, "doctor", "Say what is wrong with the cluster, or soon will be",
+                  "  gantry doctor\n"
+                  "  gantry doctor --max-wait 30s --strict --json\n",
+                  [&context, options] { return examine(context, *options); });
+  command
+      .add_option("--max-wait", options->patience, "How long a message may wait for its consumer")
+      .type_name("DURATION")
+      .show_default();
+  command.add_flag("--strict", options->strict, "End with exit code 1 for warnings, too");
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/doctor/doctor_rules.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "base/ascii.h"
+#include "cli/common/runtime_info.h"
+#include "cli/common/text.h"
+#include "protocol/group_topics.h"
+#include "protocol/version.h"
+
+namespace gantry::cli {
+namespace {
+
+using enum Severity;
+using Findings = std::vector<Finding>;
+
+constexpr std::int64_t kClockSpreadMsMax = 2000;
+constexpr std::int64_t kSkewMessagesMin = 1000;  // fewer are uneven by chance
+constexpr std::int64_t kSkewFactor = 4;
+constexpr std::int32_t kOldestTestedJava = 393;  // V4_9_0
+
+void check_broker(const BrokerFacts& broker, Findings& out) {
+  const std::string subject = "broker " + broker.node.address;
+  if (!broker.error.empty()) {
+    return out.push_back({kProblem, "no-answer", subject,
+                          fmt::format("It does not tell its state: {}.", broker.error),
+                          "Look at its log, and check that clients can reach this address."});
+  }
+  const auto reaches = [&](std::string_view key) {
+    const double limit = number_of(broker.settings, key);
+    return limit > 0 && broker.disk_percent >= limit;
+  };
+  const auto disk = [&](Severity severity, std::string_view check, std::string_view consequence) {
+    out.push_back(
+        {severity, check, subject,
+         fmt::format("Its disk is {:.0f} % full, so {}.", broker.disk_percent, consequence),
+         "Enlarge the volume, or lower fileReservedTime."});
+  };
+  if (reaches("diskSpaceWarningLevelRatio")) {
+    disk(kProblem, "disk-full", "it refuses messages");
+  } else if (reaches("diskSpaceCleanForciblyRatio") &&
+             is_true(value_of(broker.settings, "cleanFileForciblyEnable"))) {
+    disk(kProblem, "disk-full", "it deletes messages before their time");
+  } else if (reaches("diskMaxUsedSpaceRatio")) {
+    disk(kWarning, "disk-filling", "little room is left");
+  }
+}
+
+void check_settings(const BrokerFacts& leader, const std::string& subject, Findings& out) {
+  const auto is_on = [&](std::string_view key) { return is_true(value_of(leader.settings, key)); };
+  if (is_on("autoCreateTopicEnable")) {
+    out.push_back({kAdvice, "auto-create", subject,
+                   "A producer that misspells a topic creates one that nobody consumes.",
+                   "Set autoCreateTopicEnable=false."});
+  }
+  const bool checks = is_on("authenticationEnabled") || is_on("aclEnable");
+  const bool is_open = (!checks && !leader.settings.empty()) || is_on("anonymousAllowed");
+  if (is_open && !value_of(leader.settings, "bindAddress").starts_with("127.")) {
+    out.push_back({kAdvice, "open-access", subject,
+                   "Anybody who reaches it can read messages and delete topics.",
+                   "Set authenticationEnabled=true and anonymousAllowed=false."});
+  }
+}
+
+void check_members(const members::SetState& set, const std::string& subject, Findings& out) {
+  for (const members::SetMember& member : set.members) {
+    if (!member.voter || member.self || (member.follows && member.connected)) continue;
+    out.push_back({kWarning, "member-behind", subject,
+                   fmt::format("Member {} {}, so the set can spare one member fewer.",
+                               member.address, member.connected ? "is catching up" : "is away"),
+                   "gantry cluster status --broker " + set.broker_name});
+  }
+  const auto voters = std::ranges::count(set.members, true, &members::SetMember::voter);
+  if (voters < 3) {
+    out.push_back({kAdvice, "no-failover", subject,
+                   "It has fewer than three voters, so it stops when one member fails.",
+                   "Add members with gantry cluster join, or with broker.replicas in the chart."});
+  }
+}
+
+void check_sets(const std::vector<BrokerFacts>& brokers, Findings& out) {
+  std::map<std::string, const BrokerFacts*> leaders;
+  for (const BrokerFacts& broker : brokers) {
+    const BrokerFacts*& leader = leaders[broker.node.name];
+    if (broker.node.master()) leader = &broker;
+  }
+  for (const auto& [name, leader] : leaders) {
+    const std::string subject = "broker set " + name;
+    if (leader == nullptr) {
+      out.push_back({kProblem, "no-leader", subject, "It has no leader, so it takes no messages.",
+                     "Start the members that are missing: gantry cluster status --broker " + name});
+      continue;
+    }
+    check_settings(*leader, subject, out);
+    if (const auto& set = leader->set) check_members(*set, subject, out);
+  }
+}
+
+void check_clocks(const std::vector<BrokerFacts>& brokers, Findings& out) {
+  std::map<std::int64_t, std::string> clocks = {{0, "this machine"}};
+  for (const BrokerFacts& broker : brokers) {
+    if (broker.clock_ahead_ms) clocks[*broker.clock_ahead_ms] = "broker " + broker.node.address;
+  }
+  const auto& [earliest_ms, slow] = *clocks.begin();
+  const auto& [latest_ms, fast] = *clocks.rbegin();
+  if (latest_ms - earliest_ms <= kClockSpreadMsMax) return;
+  out.push_back({kWarning, "clocks", "cluster",
+                 fmt::format("The clock of {} is {} ahead of that of {}. Delivery times and "
+                             "retention depend on them.",
+                             fast, format_age(latest_ms - earliest_ms), slow),
+                 "Synchronise the clocks with NTP."});
+}
+
+void check_topic(const TopicFacts& topic, Findings& out) {
+  const std::int64_t total = std::reduce(topic.messages.begin(), topic.messages.end());
+  if (protocol::is_dlq_topic(topic.name) && total > 0) {
+    const std::string group = topic.name.substr(protocol::kDlqTopicPrefix.size());
+    return out.push_back(
+        {kWarning, "dead-letters", "group " + group,
+         fmt::format("It has given up on {} of its messages.", format_count(total)),
+         "gantry dlq list " + group});
+  }
+  const std::string subject = "topic " + topic.name;
+  if (topic.unreadable_queues > 0) {
+    out.push_back({kProblem, "unreadable-queues", subject,
+                   fmt::format("Consumers do not read {} of the queues that producers write to.",
+                               topic.unreadable_queues),
+                   "Raise its readQueueNums to its writeQueueNums."});
+  }
+  if (total < kSkewMessagesMin || topic.uneven_by_design || protocol::is_retry_topic(topic.name))
+    return;
+  const std::int64_t most = std::ranges::max(topic.messages);
+  const std::int64_t others = std::ssize(topic.messages) - 1;
+  if (most * others > kSkewFactor * (total - most)) {
+    out.push_back({kWarning, "one-sided-queues", subject,
+                   fmt::format("One of its {} queues holds {} % of the messages, so one consumer "
+                               "gets that share of the work.",
+                               others + 1, 100 * most / total),
+                   "Choose sharding keys that spread better, or let its groups use POP."});
+  }
+}
+
+void check_group(const GroupFacts& group, std::int64_t patience_ms, Findings& out) {
+  const std::string subject = "group " + group.name;
+  if (group.missed > 0) {
+    out.push_back(
+        {kProblem, "missed-messages", subject,
+         fmt::format("Retention has deleted {} of the messages that it had yet to consume.",
+                     format_count(group.missed)),
+         "Raise fileReservedTime, or delete the group if nobody needs it."});
+  }
+  if (group.lag > 0 && group.waiting_ms >= patience_ms) {
+    const std::string backlog =
+        fmt::format("Its lag is {}, and the oldest message has waited for {}.",
+                    format_count(group.lag), format_age(group.waiting_ms));
+    if (group.members.empty()) {
+      out.push_back({kWarning, "no-consumers", subject, "No consumer is online. " + backlog,
+                     "Start its consumers, or delete the group if nobody needs it."});
+    } else {
+      out.push_back({kWarning, "lag", subject, backlog,
+                     "See which queues stand still: gantry group describe " + group.name});
+    }
+  }
+  // Clients in other languages report a version that says nothing about their age.
+  const auto old =
+      std::ranges::find_if(group.members, [](const protocol::ClientConnection& member) {
+        return member.language == protocol::Language::kJava && member.version < kOldestTestedJava;
+      });
+  if (old != group.members.end()) {
+    out.push_back(
+        {kAdvice, "old-client", subject,
+         fmt::format("Consumer {} uses the Java client {}, which Gantry is not tested with.",
+                     old->client_id, protocol::version_name(old->version)),
+         "Update it to 4.9 or 5."});
+  }
+}
+
+}  // namespace
+
+std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
+  Findings out;
+  for (const BrokerFacts& broker : survey.brokers) check_broker(broker, out);
+  check_sets(survey.brokers, out);
+  check_clocks(survey.brokers, out);
+  for (const TopicFacts& topic : survey.topics) check_topic(topic, out);
+  for (const GroupFacts& group : survey.groups) check_group(group, patience_ms, out);
+  for (const auto& [subject, why] : survey.gaps) {
+    out.push_back(
+        {kWarning, "not-examined", subject, fmt::format("A request has failed: {}.", why),
+         "Check that the address can be reached from here, and that your user may read."});
+  }
+  std::ranges::stable_sort(out, {}, &Finding::severity);
+  return out;
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says what is wrong with a cluster, or soon will be. A pure function.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/doctor/doctor_survey.h"
+
+namespace gantry::cli {
+
+enum class Severity : std::uint8_t {
+  kProblem,  // clients or messages are affected now
+  kWarning,  // they will be, unless somebody acts
+  kAdvice,   // a risk that may be intended
+};
+
+struct Finding {
+  Severity severity;
+  std::string_view check;  // its name in docs/operations/doctor.md; scripts rely on it
+  std::string subject;
+  std::string what;
+  std::string remedy;
+};
+
+// The most severe ones come first. `patience_ms`: how long a message may wait for a consumer.
+std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms);
+
+}  // namespace gantry::cli

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/doctor/doctor_survey.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "cli/common/broker_set.h"
+#include "cli/common/group_data.h"
+#include "cli/common/runtime_info.h"
+#include "cli/common/topic_data.h"
+#include "config/source.h"
+
+namespace gantry::cli {
+namespace {
+
+// An answer that takes longer says nothing about the broker's clock.
+constexpr std::int64_t kClockAnswerMsMax = 500;
+
+// Brokers do not tell their time, but when they started and for how long they have been running:
+// "[ 0 days, 1 hours, 2 minutes, 3 seconds ]".
+std::optional<std::int64_t> time_of(const RuntimeInfo& info) {
+  std::istringstream text{std::string(value_of(info, "runtime"))};
+  std::string word;
+  text >> word;
+  std::int64_t seconds = 0;
+  for (const std::int64_t unit : {86'400, 3600, 60, 1}) {
+    std::int32_t count = 0;
+    if (!(text >> count >> word)) return std::nullopt;
+    seconds += count * unit;
+  }
+  return static_cast<std::int64_t>(number_of(info, "bootTimestamp")) + 1000 * seconds + 500;
+}
+
+class Surveyor {
+ public:
+  explicit Surveyor(Context& context) : context_(context) {}
+
+  Survey run(const client::NameServer& names, const std::vector<BrokerNode>& nodes) && {
+    for (const std::string& address : names.addresses()) {
+      known(client::NameServer(context_.connections(), {address}).cluster_info(),
+            "NameServer " + address);
+    }
+    for (const BrokerNode& node : nodes) survey_.brokers.push_back(broker(node));
+    if (const auto topics = collect_topics(context_, leaders_); known(topics, "topics")) {
+      for (const auto& [name, listed] : *topics) {
+        if (!listed.system) survey_.topics.push_back(topic(name, listed));
+      }
+    }
+    if (const auto groups = collect_groups(context_, leaders_); known(groups, "groups")) {
+      for (const auto& [name, info] : *groups) {
+        if (!is_system_group(name)) survey_.groups.push_back(group(name, info));
+      }
+    }
+    return std::move(survey_);
+  }
+
+ private:
+  // Notes a gap if there is no answer.
+  bool known(const auto& answer, const std::string& subject) {
+    if (!answer) survey_.gaps.push_back({subject, answer.error().message});
+    return answer.has_value();
+  }
+
+  BrokerFacts broker(const BrokerNode& node) {
+    const std::string subject = "broker " + node.address;
+    client::Broker asked = context_.broker(node.address);
+    const std::int64_t before_ms = context_.env.clock.wall_ms();
+    const auto info = asked.runtime_info();
+    const std::int64_t after_ms = context_.env.clock.wall_ms();
+    if (!info) return {.node = node, .error = info.error().message};
+    BrokerFacts facts{.node = node, .disk_percent = 100 * number_of(*info, "commitLogDiskRatio")};
+    if (const auto now_ms = time_of(*info); now_ms && after_ms - before_ms <= kClockAnswerMsMax) {
+      facts.clock_ahead_ms = *now_ms - after_ms;
+    }
+    if (const auto text = asked.configuration(); known(text, subject)) {
+      if (const auto entries = config::parse_properties(*text); known(entries, subject)) {
+        for (const config::Entry& entry : *entries) facts.settings[entry.key] = entry.value;
+      }
+    }
+    if (!node.master()) return facts;
+    leaders_.push_back(node);
+    if (const std::string http(value_of(*info, "gantryHttpAddress")); !http.empty()) {
+      auto set = BrokerSet::of(context_, node, http).view_of_one();
+      if (known(set, "broker set " + node.name)) facts.set = *std::move(set);
+    }
+    return facts;
+  }
+
+  TopicFacts topic(const std::string& name, const ListedTopic& listed) {
+    TopicFacts facts{.name = name, .uneven_by_design = listed.config.message_type() == "PRIORITY"};
+    for (const auto& [set, config] : listed.brokers) {
+      facts.unreadable_queues += std::max(0, config.write_queue_nums - config.read_queue_nums);
+      const BrokerNode& leader = *std::ranges::find(leaders_, set, &BrokerNode::name);
+      const auto stats = context_.broker(leader.address).topic_stats(name);
+      if (!known(stats, "topic " + name)) continue;
+      for (const auto& [queue, offsets] : stats->offset_table) {
+        facts.messages.push_back(offsets.max_offset - offsets.min_offset);
+        first_offsets_[queue] = offsets.min_offset;
+      }
+    }
+    return facts;
+  }
+
+  GroupFacts group(const std::string& name, const GroupInfo& info) {
+    GroupFacts facts{.name = name};
+    const auto members = collect_members(context_, name, info.brokers);
+    if (!known(members, "group " + name)) return facts;
+    facts.members = members->members;
+    // Such consumers keep their offsets themselves.
+    if (members->model == protocol::MessageModel::kBroadcasting) return facts;
+    for (const BrokerNode& leader : info.brokers) {
+      const auto stats = collect_stats(context_, name, "", {leader});
+      if (!known(stats, "group " + name)) continue;
+      for (const auto& [queue, offsets] : stats->offset_table)
+        add_backlog(facts, leader, queue, offsets);
+    }
+    return facts;
+  }
+
+  void add_backlog(GroupFacts& facts, const BrokerNode& leader, const protocol::MessageQueue& queue,
+                   const protocol::OffsetWrapper& offsets) {
+    const std::int64_t next = std::max(offsets.consumer_offset, first_offsets_[queue]);
+    // An offset of 0 also stands for a group that has not begun with the queue.
+    if (offsets.consumer_offset > 0) facts.missed += next - offsets.consumer_offset;
+    if (next >= offsets.broker_offset) return;
+    facts.lag += offsets.lag(next);
+    const auto oldest = context_.broker(leader.address).pull(queue, next, 1);
+    if (!known(oldest, "group " + facts.name) || oldest->messages.empty()) return;
+    facts.waiting_ms = std::max(facts.waiting_ms, context_.env.clock.wall_ms() -
+                                                      oldest->messages.front().store_timestamp_ms);
+  }
+
+  Context& context_;
+  Survey survey_;
+  std::vector<BrokerNode> leaders_;  // that answer
+  protocol::MessageQueueMap<std::int64_t> first_offsets_;
+};
+
+}  // namespace
+
+std::expected<Survey, Failure> survey_cluster(Context& context) {
+  const auto names = context.name_server();
+  if (!names) return bad_usage(names.error().message);
+  const auto nodes = context.brokers();
+  if (!nodes) return std::unexpected(nodes.error());
+  if (nodes->empty()) {
+    return fail(ExitCode::kUnreachable, Cause::kNoBroker,
+                "no broker is registered at " + context.options.namesrv,
+                "Check namesrvAddr in the configuration of the brokers.");
+  }
+  return Surveyor(context).run(**names, *nodes);
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// The facts about a cluster that `gantry doctor` judges. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/common/context.h"
+#include "members/set_state.h"
+#include "protocol/client_connection.h"
+
+namespace gantry::cli {
+
+struct BrokerFacts {
+  BrokerNode node{};
+  std::string error{};  // not empty: it does not answer, and nothing else is known
+  double disk_percent = 0;
+  std::optional<std::int64_t> clock_ahead_ms{};  // of our own clock, to about half a second
+  std::map<std::string, std::string, std::less<>> settings{};
+  std::optional<members::SetState> set{};  // only leaders of Gantry tell it
+};
+
+struct TopicFacts {
+  std::string name{};
+  std::vector<std::int64_t> messages{};  // stored, for each queue
+  std::int32_t unreadable_queues = 0;    // producers write to them all the same
+  bool uneven_by_design = false;
+};
+
+struct GroupFacts {
+  std::string name{};
+  std::vector<protocol::ClientConnection> members{};
+  std::int64_t lag = 0;
+  std::int64_t waiting_ms = 0;  // age of the oldest message that it has not consumed
+  std::int64_t missed = 0;      // messages that were deleted before it consumed them
+};
+
+struct Survey {
+  std::vector<BrokerFacts> brokers{};
+  std::vector<TopicFacts> topics{};
+  std::vector<GroupFacts> groups{};
+  struct Gap {
+    std::string subject, why;
+  };
+  std::vector<Gap> gaps{};  // what could not be examined
+};
+
+// Changes nothing. Fails only if no NameServer tells of any broker.
+std::expected<Survey, Failure> survey_cluster(Context& context);
+
+}  // namespace gantry::cli

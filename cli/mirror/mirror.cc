@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/mirror/mirror.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "cli/common/topic_data.h"
+
+namespace gantry::cli {
+
+Outcome Mirror::refresh() {
+  auto sources = clusters_.source.masters();
+  if (!sources) return std::unexpected(sources.error());
+  auto targets = clusters_.target.masters();
+  if (!targets) return std::unexpected(targets.error());
+  sources_ = *std::move(sources);
+  targets_ = *std::move(targets);
+  if (auto noted = note_leaderless_sources(); !noted) return noted;
+  const auto plans = make_plans();
+  if (!plans) return std::unexpected(plans.error());
+  auto before = std::exchange(mirrors_, {});
+  for (const Plan& plan : *plans) {
+    const std::pair key(plan.config.topic_name, plan.from_set);
+    if (auto known = before.extract(key); known && known.mapped().plan() == plan) {
+      mirrors_.insert(std::move(known));
+    } else if (auto opened = TopicMirror::open(clusters_, plan)) {
+      mirrors_.emplace(key, *std::move(opened));
+    } else {
+      failed(plan, opened.error());
+    }
+  }
+  return {};
+}
+
+// Their topics are not copied for now, so nobody must believe that the mirror has caught up.
+Outcome Mirror::note_leaderless_sources() {
+  const auto members = clusters_.source.brokers();
+  if (!members) return std::unexpected(members.error());
+  for (const BrokerNode& member : *members) source_sets_.insert(member.name);
+  for (const std::string& set : source_sets_) {
+    if (std::ranges::find(sources_, set, &BrokerNode::name) != sources_.end()) continue;
+    errors_.push_back(
+        {ErrorCode::kUnavailable, fmt::format("broker set {} of the source has no leader", set)});
+  }
+  return {};
+}
+
+std::expected<std::vector<Mirror::Plan>, Failure> Mirror::make_plans() {
+  auto topics = collect_topics(clusters_.source, sources_);
+  if (!topics) return std::unexpected(topics.error());
+  keep_own_topics(*topics);
+  std::erase_if(*topics, [&](const auto& entry) { return !choice_.wants(entry.first); });
+  topics_ = topics->size();
+  std::vector<Plan> plans;
+  for (const auto& [name, topic] : *topics) {
+    std::map<std::string, std::string> source_of;
+    for (const auto& [set, config] : topic.brokers) {
+      const BrokerNode& from = *std::ranges::find(sources_, set, &BrokerNode::name);
+      const auto to = target_of(from);
+      if (!to) return std::unexpected(to.error());
+      if (const auto [other, is_free] = source_of.emplace(to->name, set); !is_free) {
+        return bad_usage(fmt::format("topic {} would go from both {} and {} to broker set {}", name,
+                                     other->second, set, to->name),
+                         "Each broker set that has the topic needs its own at the target.");
+      }
+      plans.push_back({config, set, from.address, to->name, to->address});
+    }
+  }
+  return plans;
+}
+
+std::expected<BrokerNode, Failure> Mirror::target_of(const BrokerNode& source) const {
+  const auto renamed = choice_.renamed.find(source.name);
+  const std::string& name = renamed == choice_.renamed.end() ? source.name : renamed->second;
+  const auto target = std::ranges::find(targets_, name, &BrokerNode::name);
+  if (target == targets_.end()) {
+    return fail(
+        ExitCode::kNotFound, Cause::kNoBroker,
+        fmt::format("the target has no broker set {} with a leader", name),
+        fmt::format("Say where its queues go: --rename {}={}", source.name, targets_.front().name));
+  }
+  if (std::ranges::find(sources_, target->address, &BrokerNode::address) != sources_.end()) {
+    return bad_usage(
+        fmt::format("broker {} belongs to both the source and the target", target->address),
+        "--from names the NameServer of the source, and --namesrv that of the target.");
+  }
+  return *target;
+}
+
+void Mirror::look() {
+  for_each([](TopicMirror& mirror) { return mirror.look(); });
+}
+
+void Mirror::copy_some() {
+  for_each([this](TopicMirror& mirror) -> Result<void> {
+    const auto copied = mirror.copy_some();
+    if (!copied) return std::unexpected(copied.error());
+    copied_ += *copied;
+    return {};
+  });
+}
+
+Outcome Mirror::copy_groups() {
+  const auto at_source = collect_groups(clusters_.source, sources_);
+  if (!at_source) return std::unexpected(at_source.error());
+  const auto at_target = collect_groups(clusters_.target, targets_);
+  if (!at_target) return std::unexpected(at_target.error());
+  for_each([&](TopicMirror& mirror) { return mirror.copy_groups(*at_source, *at_target); });
+  return {};
+}
+
+bool Mirror::caught_up() const {
+  return std::ranges::all_of(mirrors_, [](const auto& entry) { return entry.second.caught_up(); });
+}
+
+void Mirror::for_each(const std::function<Result<void>(TopicMirror&)>& step) {
+  for (auto at = mirrors_.begin(); at != mirrors_.end();) {
+    if (clusters_.target.env.stop.stop_requested()) return;
+    const auto done = step(at->second);
+    if (!done) failed(at->second.plan(), done.error());
+    at = done ? std::next(at) : mirrors_.erase(at);
+  }
+}
+
+void Mirror::failed(const Plan& plan, Error error) {
+  error.message = fmt::format("topic {}: {}", plan.config.topic_name, error.message);
+  errors_.push_back(std::move(error));
+}
+
+}  // namespace gantry::cli

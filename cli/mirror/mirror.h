@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Copies the chosen topics of another cluster. Topics take turns, and one that fails does not stop
+// the others. Owned by the main thread.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/mirror/mirror_topic.h"
+
+namespace gantry::cli {
+
+class Mirror {
+ public:
+  struct Choice {
+    std::function<bool(const std::string& topic)> wants;
+    std::map<std::string, std::string> renamed;  // broker sets that have another name here
+  };
+
+  Mirror(MirroredClusters clusters, Choice choice)
+      : clusters_(clusters), choice_(std::move(choice)) {}
+
+  // Learns of new topics, queues and leaders, and tries again with the topics that have failed.
+  Outcome refresh();
+  // Learns of new messages.
+  void look();
+  void copy_some();
+  Outcome copy_groups();
+
+  bool caught_up() const;
+  std::int64_t copied() const { return copied_; }
+  // How many were chosen at the last refresh.
+  std::size_t topics() const { return topics_; }
+  // Why topics have failed since the last call.
+  std::vector<Error> take_errors() { return std::exchange(errors_, {}); }
+
+ private:
+  using Plan = TopicMirror::Plan;
+
+  Outcome note_leaderless_sources();
+  std::expected<std::vector<Plan>, Failure> make_plans();
+  std::expected<BrokerNode, Failure> target_of(const BrokerNode& source) const;
+  // Drops the mirrors for which it fails.
+  void for_each(const std::function<Result<void>(TopicMirror&)>& step);
+  void failed(const Plan& plan, Error error);
+
+  MirroredClusters clusters_;
+  const Choice choice_;
+  std::vector<BrokerNode> sources_, targets_;                           // the leaders
+  std::map<std::pair<std::string, std::string>, TopicMirror> mirrors_;  // by topic and broker set
+  std::set<std::string> source_sets_;                                   // all that were ever seen
+  std::vector<Error> errors_;
+  std::size_t topics_ = 0;
+  std::int64_t copied_ = 0;
+};
+
+}  // namespace gantry::cli

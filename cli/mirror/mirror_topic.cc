@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/mirror/mirror_topic.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "errors/cause.h"
+
+namespace gantry::cli {
+namespace {
+
+bool has_group(const GroupMap& groups, const std::string& name, const std::string& set) {
+  const auto group = groups.find(name);
+  if (group == groups.end()) return false;
+  const std::vector<BrokerNode>& brokers = group->second.brokers;
+  return std::ranges::find(brokers, set, &BrokerNode::name) != brokers.end();
+}
+
+}  // namespace
+
+TopicMirror::TopicMirror(MirroredClusters clusters, Plan plan)
+    : clusters_(clusters), plan_(std::move(plan)) {
+  const std::string& topic = plan_.config.topic_name;
+  for (std::int32_t id = 0; id < plan_.config.read_queue_nums; ++id) {
+    queues_.push_back({QueueMirror(clusters_, {{topic, plan_.from_set, id}, plan_.from_address},
+                                   {{topic, plan_.to_set, id}, plan_.to_address})});
+  }
+}
+
+Result<TopicMirror> TopicMirror::open(MirroredClusters clusters, Plan plan) {
+  TopicMirror mirror(clusters, std::move(plan));
+  GANTRY_TRY(mirror.prepare_topic());
+  GANTRY_TRY(mirror.look());
+  return mirror;
+}
+
+Result<void> TopicMirror::prepare_topic() {
+  if (plan_.config.write_queue_nums > plan_.config.read_queue_nums) {
+    return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
+                      "some queues of the source cannot be read: raise its readQueueNums");
+  }
+  const auto existing = target().topic_config(plan_.config.topic_name);
+  if (!existing && existing.error().code != ErrorCode::kNotFound) {
+    return std::unexpected(existing.error());
+  }
+  protocol::TopicConfig config = existing.value_or(plan_.config);
+  config.read_queue_nums = std::max(config.read_queue_nums, plan_.config.read_queue_nums);
+  config.write_queue_nums = std::max(config.write_queue_nums, plan_.config.write_queue_nums);
+  if (existing) return config == *existing ? Result<void>() : target().update_topic(config, "");
+  config.perm |= protocol::kPermWrite;  // the source may be closed to producers by now
+  std::string attributes;
+  for (const auto& [key, value] : config.attributes) {
+    attributes += fmt::format("{}+{}={}", attributes.empty() ? "" : ",", key, value);
+  }
+  return target().update_topic(config, attributes);
+}
+
+Result<void> TopicMirror::look() {
+  const auto stats = source().topic_stats(plan_.config.topic_name);
+  if (!stats) return std::unexpected(stats.error());
+  for (Queue& queue : queues_) {
+    // The statistics leave out queues that can only be read.
+    const auto listed = stats->offset_table.find(queue.mirror.from());
+    const auto end = listed != stats->offset_table.end() ? listed->second.max_offset
+                                                         : source().max_offset(queue.mirror.from());
+    if (!end) return std::unexpected(end.error());
+    if (*end < queue.source_end) {
+      return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
+                        "a queue of the source has become shorter");
+    }
+    queue.source_end = *end;
+  }
+  return {};
+}
+
+bool TopicMirror::caught_up() const {
+  return std::ranges::all_of(
+      queues_, [](const Queue& queue) { return queue.mirror.has_reached(queue.source_end); });
+}
+
+Result<std::int64_t> TopicMirror::copy_some() {
+  std::int64_t total = 0;
+  for (Queue& queue : queues_) {
+    if (queue.mirror.has_reached(queue.source_end)) continue;
+    auto copied = queue.mirror.copy_some(queue.source_end);
+    if (!copied) return copied;
+    total += *copied;
+  }
+  return total;
+}
+
+Result<void> TopicMirror::copy_groups(const GroupMap& at_source, const GroupMap& at_target) {
+  const auto names = source().groups_of_topic(plan_.config.topic_name);
+  if (!names) return std::unexpected(names.error());
+  for (const std::string& name : *names) {
+    const auto group = at_source.find(name);
+    if (group == at_source.end() || is_system_group(name)) continue;
+    if (!has_group(at_target, name, plan_.to_set)) {
+      GANTRY_TRY(target().update_group(as_request(group->second.config)));
+    }
+    const auto online = target().consumers(name);
+    if (online) continue;
+    if (online.error().code != ErrorCode::kNotFound) return std::unexpected(online.error());
+    GANTRY_TRY(copy_offsets(name));
+  }
+  return {};
+}
+
+Result<void> TopicMirror::copy_offsets(const std::string& group) {
+  for (Queue& queue : queues_) {
+    const auto there = source().consumer_offset(group, queue.mirror.from());
+    if (!there) return std::unexpected(there.error());
+    const std::optional<std::int64_t>& consumed = *there;
+    if (!consumed) continue;
+    const auto wanted = queue.mirror.translate(*consumed);
+    if (!wanted) return std::unexpected(wanted.error());
+    const auto here = target().consumer_offset(group, queue.mirror.to());
+    if (!here) return std::unexpected(here.error());
+    if (*here < *wanted) GANTRY_TRY(target().commit_offset(group, queue.mirror.to(), *wanted));
+  }
+  return {};
+}
+
+}  // namespace gantry::cli

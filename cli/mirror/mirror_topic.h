@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Copies what one broker set of another cluster has of a topic: its configuration, its messages,
+// and its consumer groups with their offsets. It only reads from the source. After an error, make
+// a new mirror. Owned by the main thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cli/common/group_data.h"
+#include "cli/mirror/mirror_queue.h"
+#include "protocol/topic_config.h"
+
+namespace gantry::cli {
+
+class TopicMirror {
+ public:
+  // When any of this changes, the topic needs a new mirror.
+  struct Plan {
+    protocol::TopicConfig config;  // at the source
+    std::string from_set, from_address;
+    std::string to_set, to_address;
+    bool operator==(const Plan&) const = default;
+  };
+
+  // Creates the topic at the target, or gives it the queues that it lacks.
+  static Result<TopicMirror> open(MirroredClusters clusters, Plan plan);
+
+  const Plan& plan() const { return plan_; }
+
+  // Learns where the queues of the source end now.
+  Result<void> look();
+  // Whether everything that the last look has found is copied.
+  bool caught_up() const;
+  // Copies a few messages of each queue that is behind, and returns how many.
+  Result<std::int64_t> copy_some();
+  // Creates the topic's groups, and moves those forward that have no consumer at the target.
+  // `at_source` and `at_target` are the groups that exist.
+  Result<void> copy_groups(const GroupMap& at_source, const GroupMap& at_target);
+
+ private:
+  struct Queue {
+    QueueMirror mirror;
+    std::int64_t source_end = 0;
+  };
+
+  TopicMirror(MirroredClusters clusters, Plan plan);
+  client::Broker source() const { return clusters_.source.broker(plan_.from_address); }
+  client::Broker target() const { return clusters_.target.broker(plan_.to_address); }
+  Result<void> prepare_topic();
+  Result<void> copy_offsets(const std::string& group);
+
+  MirroredClusters clusters_;
+  Plan plan_;
+  std::vector<Queue> queues_;
+};
+
+}  // namespace gantry::cli

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/top/top_data.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/common/group_data.h"
+#include "cli/common/runtime_info.h"
+#include "cli/common/topic_data.h"
+
+namespace gantry::cli {
+namespace {
+
+constexpr std::int64_t kListNamesUs = 10'000'000;
+// A leader that does not answer costs a timeout: it is asked again after that time.
+constexpr std::int64_t kLeaveSilentUs = 5'000'000;
+
+// Gives `known` the names of `found`. What was there keeps its numbers, unless it is on other
+// brokers now.
+template <class Map, class Found, class Brokers>
+void take_names(Map& known, const Found& found, const Brokers& brokers_of) {
+  std::erase_if(known, [&](const auto& entry) { return !found.contains(entry.first); });
+  for (const auto& [name, value] : found) {
+    auto& looked = known[name];
+    auto brokers = brokers_of(value);
+    if (looked.brokers == brokers) continue;
+    looked = {};
+    looked.brokers = std::move(brokers);
+  }
+}
+
+// The one that was asked longest ago, before `before_us`.
+template <class Map>
+Map::iterator longest_ago(Map& all, std::int64_t before_us) {
+  const auto first =
+      std::ranges::min_element(all, {}, [](const auto& entry) { return entry.second.asked_us; });
+  return first != all.end() && first->second.asked_us < before_us ? first : all.end();
+}
+
+}  // namespace
+
+Outcome TopData::refresh(std::chrono::milliseconds budget) {
+  const std::int64_t begin_us = now_us();
+  const auto nodes = context_.brokers();
+  if (!nodes) return std::unexpected(nodes.error());
+  refresh_sets(*nodes);
+  if (names_us_ == 0 || begin_us - names_us_ > kListNamesUs) {
+    if (auto listed = refresh_names(); !listed) return listed;
+    if (!leaders_.empty()) names_us_ = begin_us;
+  }
+  while (now_us() - begin_us < std::chrono::microseconds(budget).count() &&
+         !context_.env.stop.stop_requested()) {
+    const auto topic = longest_ago(topics_, begin_us);
+    const auto group = longest_ago(groups_, begin_us);
+    if (topic == topics_.end() && group == groups_.end()) break;
+    if (topic != topics_.end()) look(topic->first, topic->second);
+    if (group != groups_.end()) look(group->first, group->second);
+  }
+  return {};
+}
+
+void TopData::refresh_sets(const std::vector<BrokerNode>& nodes) {
+  sets_.clear();
+  leaders_.clear();
+  for (const BrokerNode& node : nodes) {  // sorted by cluster and name
+    if (sets_.empty() || sets_.back().cluster != node.cluster || sets_.back().name != node.name) {
+      SetRow& set = sets_.emplace_back();
+      set.cluster = node.cluster;
+      set.name = node.name;
+    }
+    ++sets_.back().members;
+    if (!node.master()) continue;
+    sets_.back().leader = node.address;
+    ask_leader(sets_.back());
+    if (sets_.back().error.empty()) leaders_[node.name] = node;
+  }
+}
+
+void TopData::ask_leader(SetRow& set) {
+  const auto silent = silent_.find(set.leader);
+  if (silent != silent_.end() && now_us() - silent->second.since_us < kLeaveSilentUs) {
+    set.error = silent->second.error;
+    return;
+  }
+  const auto info = context_.broker(set.leader).runtime_info();
+  if (!info) {
+    set.error = info.error().message;
+    silent_[set.leader] = {now_us(), set.error};
+    return;
+  }
+  silent_.erase(set.leader);
+  set.in_per_s = number_of(*info, "putTps");
+  set.out_per_s = number_of(*info, "getTransferredTps");
+  set.disk_ratio = number_of(*info, "commitLogDiskRatio");
+}
+
+Outcome TopData::refresh_names() {
+  std::vector<BrokerNode> leaders;
+  for (const auto& [name, node] : leaders_) leaders.push_back(node);
+  auto topics = collect_topics(context_, leaders);
+  if (!topics) return std::unexpected(topics.error());
+  keep_own_topics(*topics);
+  auto groups = collect_groups(context_, leaders);
+  if (!groups) return std::unexpected(groups.error());
+  std::erase_if(*groups, [](const auto& entry) { return is_system_group(entry.first); });
+  take_names(topics_, *topics, [](const ListedTopic& topic) {
+    std::vector<std::string> names;
+    for (const auto& [broker, config] : topic.brokers) names.push_back(broker);
+    return names;
+  });
+  take_names(groups_, *groups, [](const GroupInfo& group) {
+    std::vector<std::string> names;
+    for (const BrokerNode& node : group.brokers) names.push_back(node.name);
+    return names;
+  });
+  return {};
+}
+
+// With a broker missing, the numbers stay as they were: a part of them would look like a change.
+void TopData::look(const std::string& name, Topic& topic) {
+  topic.asked_us = now_us();
+  std::int64_t end = 0;
+  std::int64_t messages = 0;
+  for (const std::string& broker : topic.brokers) {
+    const auto leader = leaders_.find(broker);
+    if (leader == leaders_.end()) return;
+    const auto stats = context_.broker(leader->second.address).topic_stats(name);
+    if (!stats) return;
+    for (const auto& [queue, offsets] : stats->offset_table) {
+      end += offsets.max_offset;
+      messages += offsets.max_offset - offsets.min_offset;
+    }
+  }
+  if (topic.end_us > 0) {
+    const double seconds = static_cast<double>(topic.asked_us - topic.end_us) / 1e6;
+    topic.row.in_per_s = std::max(0.0, static_cast<double>(end - topic.end) / seconds);
+  }
+  topic.row.topic = name;
+  topic.row.messages = messages;
+  topic.end = end;
+  topic.end_us = topic.asked_us;
+}
+
+void TopData::look(const std::string& name, Group& group) {
+  group.asked_us = now_us();
+  std::vector<BrokerNode> leaders;
+  for (const std::string& broker : group.brokers) {
+    const auto leader = leaders_.find(broker);
+    if (leader == leaders_.end()) return;
+    leaders.push_back(leader->second);
+  }
+  const auto stats = collect_stats(context_, name, "", leaders);
+  if (stats) group.row = {name, total_lag(*stats), stats->consume_tps};
+}
+
+std::vector<TopicRow> TopData::topics() const {
+  std::vector<TopicRow> rows;
+  for (const auto& [name, topic] : topics_) {
+    if (!topic.row.topic.empty()) rows.push_back(topic.row);
+  }
+  return rows;
+}
+
+std::vector<GroupRow> TopData::groups() const {
+  std::vector<GroupRow> rows;
+  for (const auto& [name, group] : groups_) {
+    if (!group.row.group.empty()) rows.push_back(group.row);
+  }
+  return rows;
+}
+
+}  // namespace gantry::cli
