@@ -1,10 +1,35 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_library(NAME sidecar_app
-  SRCS app.cc broker_client.cc departure.cc departure_rules.cc drain.cc event_loop.cc event_plan.cc
-       external_address.cc external_address_loop.cc grow_volumes.cc label_keeper.cc label_loop.cc
-       leader_judgement.cc leader_label.cc leader_watch.cc lost_volume.cc make_certificates.cc make_secret.cc
-       pair_node_ports.cc pause.cc set_keeper.cc set_plan.cc
-       set_watch.cc sidecar_metrics.cc stale_labels.cc trouble.cc turn.cc waiting_report.cc wanted_set.cc
+  SRCS
+    app.cc
+    common/broker_client.cc
+    common/pause.cc
+    common/sidecar_metrics.cc
+    events/event_loop.cc
+    events/event_plan.cc
+    events/trouble.cc
+    events/waiting_report.cc
+    external_address/external_address.cc
+    external_address/external_address_loop.cc
+    hooks/grow_volumes.cc
+    hooks/make_certificates.cc
+    hooks/make_secret.cc
+    hooks/pair_node_ports.cc
+    leader_label/label_keeper.cc
+    leader_label/label_loop.cc
+    leader_label/leader_judgement.cc
+    leader_label/leader_label.cc
+    leader_label/leader_watch.cc
+    leader_label/stale_labels.cc
+    membership/lost_volume.cc
+    membership/set_keeper.cc
+    membership/set_plan.cc
+    membership/set_watch.cc
+    membership/wanted_set.cc
+    shutdown/departure.cc
+    shutdown/departure_rules.cc
+    shutdown/drain.cc
+    shutdown/turn.cc
   DEPS base errors log json metrics config http kube members secrets tls
   LINK Threads::Threads)
 target_include_directories(gantry_sidecar_app PUBLIC "${PROJECT_SOURCE_DIR}")

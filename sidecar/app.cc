@@ -12,11 +12,11 @@
 #include "http/metrics_endpoint.h"
 #include "log/log.h"
 #include "metrics/metrics.h"
-#include "sidecar/event_loop.h"
-#include "sidecar/external_address_loop.h"
-#include "sidecar/label_loop.h"
-#include "sidecar/leader_watch.h"
-#include "sidecar/set_watch.h"
+#include "sidecar/events/event_loop.h"
+#include "sidecar/external_address/external_address_loop.h"
+#include "sidecar/leader_label/label_loop.h"
+#include "sidecar/leader_label/leader_watch.h"
+#include "sidecar/membership/set_watch.h"
 
 namespace gantry::sidecar {
 namespace {

@@ -16,12 +16,12 @@
 #include "http/http_client.h"
 #include "process/server.h"
 #include "sidecar/app.h"
-#include "sidecar/drain.h"
-#include "sidecar/grow_volumes.h"
-#include "sidecar/make_certificates.h"
-#include "sidecar/make_secret.h"
-#include "sidecar/pair_node_ports.h"
-#include "sidecar/turn.h"
+#include "sidecar/hooks/grow_volumes.h"
+#include "sidecar/hooks/make_certificates.h"
+#include "sidecar/hooks/make_secret.h"
+#include "sidecar/hooks/pair_node_ports.h"
+#include "sidecar/shutdown/drain.h"
+#include "sidecar/shutdown/turn.h"
 
 namespace {
 

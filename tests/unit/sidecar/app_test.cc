@@ -11,7 +11,7 @@
 #include "fake_broker.h"
 #include "fake_pods.h"
 #include "http/http_client.h"
-#include "sidecar/set_plan.h"
+#include "sidecar/membership/set_plan.h"
 #include "tests/support/metrics_page.h"
 
 namespace gantry::sidecar {

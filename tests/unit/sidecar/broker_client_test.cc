@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/broker_client.h"
+#include "sidecar/common/broker_client.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the preStop hook is told, by a sidecar between an API server and a broker of the test.
-#include "sidecar/departure.h"
+#include "sidecar/shutdown/departure.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 
 #include "fake_set.h"
 #include "http/http_server.h"
-#include "sidecar/turn.h"
+#include "sidecar/shutdown/turn.h"
 #include "stepped_clock.h"
 #include "tests/support/fake_kube_api.h"
 #include "tests/support/free_port.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/drain.h"
+#include "sidecar/shutdown/drain.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A whole sidecar in this process: what it posts about a broker that is not ready.
-#include "sidecar/event_loop.h"
+#include "sidecar/events/event_loop.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/event_plan.h"
+#include "sidecar/events/event_plan.h"
 
 #include <gtest/gtest.h>
 

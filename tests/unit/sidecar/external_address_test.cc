@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The address for clients outside: from what Kubernetes says to what the broker is told.
-#include "sidecar/external_address.h"
+#include "sidecar/external_address/external_address.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

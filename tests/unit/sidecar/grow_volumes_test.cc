@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/grow_volumes.h"
+#include "sidecar/hooks/grow_volumes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

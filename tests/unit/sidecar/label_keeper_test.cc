@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/label_keeper.h"
+#include "sidecar/leader_label/label_keeper.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/leader_judgement.h"
+#include "sidecar/leader_label/leader_judgement.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/leader_watch.h"
+#include "sidecar/leader_label/leader_watch.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/lost_volume.h"
+#include "sidecar/membership/lost_volume.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/pair_node_ports.h"
+#include "sidecar/hooks/pair_node_ports.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

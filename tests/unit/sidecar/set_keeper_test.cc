@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a keeper does and says when it cannot follow the plan, with an API server and a broker of
 // the test.
-#include "sidecar/set_keeper.h"
+#include "sidecar/membership/set_keeper.h"
 
 #include <gtest/gtest.h>
 

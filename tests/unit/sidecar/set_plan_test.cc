@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/set_plan.h"
+#include "sidecar/membership/set_plan.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/stale_labels.h"
+#include "sidecar/leader_label/stale_labels.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/trouble.h"
+#include "sidecar/events/trouble.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// The thread of the LabelKeeper: a step for each change of what is known of the broker, a look at
+// the real pod now and then, and another try after failures, later each time. Once a new leader has
+// its label, the thread removes those of former leaders.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <random>
+#include <stop_token>
+#include <string>
+#include <thread>
+
+#include "kube/api_client.h"
+#include "metrics/metrics.h"
+#include "sidecar/common/pulse.h"
+#include "sidecar/common/sidecar_metrics.h"
+#include "sidecar/events/waiting_report.h"
+#include "sidecar/leader_label/label_keeper.h"
+#include "sidecar/leader_label/stale_labels.h"
+
+namespace gantry::sidecar {
+
+struct LabelStatus {
+  std::optional<bool> leads{};     // what the label has to say
+  std::int64_t term = 0;           // in which the broker leads
+  bool in_step = false;            // and says, as far as is known
+  bool lost = false;               // there is no such pod any more
+  std::optional<bool> deleting{};  // the pod is being deleted
+  bool refused = false;            // the last request lacked the right, so that may be outdated
+  std::string uid{};
+  std::string obstacle{"not looked at the pod yet"};
+  std::int64_t last_look = 0;  // see look_now()
+};
+
+class LabelLoop {
+ public:
+  LabelLoop(kube::ApiClient client, const std::string& name_space, const PodIdentity& identity,
+            const LeaderLabel& label, std::chrono::milliseconds check_interval,
+            std::unique_ptr<WaitingReport> refusals, metrics::Registry& registry);
+  ~LabelLoop() { stop(); }
+  LabelLoop(const LabelLoop&) = delete;
+  LabelLoop& operator=(const LabelLoop&) = delete;
+
+  void start();
+  void stop();  // idempotent; waits for a request under way
+
+  // Any thread.
+  void want(std::optional<bool> leads, std::int64_t term);
+  // Returns what `last_look` will reach when the real pod has been seen. A look that is under way
+  // does not count, because it may show the pod as it was before.
+  std::int64_t look_now();
+  LabelStatus status() const;
+  // False: the status was not like that within `timeout`.
+  bool wait_until(const std::function<bool(const LabelStatus&)>& condition,
+                  std::chrono::milliseconds timeout);
+  const Pulse& pulse() const { return pulse_; }
+
+ private:
+  using Lock = std::unique_lock<std::mutex>;
+
+  void run();
+  void take_step(Lock& lock);
+  std::chrono::milliseconds next_pause(const Step& step);
+  Step remove_stale_labels(std::int64_t term, const std::stop_token& stop);
+  void report(const Step& step);
+  void wake();
+
+  kube::ApiClient client_;
+  ApiMetrics metrics_;
+  StaleLabels stale_;
+  LabelKeeper keeper_;
+  const std::chrono::milliseconds check_interval_;
+  const std::unique_ptr<WaitingReport> refusals_;  // label thread only
+  Pulse pulse_;
+  int failures_ = 0;  // steps in a row; label thread only
+  std::minstd_rand random_{std::random_device{}()};
+  std::string reported_;         // the obstacle that was logged last; label thread only
+  std::int64_t look_at_us_ = 0;  // steady; label thread only
+
+  mutable std::mutex mutex_;
+  std::condition_variable changed_;
+  LabelStatus status_;      // guarded by mutex_, as are the others
+  std::stop_source newer_;  // stops a step that works on what is not wanted any more
+  std::int64_t looks_asked_ = 0;
+  bool woken_ = false, look_ = false, stopping_ = false;
+  std::thread thread_;
+};
+
+}  // namespace gantry::sidecar

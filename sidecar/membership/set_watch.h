@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// All that makes a broker set follow its StatefulSet, and the pod's part in it, as one thing that
+// is there or not.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "http/http_server.h"
+#include "kube/service_account.h"
+#include "metrics/metrics.h"
+#include "sidecar/events/event_loop.h"
+#include "sidecar/events/waiting_report.h"
+#include "sidecar/membership/set_keeper.h"
+#include "sidecar/membership/wanted_set.h"
+#include "sidecar/shutdown/departure.h"
+
+namespace gantry::sidecar {
+
+class SetWatch {
+ public:
+  // `broker`: its HTTP, host:port. `uid`: see EventLoop.
+  SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOptions& api,
+           const kube::ObjectReference& pod, const kube::PodOrdinal& place,
+           const std::string& broker, const std::function<std::string()>& uid,
+           EventLoopOptions events, metrics::Registry& registry);
+
+  // GET /v1/departure?broker=drains|stops&leftSeconds=N, for the preStop hook of the own
+  // pod, nobody else.
+  void mount(http::HttpServer& server);
+  void start() { keeper_.start(); }
+  void request_stop() { keeper_.request_stop(); }
+  void stop() { keeper_.stop(); }
+  const Pulse& pulse() const { return keeper_.pulse(); }
+
+ private:
+  WantedSet wanted_;
+  WaitingReport set_report_, departure_report_;
+  SetKeeper keeper_;
+  Departure departure_;
+};
+
+}  // namespace gantry::sidecar

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sidecar/shutdown/departure.h"
+
+#include "log/log.h"
+
+namespace gantry::sidecar {
+namespace {
+constexpr Logger kLog("sidecar");
+}  // namespace
+
+DepartureAnswer Departure::ask(Leaving leaving, std::chrono::seconds left) {
+  const std::lock_guard lock(mutex_);
+  const DepartureAnswer answer = rules_.judge(wanted_.look_at_end(), leaving, left);
+  report_.note(answer.go ? std::string()
+                         : "The pod is to end and waits for its turn: " + answer.why);
+  if (answer.go)
+    kLog.info("the broker may {}: {}", answer.drain ? "go" : "end at once", answer.why);
+  return answer;
+}
+
+}  // namespace gantry::sidecar

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sidecar/shutdown/departure_rules.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "log/log.h"
+#include "sidecar/membership/set_plan.h"
+
+namespace gantry::sidecar {
+namespace {
+
+constexpr Logger kLog("sidecar");
+// Enough to hand over and to stop in order.
+constexpr std::chrono::seconds kHurry{90};
+// Longer than any election, and than DNS names the address that a leader had before it was
+// restarted. Without a leader nobody is served, and a restart may help.
+constexpr std::int64_t kNoLeaderMaxUs = 45'000'000;
+// Enough for another member to restart and to catch up.
+constexpr std::int64_t kInDoubtMaxUs = 300'000'000;
+
+}  // namespace
+
+DepartureAnswer DepartureRules::judge(const WantedSet::Look& look, Leaving leaving,
+                                      std::chrono::seconds left) {
+  const int replicas = look.set.replicas;
+  switch (look.known) {
+    case WantedSet::Known::kEnds:
+      return {.drain = false, .why = "its StatefulSet or namespace is being deleted"};
+    case WantedSet::Known::kUnknown:
+      return judge_in_doubt(leaving, left);
+    case WantedSet::Known::kThere:
+      if (replicas == 0) return {.drain = false, .why = "its StatefulSet is paused"};
+      break;
+  }
+  if (pod_.ordinal < replicas) return judge_restart(leaving, left);
+  const auto own = broker_.own_state();
+  if (!own) return {.why = own.error().message};
+  return judge_leaving(*own, replicas, leaving, left < kHurry);
+}
+
+DepartureAnswer DepartureRules::judge_restart(Leaving leaving, std::chrono::seconds left) {
+  const auto own = broker_.own_state();
+  if (!own) return {.why = own.error().message};
+  // Whoever was told so counts as away already and is not asked twice.
+  if (leaving == Leaving::kStops && spared_) return {.why = "it has handed over"};
+  return judge_stop(*own, left < kHurry);
+}
+
+DepartureAnswer DepartureRules::judge_in_doubt(Leaving leaving, std::chrono::seconds left) {
+  const std::int64_t now_us = clock_.steady_us();
+  if (in_doubt_us_ == 0) in_doubt_us_ = now_us;
+  DepartureAnswer answer = judge_restart(leaving, left);
+  if (answer.go || now_us - in_doubt_us_ < kInDoubtMaxUs) return answer;
+  return {.why = "the whole set may be ending, so it waits no longer, although " + answer.why};
+}
+
+DepartureAnswer DepartureRules::judge_stop(const SetState& own, bool hurry) {
+  const auto may = broker_.may_stop(own.self);
+  if (may) {
+    no_leader_us_ = 0;
+    spared_ = true;
+    return {.why = "the others can do without it"};
+  }
+  if (hurry) return {.why = "the grace period ends, although " + may.error().message};
+  switch (may.error().code) {
+    case ErrorCode::kConflict:
+      no_leader_us_ = 0;
+      return {.go = false, .why = may.error().message};
+    case ErrorCode::kTimeout:
+    case ErrorCode::kUnavailable: {
+      const std::int64_t now_us = clock_.steady_us();
+      if (no_leader_us_ == 0) no_leader_us_ = now_us;
+      if (now_us - no_leader_us_ < kNoLeaderMaxUs) return {.go = false, .why = may.error().message};
+      return {.why = may.error().message};
+    }
+    default:  // not a member, or an earlier release
+      return {.why = may.error().message};
+  }
+}
+
+// Nobody tells a member that it has been removed: it only stops hearing from a leader.
+Result<SetState> DepartureRules::leaders_state(const SetState& own, int replicas) {
+  auto set = broker_.state();
+  for (const SetMember& member : own.members) {
+    if (set) break;
+    if (member.self || !member.connected) continue;
+    if (auto told = broker_.state_at(member)) set = std::move(told);
+  }
+  // All members that it knows may have been replaced since. Their pods still have the same names.
+  for (const SetMember& member : own.members) {
+    if (set) break;
+    const auto ordinal = ordinal_at(member.address, pod_.stateful_set);
+    if (member.self || member.connected || !ordinal || *ordinal >= replicas) continue;
+    if (auto told = broker_.state_at(member)) set = std::move(told);
+  }
+  return set;
+}
+
+DepartureAnswer DepartureRules::judge_leaving(const SetState& own, int replicas, Leaving leaving,
+                                              bool hurry) {
+  spared_ = false;  // its permit may end while it waits here
+  const auto set = leaders_state(own, replicas);
+  if (!set && own.members.empty()) return {.why = "it has never joined the broker set"};
+  if (!set) return {.go = hurry, .why = set.error().message};
+  if (std::ranges::find(set->members, own.self, &SetMember::uuid) == set->members.end()) {
+    return {.why = "it does not belong to the broker set any more"};
+  }
+  const std::string obstacle = staying_obstacle(*set, pod_.stateful_set, replicas);
+  if (!obstacle.empty() && !hurry) {
+    // The leader may need its vote to replace a member that has lost its disk.
+    if (leaving == Leaving::kStops) ignore_result(broker_.waits(own.self), "it is said again");
+    return {.go = false,
+            .why = "it leaves the broker set when everybody who stays is well: " + obstacle};
+  }
+  if (leaving == Leaving::kDrains) return {.why = "there are to be fewer replicas"};
+  const auto removed = broker_.remove(own.self);
+  if (removed || removed.error().code == ErrorCode::kNotFound) {
+    kLog.info("the member of this pod has left its broker set member={} replicas={}", own.self,
+              replicas);
+    return {.why = "it has left the broker set"};
+  }
+  return {.go = false, .why = removed.error().message};
+}
+
+}  // namespace gantry::sidecar
