@@ -5,19 +5,36 @@ find_program(GANTRY_GRPC_PLUGIN grpc_cpp_plugin REQUIRED)
 set(SCALER_PROTO "${CMAKE_CURRENT_BINARY_DIR}/external_scaler")
 add_custom_command(
   OUTPUT "${SCALER_PROTO}.pb.cc" "${SCALER_PROTO}.pb.h" "${SCALER_PROTO}.grpc.pb.cc" "${SCALER_PROTO}.grpc.pb.h"
-  COMMAND protobuf::protoc -I "${CMAKE_CURRENT_SOURCE_DIR}" --cpp_out "${CMAKE_CURRENT_BINARY_DIR}"
+  COMMAND protobuf::protoc -I "${CMAKE_CURRENT_SOURCE_DIR}/autoscaling" --cpp_out "${CMAKE_CURRENT_BINARY_DIR}"
           --grpc_out "${CMAKE_CURRENT_BINARY_DIR}" --plugin protoc-gen-grpc=${GANTRY_GRPC_PLUGIN} external_scaler.proto
-  DEPENDS external_scaler.proto)
+  DEPENDS autoscaling/external_scaler.proto)
 # Generated code does not follow our warnings.
 add_library(gantry_scaler_proto STATIC "${SCALER_PROTO}.pb.cc" "${SCALER_PROTO}.grpc.pb.cc")
 target_include_directories(gantry_scaler_proto SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(gantry_scaler_proto PUBLIC PkgConfig::GRPC protobuf::libprotobuf)
 
 gantry_library(NAME operator_app
-  SRCS app.cc broker_sets.cc cluster_report.cc custom_resource.cc group_kind.cc group_lag.cc
-       group_scaling.cc lag_board.cc lag_watch.cc leaving_sets.cc messages_left.cc new_sets.cc
-       operator_metrics.cc reconciler.cc resource_keeper.cc scaler.cc scaler_tls.cc scaling_spec.cc
-       topic_kind.cc user_kind.cc
+  SRCS
+    app.cc
+    operator_metrics.cc
+    reconciler.cc
+    autoscaling/group_lag.cc
+    autoscaling/group_scaling.cc
+    autoscaling/lag_board.cc
+    autoscaling/lag_watch.cc
+    autoscaling/scaler.cc
+    autoscaling/scaler_tls.cc
+    autoscaling/scaling_spec.cc
+    broker_sets/broker_sets.cc
+    broker_sets/cluster_report.cc
+    broker_sets/leaving_sets.cc
+    broker_sets/messages_left.cc
+    broker_sets/new_sets.cc
+    resources/custom_resource.cc
+    resources/group_kind.cc
+    resources/resource_keeper.cc
+    resources/topic_kind.cc
+    resources/user_kind.cc
   DEPS access base errors log json metrics config http members kube protocol client secrets tls
   LINK OpenSSL::SSL Threads::Threads gantry_scaler_proto)
 target_include_directories(gantry_operator_app PUBLIC "${PROJECT_SOURCE_DIR}")

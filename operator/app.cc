@@ -13,9 +13,9 @@
 #include "kube/pods.h"
 #include "log/log.h"
 #include "metrics/metrics.h"
-#include "operator/lag_watch.h"
+#include "operator/autoscaling/lag_watch.h"
+#include "operator/autoscaling/scaler.h"
 #include "operator/reconciler.h"
-#include "operator/scaler.h"
 #include "tls/layers.h"
 
 namespace gantry::ops {

@@ -12,10 +12,10 @@
 #include "errors/cause.h"
 #include "json/fields.h"
 #include "log/log.h"
-#include "operator/cluster_report.h"
-#include "operator/group_kind.h"
-#include "operator/topic_kind.h"
-#include "operator/user_kind.h"
+#include "operator/broker_sets/cluster_report.h"
+#include "operator/resources/group_kind.h"
+#include "operator/resources/topic_kind.h"
+#include "operator/resources/user_kind.h"
 
 namespace gantry::ops {
 namespace {

@@ -25,10 +25,10 @@
 #include "kube/events.h"
 #include "kube/lease_keeper.h"
 #include "kube/object_copy.h"
-#include "operator/leaving_sets.h"
-#include "operator/new_sets.h"
+#include "operator/broker_sets/leaving_sets.h"
+#include "operator/broker_sets/new_sets.h"
 #include "operator/operator_metrics.h"
-#include "operator/resource_keeper.h"
+#include "operator/resources/resource_keeper.h"
 
 namespace gantry::ops {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/cluster_report.h"
+#include "operator/broker_sets/cluster_report.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/group_kind.h"
+#include "operator/resources/group_kind.h"
 
 #include <gtest/gtest.h>
 

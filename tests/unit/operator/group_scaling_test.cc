@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/group_scaling.h"
+#include "operator/autoscaling/group_scaling.h"
 
 #include <gtest/gtest.h>
 

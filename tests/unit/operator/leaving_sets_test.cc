@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/leaving_sets.h"
+#include "operator/broker_sets/leaving_sets.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

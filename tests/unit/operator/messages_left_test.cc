@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/messages_left.h"
+#include "operator/broker_sets/messages_left.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keeper with a kind of resource whose things live in this test.
-#include "operator/resource_keeper.h"
+#include "operator/resources/resource_keeper.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The scaler as KEDA asks it.
-#include "operator/scaler.h"
+#include "operator/autoscaling/scaler.h"
 
 #include <gmock/gmock.h>
 #include <grpcpp/grpcpp.h>

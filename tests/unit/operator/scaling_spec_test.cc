@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/scaling_spec.h"
+#include "operator/autoscaling/scaling_spec.h"
 
 #include <gtest/gtest.h>
 

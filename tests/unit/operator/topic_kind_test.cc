@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/topic_kind.h"
+#include "operator/resources/topic_kind.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/user_kind.h"
+#include "operator/resources/user_kind.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "operator/autoscaling/group_scaling.h"
+
+#include <fmt/core.h>
+
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "client/broker.h"
+#include "errors/cause.h"
+#include "json/fields.h"
+#include "json/parse.h"
+#include "operator/autoscaling/group_lag.h"
+
+namespace gantry::ops {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr const char* kScaledObject = "scaledObject";  // of the status: its name
+constexpr const char* kStarted = "started";            // of the status: there are start offsets
+constexpr const char* kKedaRefuses = "KedaRefuses";
+
+Condition scaling_condition(Truth status, std::string reason, std::string message) {
+  return {.type = "Scaling",
+          .status = status,
+          .reason = std::move(reason),
+          .message = std::move(message)};
+}
+
+Condition not_scaling(std::string reason, Cause cause, std::string message) {
+  return scaling_condition(Truth::kNo, std::move(reason), numbered(cause, std::move(message)));
+}
+
+bool belongs_to(const Json& object, const std::string& uid) {
+  const Json::json_pointer owners("/metadata/ownerReferences");
+  if (!object.contains(owners) || !object[owners].is_array()) return false;
+  for (const Json& owner : object[owners]) {
+    if (text_at(owner, "/uid") == uid) return true;
+  }
+  return false;
+}
+
+// By an object of that name that somebody else has made.
+bool is_taken(kube::Objects& objects, const CustomResource& resource, const std::stop_token& stop) {
+  const auto there = objects.get(resource.name, stop);
+  return there && !belongs_to(parse_json(there->json), resource.uid);
+}
+
+Condition name_taken(const char* kind, const std::string& name) {
+  return not_scaling(
+      "NameTaken", Cause::kNameTaken,
+      fmt::format("there is a {} {} that is not this resource's: delete it", kind, name));
+}
+
+}  // namespace
+
+GroupScaling::GroupScaling(kube::ApiClient& client, const std::string& name_space,
+                           client::Connections& connections, ScalerAccess scaler)
+    : scaled_objects_(
+          client,
+          {.api_version = kScaledObjectGroup, .kind = "ScaledObject", .plural = "scaledobjects"},
+          name_space),
+      authentications_(client,
+                       {.api_version = kScaledObjectGroup,
+                        .kind = "TriggerAuthentication",
+                        .plural = "triggerauthentications"},
+                       name_space),
+      connections_(connections),
+      scaler_(std::move(scaler)) {}
+
+ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
+                                              const std::string& group,
+                                              const std::vector<BrokerSet>& sets,
+                                              const std::stop_token& stop) {
+  ManagedKind::Besides besides;
+  const auto scaling = scaling_of(resource.spec);
+  if (!scaling) {
+    if (!resource.status.contains(kScaledObject)) return besides;
+    const auto removed = scaled_objects_.remove(resource.name, stop);
+    besides.settled = removed || removed.error().is_status(kube::kHttpNotFound);
+    if (!besides.settled) besides.more[kScaledObject] = resource.name;
+    return besides;
+  }
+  for (const BrokerSet& set : sets) {
+    if (set.leader.empty()) continue;
+    client::Broker leader(connections_, set.leader);
+    if (!broadcasts(leader, group).value_or(false)) continue;
+    besides.conditions = {not_scaling(
+        "Broadcasts", Cause::kCannotScale,
+        fmt::format(
+            "{} consumes in the mode BROADCASTING: each member gets every message and keeps "
+            "its own offsets, so that there is no lag to scale by",
+            group))};
+    return besides;
+  }
+  const bool first = !flag_at(resource.status, "/started").value_or(false);
+  if (const auto stored = store_starts(group, *scaling, sets, first); !stored) {
+    besides.settled = false;
+    if (!first) besides.more[kStarted] = true;
+    besides.conditions = {
+        not_scaling("NoStartOffsets", Cause::kCannotScale, stored.error().message)};
+    return besides;
+  }
+  besides.more = {{kStarted, true}, {kScaledObject, resource.name}};
+  besides.conditions = {ask_keda(resource, *scaling, stop)};
+  // It may have looked at the target or the scaler before these were there.
+  besides.settled = besides.conditions.front().reason != kKedaRefuses;
+  return besides;
+}
+
+// Queues that come later begin with their first message, whatever `startFrom` says.
+Result<void> GroupScaling::store_starts(const std::string& group, const ScalingSpec& scaling,
+                                        const std::vector<BrokerSet>& sets, bool first) {
+  for (const BrokerSet& set : sets) {
+    if (set.leader.empty()) return make_error(ErrorCode::kUnavailable, set.problem);
+    client::Broker leader(connections_, set.leader);
+    for (const std::string& topic : scaling.topics) {
+      const auto config = leader.topic_config(topic);
+      if (!config) {
+        return make_error(config.error().code, fmt::format("topic {} on {}: {}", topic, set.name,
+                                                           config.error().message));
+      }
+      // Such a group never reads the queues, so offsets in them would look like a growing lag.
+      const auto lites = consumes_lites(leader, group, *config);
+      if (!lites) return std::unexpected(lites.error());
+      if (*lites) continue;
+      std::int32_t& known = started_[{group, set.name, topic}];
+      if (known > 0) {
+        // A topic that was deleted and made again has lost them.
+        const auto still = leader.consumer_offset(group, {topic, set.name, 0});
+        if (still && !*still) known = 0;
+      }
+      for (; known < config->read_queue_nums; ++known) {
+        const protocol::MessageQueue queue{topic, set.name, known};
+        GANTRY_TRY(store_start(leader, group, queue, first && scaling.from_latest));
+      }
+    }
+  }
+  return {};
+}
+
+Result<void> GroupScaling::store_start(client::Broker& leader, const std::string& group,
+                                       const protocol::MessageQueue& queue, bool latest) {
+  const auto offset = leader.consumer_offset(group, queue);
+  if (!offset) return std::unexpected(offset.error());
+  if (*offset) return {};
+  const auto start = latest ? leader.max_offset(queue) : leader.min_offset(queue);
+  if (!start) return std::unexpected(start.error());
+  return leader.commit_offset(group, queue, *start);
+}
+
+Condition GroupScaling::ask_keda(const CustomResource& resource, const ScalingSpec& scaling,
+                                 const std::stop_token& stop) {
+  if (is_taken(scaled_objects_, resource, stop)) return name_taken("ScaledObject", resource.name);
+  if (!scaler_.ca_secret.empty() && is_taken(authentications_, resource, stop)) {
+    return name_taken("TriggerAuthentication", resource.name);
+  }
+  auto applied = kube::ApiResult<kube::Object>();
+  if (!scaler_.ca_secret.empty()) {
+    applied = authentications_.apply(
+        resource.name, trigger_authentication(resource, scaler_).dump(), kFieldManager, stop);
+  }
+  if (applied) {
+    applied = scaled_objects_.apply(resource.name, scaled_object(resource, scaling, scaler_).dump(),
+                                    kFieldManager, stop);
+  }
+  if (!applied) {
+    if (applied.error().is_status(kube::kHttpNotFound)) {
+      return not_scaling("NoKeda", Cause::kNoKeda,
+                         "this cluster has no ScaledObject (keda.sh): install KEDA, e.g. with "
+                         "its Helm chart");
+    }
+    return not_scaling("ScaledObjectRefused", Cause::kCannotScale, applied.error().describe());
+  }
+  // What KEDA says of it, e.g. that there is no such target.
+  const Json object = parse_json(applied->json);
+  const Json::json_pointer conditions("/status/conditions");
+  if (object.contains(conditions) && object[conditions].is_array()) {
+    for (const Json& condition : object[conditions]) {
+      if (text_at(condition, "/type") != "Ready") continue;
+      if (text_at(condition, "/status") != "False") continue;
+      return not_scaling(kKedaRefuses, Cause::kCannotScale, text_at(condition, "/message"));
+    }
+  }
+  return scaling_condition(
+      Truth::kYes, "ScaledByKeda",
+      fmt::format("KEDA keeps {} to {} replicas of {} {}", scaling.replicas_min,
+                  scaling.replicas_max, scaling.target_kind, scaling.target));
+}
+
+}  // namespace gantry::ops

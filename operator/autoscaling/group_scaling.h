@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lets KEDA scale the consumers of a group with its lag: the ScaledObject, and offsets from which a
+// group begins that has never consumed, so that the message that starts its first consumer is not
+// behind it.
+#pragma once
+
+#include <map>
+#include <stop_token>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "client/connections.h"
+#include "kube/api_client.h"
+#include "kube/objects.h"
+#include "operator/autoscaling/scaling_spec.h"
+#include "operator/broker_sets/broker_sets.h"
+#include "operator/resources/custom_resource.h"
+#include "operator/resources/managed_kind.h"
+
+namespace gantry::ops {
+
+class GroupScaling {
+ public:
+  // Same thread as `client`, which outlives it as `connections` does.
+  GroupScaling(kube::ApiClient& client, const std::string& name_space,
+               client::Connections& connections, ScalerAccess scaler);
+
+  ManagedKind::Besides look_after(const CustomResource& resource, const std::string& group,
+                                  const std::vector<BrokerSet>& sets, const std::stop_token& stop);
+
+ private:
+  // Errors: not everywhere yet.
+  Result<void> store_starts(const std::string& group, const ScalingSpec& scaling,
+                            const std::vector<BrokerSet>& sets, bool first);
+  Result<void> store_start(client::Broker& leader, const std::string& group,
+                           const protocol::MessageQueue& queue, bool latest);
+  Condition ask_keda(const CustomResource& resource, const ScalingSpec& scaling,
+                     const std::stop_token& stop);
+
+  kube::Objects scaled_objects_, authentications_;
+  client::Connections& connections_;
+  const ScalerAccess scaler_;
+  // Queues that have a start already, by group, broker set and topic.
+  std::map<std::tuple<std::string, std::string, std::string>, std::int32_t> started_;
+};
+
+}  // namespace gantry::ops

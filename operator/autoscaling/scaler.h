@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// The external scaler that KEDA asks for the lag of consumer groups (gRPC).
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "base/result.h"
+#include "operator/autoscaling/lag_board.h"
+
+namespace gantry::ops {
+
+class Scaler {
+ public:
+  // `board` outlives the scaler.
+  explicit Scaler(const LagBoard& board);
+  ~Scaler();  // stops
+  Scaler(const Scaler&) = delete;
+  Scaler& operator=(const Scaler&) = delete;
+
+  // The port in use; 0 takes any free one. `tls`: see scaler_tls.h.
+  Result<int> start(const std::string& address, int port, const std::string& tls);
+  void stop();  // idempotent
+
+ private:
+  class Service;
+  std::unique_ptr<Service> service_;
+  struct Server;
+  std::unique_ptr<Server> server_;
+};
+
+}  // namespace gantry::ops

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "operator/broker_sets/cluster_report.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "client/broker.h"
+#include "errors/cause.h"
+#include "http/http_client.h"
+#include "json/fields.h"
+#include "json/parse.h"
+#include "members/set_client.h"
+
+namespace gantry::ops {
+namespace {
+
+using Json = nlohmann::json;
+using members::SetMember;
+
+constexpr std::chrono::milliseconds kAnswerMax{3000};
+
+using Table = std::map<std::string, std::string, std::less<>>;
+
+std::string text_of(const Table& info, std::string_view key) {
+  const auto found = info.find(key);
+  return found == info.end() ? std::string() : found->second;
+}
+
+// Rates over ten seconds, a minute and ten minutes stand in one text.
+double per_second(const Table& info, std::string_view key) {
+  const std::string text = text_of(info, key);
+  const std::size_t blank = text.find(' ');
+  return blank == std::string::npos ? 0 : std::strtod(text.c_str() + blank, nullptr);
+}
+
+// Null: the broker does not say.
+Json page(const std::string& http_address, std::string path) {
+  const auto answer =
+      http::send({.host_port = http_address, .path = std::move(path), .timeout = kAnswerMax});
+  if (!answer || answer->status != 200) return {};
+  return parse_json(answer->body);
+}
+
+void add_problem(std::string& list, const std::string& item) {
+  list += (list.empty() ? "" : "; ") + item;
+}
+
+// `good`: it is true when there are no problems.
+Condition condition(std::string type, const std::string& problems, bool good, std::string reason,
+                    Cause cause, const std::string& otherwise) {
+  return {.type = std::move(type),
+          .status = problems.empty() == good ? Truth::kYes : Truth::kNo,
+          .reason = std::move(reason),
+          .message = problems.empty() ? otherwise : numbered(cause, problems)};
+}
+
+std::ptrdiff_t serving_voters(const members::SetState& set) {
+  return std::ranges::count_if(set.members,
+                               [](const SetMember& m) { return m.voter && m.follows; });
+}
+
+std::ptrdiff_t voters(const members::SetState& set) {
+  return std::ranges::count_if(set.members, &SetMember::voter);
+}
+
+}  // namespace
+
+SetReport ask(const BrokerSet& set, client::Connections& connections) {
+  SetReport report{.set = set};
+  if (set.leader.empty()) return report;
+  const auto info = client::Broker(connections, set.leader).runtime_info();
+  if (!info) {
+    report.set.leader.clear();
+    report.set.problem =
+        fmt::format("the leader of {} does not answer: {}", set.name, info.error().message);
+    return report;
+  }
+  report.in_per_second = per_second(*info, "putTps");
+  report.out_per_second = per_second(*info, "getTransferredTps");
+  report.disk_used = std::strtod(text_of(*info, "commitLogDiskRatio").c_str(), nullptr);
+  const std::string http_address = text_of(*info, "gantryHttpAddress");
+  if (http_address.empty()) return report;  // another broker than Gantry's
+  report.version = text_at(page(http_address, "/v1/node"), "/version");
+  report.lag = number_at(page(http_address, "/v1/lag"), "/messages");
+  if (auto state = members::SetClient(http_address).own_state(kAnswerMax)) {
+    report.members = *std::move(state);
+  }
+  return report;
+}
+
+std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
+  std::string away, degraded, at_risk, waiting;
+  for (const SetReport& report : sets) {
+    if (report.set.leader.empty()) add_problem(away, report.set.problem);
+    if (!report.members) continue;
+    const members::SetState& set = *report.members;
+    for (const SetMember& member : set.members) {
+      if (!member.follows) {
+        add_problem(degraded, fmt::format("member {} of {} {}", member.address, report.set.name,
+                                          member.connected ? "is catching up" : "is away"));
+      }
+    }
+    const std::ptrdiff_t serving = serving_voters(set);
+    if (voters(set) > 2 && serving - 1 <= voters(set) / 2) {
+      add_problem(at_risk, fmt::format("{} stops when one more of its {} voters goes",
+                                       report.set.name, voters(set)));
+    }
+    if (!set.waiting.empty()) add_problem(waiting, report.set.name + ": " + set.waiting);
+  }
+  return {
+      condition("Ready", away, true, away.empty() ? "BrokersServe" : "NoLeader", Cause::kNoLeader,
+                "every broker set has a leader"),
+      condition("Degraded", degraded, false, degraded.empty() ? "AllMembersFollow" : "MembersLag",
+                Cause::kMemberBehind, "every member has what its leader has"),
+      condition("QuorumAtRisk", at_risk, false, at_risk.empty() ? "MembersToSpare" : "NoneToSpare",
+                Cause::kMemberBehind, "no single member is missed"),
+      condition("Progressing", waiting, false, waiting.empty() ? "AsAskedFor" : "MembersChange",
+                Cause::kChangePending, "the members are those that are asked for")};
+}
+
+Json summary_of(const std::vector<SetReport>& sets) {
+  Json list = Json::array();
+  std::size_t serving = 0;
+  std::ptrdiff_t following = 0, all = 0;
+  double in = 0, out = 0, disk = 0;
+  std::optional<std::int64_t> lag = 0;  // of all, or it would be too low
+  std::string version;
+  for (const SetReport& report : sets) {
+    Json entry{{"name", report.set.name}};
+    if (!report.set.leader.empty()) {
+      ++serving;
+      entry["leader"] = report.set.leader;
+    }
+    if (report.members) {
+      const std::ptrdiff_t here = serving_voters(*report.members);
+      entry["members"] = fmt::format("{}/{}", here, voters(*report.members));
+      following += here;
+      all += voters(*report.members);
+    }
+    in += report.in_per_second;
+    out += report.out_per_second;
+    disk = std::max(disk, report.disk_used);
+    lag = lag && report.lag ? std::optional(*lag + *report.lag) : std::nullopt;
+    // While brokers are upgraded, the oldest counts.
+    if (!report.version.empty() && (version.empty() || report.version < version)) {
+      version = report.version;
+    }
+    list.push_back(std::move(entry));
+  }
+  Json summary{{"brokerSets", list},
+               {"ready", fmt::format("{}/{}", serving, sets.size())},
+               {"members", fmt::format("{}/{}", following, all)},
+               {"version", version},
+               {"messagesInPerSecond", std::llround(in)},
+               {"messagesOutPerSecond", std::llround(out)},
+               {"diskUsedPercent", std::llround(disk * 100)}};
+  if (lag) summary["consumerLag"] = *lag;
+  return summary;
+}
+
+}  // namespace gantry::ops

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a GantryCluster shows of its broker sets: `kubectl get gantry`.
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/connections.h"
+#include "members/set_state.h"
+#include "operator/broker_sets/broker_sets.h"
+#include "operator/resources/custom_resource.h"
+
+namespace gantry::ops {
+
+// One broker set, as far as its leader has answered.
+struct SetReport {
+  BrokerSet set{};
+  std::string version{};
+  double in_per_second = 0;  // messages, over the last minute
+  double out_per_second = 0;
+  double disk_used = 0;               // of the volume with the log, from 0 to 1
+  std::optional<std::int64_t> lag{};  // messages that groups have not consumed
+  std::optional<members::SetState> members{};
+};
+
+SetReport ask(const BrokerSet& set, client::Connections& connections);
+
+// Ready, Degraded, QuorumAtRisk and Progressing.
+std::vector<Condition> conditions_of(const std::vector<SetReport>& sets);
+
+// What stands beside them in the status.
+nlohmann::json summary_of(const std::vector<SetReport>& sets);
+
+}  // namespace gantry::ops

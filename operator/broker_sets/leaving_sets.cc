@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "operator/broker_sets/leaving_sets.h"
+
+#include <fmt/core.h>
+
+#include <cstdlib>
+#include <ranges>
+
+#include "client/broker.h"
+#include "config/source.h"
+#include "errors/cause.h"
+#include "log/log.h"
+#include "operator/broker_sets/messages_left.h"
+#include "protocol/topic_config.h"
+
+namespace gantry::ops {
+namespace {
+
+constexpr Logger kLog("operator");
+constexpr std::size_t kReasonsMax = 5;
+
+Result<bool> takes_messages(client::Broker& member) {
+  const auto text = member.configuration();
+  if (!text) return std::unexpected(text.error());
+  const auto entries = config::parse_properties(*text);
+  if (!entries) return std::unexpected(entries.error());
+  for (const config::Entry& entry : *entries) {
+    if (entry.key != "brokerPermission") continue;
+    return (std::strtol(entry.value.c_str(), nullptr, 10) & protocol::kPermWrite) != 0;
+  }
+  return true;
+}
+
+}  // namespace
+
+std::vector<std::string> leaving_names(const config::OperatorConfig& config) {
+  std::vector<std::string> names;
+  for (const std::string& entry : config.leaving_brokers) {
+    names.push_back(entry.substr(0, entry.find('=')));
+  }
+  return names;
+}
+
+LeavingSets::LeavingSets(const config::OperatorConfig& config, kube::ApiClient& client,
+                         const std::string& name_space, client::Connections& connections,
+                         client::NameServer& names)
+    : staying_(config.broker_names),
+      cluster_(config.broker_cluster_name),
+      stateful_sets_(client,
+                     {.api_version = "apps/v1", .kind = "StatefulSet", .plural = "statefulsets"},
+                     name_space),
+      connections_(connections),
+      names_(names) {
+  for (const std::string& entry : config.leaving_brokers) {
+    const std::size_t middle = entry.find('=');
+    sets_.push_back({.broker = entry.substr(0, middle), .stateful_set = entry.substr(middle + 1)});
+  }
+}
+
+Condition LeavingSets::look_after(bool act, const std::stop_token& stop) {
+  std::string waiting;
+  // The one with the highest number goes first: the chart counts up to the first that is missing.
+  for (const Leaving& set : std::views::reverse(sets_)) {
+    const auto there = stateful_sets_.get(set.stateful_set, stop);
+    if (!there && there.error().is_status(404)) continue;
+    std::string why = there ? what_holds(set.broker) : there.error().describe();
+    if (why.empty() && !waiting.empty()) why = "it goes after the sets with higher numbers";
+    if (why.empty() && !act) why = "it would be deleted now";
+    if (why.empty()) {
+      const auto removed = stateful_sets_.remove(set.stateful_set, stop);
+      if (removed || removed.error().is_status(404)) {
+        kLog.info("broker set {} is drained, StatefulSet {} is deleted", set.broker,
+                  set.stateful_set);
+        continue;
+      }
+      why = removed.error().describe();
+    }
+    waiting += fmt::format("{}{}: {}", waiting.empty() ? "" : "; ", set.broker, why);
+  }
+  Condition blocked{.type = "ScaleInBlocked",
+                    .status = Truth::kNo,
+                    .reason = "NobodyLeaves",
+                    .message = "no broker set is to go"};
+  if (!waiting.empty()) {
+    blocked.status = Truth::kYes;
+    blocked.reason = "MessagesLeft";
+    blocked.message = numbered(Cause::kMessagesLeft,
+                               waiting + ". broker.dropSets of the chart gives up what is left");
+  }
+  return blocked;
+}
+
+std::string LeavingSets::what_holds(const std::string& broker) {
+  std::vector<std::string> wanted{broker};
+  wanted.insert(wanted.end(), staying_.begin(), staying_.end());
+  const auto found = find_sets(names_, cluster_, wanted);
+  if (!found) return found.error().message;
+  return what_holds(found->front(), {found->begin() + 1, found->end()});
+}
+
+std::string LeavingSets::what_holds(const BrokerSet& set, const std::vector<BrokerSet>& staying) {
+  if (set.leader.empty()) return set.problem;
+  std::vector<client::Broker> others;
+  for (const BrokerSet& other : staying) {
+    if (other.leader.empty()) return other.problem;
+    others.emplace_back(connections_, other.leader);
+  }
+  // Any member may lead next.
+  for (const std::string& address : set.members) {
+    client::Broker member(connections_, address);
+    const auto open = takes_messages(member);
+    if (!open) return open.error().message;
+    if (*open) return address + " takes new messages until it has restarted";
+  }
+  client::Broker leader(connections_, set.leader);
+  const auto left = messages_left(leader, others);
+  if (!left) return left.error().message;
+  std::string text;
+  for (const std::string& what : *left | std::views::take(kReasonsMax)) {
+    text += (text.empty() ? "" : ", ") + what;
+  }
+  if (left->size() > kReasonsMax) text += fmt::format(", and {} more", left->size() - kReasonsMax);
+  return text;
+}
+
+}  // namespace gantry::ops

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "operator/broker_sets/new_sets.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "log/log.h"
+#include "operator/resources/topic_kind.h"
+#include "protocol/access_bodies.h"
+#include "protocol/group_topics.h"
+
+namespace gantry::ops {
+namespace {
+
+constexpr Logger kLog("operator");
+
+Result<void> equip_users(client::Broker& from, client::Broker& to) {
+  const auto wanted = from.users();
+  if (!wanted) return std::unexpected(wanted.error());
+  const auto there = to.users();
+  if (!there) return std::unexpected(there.error());
+  for (const protocol::UserInfo& user : *wanted) {
+    if (std::ranges::count(*there, user.username, &protocol::UserInfo::username) > 0) continue;
+    GANTRY_TRY(to.create_user(user));
+  }
+  return {};
+}
+
+Result<void> equip_rules(client::Broker& from, client::Broker& to) {
+  const auto wanted = from.rules();
+  if (!wanted) return std::unexpected(wanted.error());
+  const auto there = to.rules();
+  if (!there) return std::unexpected(there.error());
+  for (const protocol::AclInfo& acl : *wanted) {
+    if (std::ranges::count(*there, acl.subject, &protocol::AclInfo::subject) > 0) continue;
+    GANTRY_TRY(to.put_rules(acl));
+  }
+  return {};
+}
+
+Result<void> equip_topics(client::Broker& from, client::Broker& to) {
+  const auto wanted = from.topic_configs();
+  if (!wanted) return std::unexpected(wanted.error());
+  const auto there = to.topic_configs();
+  if (!there) return std::unexpected(there.error());
+  const auto system = from.system_topics();  // some are named after their broker
+  if (!system) return std::unexpected(system.error());
+  for (const auto& [name, config] : *wanted) {
+    if (there->contains(name) || std::ranges::find(*system, name) != system->end()) continue;
+    // A broker makes these when the first message needs them.
+    if (protocol::is_retry_topic(name) || protocol::is_dlq_topic(name)) continue;
+    GANTRY_TRY(to.update_topic(config, attribute_changes(nullptr, config)));
+  }
+  return {};
+}
+
+Result<void> equip_groups(client::Broker& from, client::Broker& to) {
+  const auto wanted = from.groups();
+  if (!wanted) return std::unexpected(wanted.error());
+  const auto there = to.groups();
+  if (!there) return std::unexpected(there.error());
+  for (const auto& [name, config] : *wanted) {
+    if (!there->contains(name)) GANTRY_TRY(to.update_group(config));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> equip(client::Broker& from, client::Broker& to) {
+  // Clients come as soon as the topics are there.
+  GANTRY_TRY(equip_users(from, to));
+  GANTRY_TRY(equip_rules(from, to));
+  GANTRY_TRY(equip_topics(from, to));
+  return equip_groups(from, to);
+}
+
+bool NewSets::pass(const std::vector<BrokerSet>& sets) {
+  std::erase_if(equipped_, [&sets](const std::string& name) {
+    return std::ranges::find(sets, name, &BrokerSet::name) == sets.end();
+  });
+  const bool all_new = equipped_.empty();  // a new release: nobody has anything to give
+  const auto model = std::ranges::find_if(sets, [this](const BrokerSet& set) {
+    return !set.leader.empty() && equipped_.contains(set.name);
+  });
+  bool settled = true;
+  for (const BrokerSet& set : sets) {
+    if (equipped_.contains(set.name)) continue;
+    if (set.leader.empty() || (!all_new && model == sets.end())) {
+      settled = false;
+      continue;
+    }
+    if (!all_new) {
+      client::Broker from(connections_, model->leader);
+      client::Broker to(connections_, set.leader);
+      if (const auto done = equip(from, to); !done) {
+        kLog.warn("broker set {} lacks users, topics or groups: {}", set.name,
+                  done.error().message);
+        settled = false;
+        continue;
+      }
+      kLog.info("broker set {} has the users, topics and groups of {}", set.name, model->name);
+    }
+    equipped_.insert(set.name);
+  }
+  return settled;
+}
+
+}  // namespace gantry::ops
