@@ -14,6 +14,7 @@
 #include "broker/admin/config_admin.h"
 #include "broker/admin/config_file.h"
 #include "broker/client/consumer_reports.h"
+#include "broker/core/connection_directory.h"
 #include "broker/core/memory_keeper.h"
 #include "broker/core/memory_shares.h"
 #include "broker/core/request_filters.h"

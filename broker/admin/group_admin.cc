@@ -88,10 +88,6 @@ void clone_offsets(BrokerContext& context, std::string_view from, std::string_vi
   context.storage.offsets().clone(from, to, topic, when_applied(std::move(done)));
 }
 
-bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic) {
-  return (context.storage.state().groups().forbidden(group, topic) & protocol::kPermRead) == 0;
-}
-
 void allow_to_read(BrokerContext& context, const std::string& group, const std::string& topic,
                    bool allowed, WhenDone done) {
   const std::int32_t now = context.storage.state().groups().forbidden(group, topic);

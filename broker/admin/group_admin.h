@@ -22,8 +22,6 @@ void delete_group(BrokerContext& context, std::string_view group, state::CleanOf
 void clone_offsets(BrokerContext& context, std::string_view from, std::string_view to,
                    std::string_view topic, WhenDone done);
 
-// Whether the group may read the topic: yes, until somebody forbids it.
-bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic);
 void allow_to_read(BrokerContext& context, const std::string& group, const std::string& topic,
                    bool allowed, WhenDone done);
 

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "broker/core/session_id.h"
 #include "broker/send/send_request.h"
 #include "protocol/command.h"
 #include "protocol/consumer_running_info.h"
@@ -16,8 +17,6 @@
 #include "protocol/reset_offset.h"
 
 namespace gantry::broker {
-
-using SessionId = std::uint64_t;
 
 struct OffsetReset {
   std::string topic;

@@ -18,7 +18,7 @@
 
 #include "base/clock.h"
 #include "base/lifetime.h"
-#include "broker/client/client_session.h"
+#include "broker/core/session_id.h"
 #include "room/pool.h"
 #include "runtime/loop.h"
 

@@ -8,7 +8,6 @@
 
 #include "access/signature.h"
 #include "base/clock.h"
-#include "broker/core/connection_directory.h"
 #include "config/broker_config.h"
 #include "io/file_system.h"
 #include "net/buffer_budget.h"
@@ -27,6 +26,7 @@ class BackupSource;
 class BrokerStats;
 class ClientManager;
 class ConfigFile;
+class ConnectionDirectory;
 class DelayDelivery;
 class LeaderGate;
 struct Lites;

@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "broker/core/connection_directory.h"
 #include "broker/group/leader_gate.h"
 #include "broker/grpc/methods.h"
 #include "broker/grpc/relay_headers.h"

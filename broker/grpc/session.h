@@ -8,6 +8,7 @@
 #include <string>
 
 #include "broker/client/client_session.h"
+#include "broker/core/connection_directory.h"
 #include "broker/core/context.h"
 #include "broker/grpc/call.h"
 

@@ -5,7 +5,6 @@
 
 #include <utility>
 
-#include "broker/admin/group_admin.h"
 #include "broker/client/client_manager.h"
 #include "broker/core/groups.h"
 
@@ -93,6 +92,10 @@ std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& con
   return refuse(
       ResponseCode::kSubscriptionParseFailed, Cause::kBadFilter,
       fmt::format("parse the consumer's subscription failed: {}", expression.error().message));
+}
+
+bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic) {
+  return (context.storage.state().groups().forbidden(group, topic) & protocol::kPermRead) == 0;
 }
 
 std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequest& pull) {

@@ -34,6 +34,8 @@ struct PullRefusal : Refusal {
 // Of a subscription whose type is not TAG.
 std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& context,
                                                         const protocol::SubscriptionData& data);
+// Whether the group may read the topic: yes, until somebody forbids it.
+bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic);
 std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequest& pull);
 // By the subscription that the pull names, or by its group's.
 std::expected<MessageFilter, PullRefusal> filter_for(const BrokerContext& context,

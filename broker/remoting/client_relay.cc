@@ -8,6 +8,7 @@
 #include "access/signature.h"
 #include "broker/access/access_control.h"
 #include "broker/client/client_manager.h"
+#include "broker/core/connection_directory.h"
 #include "broker/core/log_lookup.h"
 #include "broker/core/requests.h"
 #include "protocol/message_id.h"

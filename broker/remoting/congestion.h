@@ -5,6 +5,7 @@
 #include <cstddef>
 
 #include "broker/core/backlog.h"
+#include "broker/core/connection_directory.h"
 #include "broker/core/requests.h"
 
 namespace gantry::broker {

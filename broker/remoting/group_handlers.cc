@@ -10,6 +10,7 @@
 #include "broker/client/client_manager.h"
 #include "broker/core/groups.h"
 #include "broker/core/requests.h"
+#include "broker/pull/pull_rules.h"
 #include "broker/remoting/answers.h"
 #include "broker/remoting/table_page.h"
 #include "protocol/group_bodies.h"

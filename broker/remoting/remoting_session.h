@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker/client/client_session.h"
+#include "broker/core/connection_directory.h"
 #include "broker/core/context.h"
 #include "protocol/client_connection.h"
 

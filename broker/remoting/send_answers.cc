@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "broker/core/connection_directory.h"
 #include "broker/core/stats.h"
 
 namespace gantry::broker {

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "broker/admin/config_file.h"
+#include "broker/core/connection_directory.h"
 #include "broker/core/stats.h"
 #include "broker/messaging.h"
 

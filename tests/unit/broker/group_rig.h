@@ -17,6 +17,7 @@
 #include <string>
 
 #include "broker/admin/config_file.h"
+#include "broker/core/connection_directory.h"
 #include "broker/core/context.h"
 #include "broker/core/stats.h"
 #include "runtime/shard.h"

@@ -10,6 +10,7 @@
 #include <mutex>
 #include <optional>
 
+#include "broker/core/connection_directory.h"
 #include "net/remoting_client.h"
 #include "net/remoting_server.h"
 #include "tests/unit/broker/group_rig.h"
