@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "broker/grpc/methods.h"
+#include "broker/frontend/grpc/methods.h"
 #include "tests/fuzz/grpc_call.h"
 #include "tests/fuzz/servers.h"
 

@@ -6,8 +6,8 @@
 
 #include <cstdlib>
 
-#include "broker/grpc/methods.h"
-#include "broker/grpc/relay_headers.h"
+#include "broker/frontend/grpc/methods.h"
+#include "broker/frontend/grpc/relay_headers.h"
 #include "tests/fuzz/servers.h"
 
 namespace gantry::broker::grpc {

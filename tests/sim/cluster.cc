@@ -223,7 +223,7 @@ void Cluster::change_state() {
 }
 
 // Consumer groups come and go, and subscribe to topics that may exist. The level is what brokers
-// raise when they know each other, see broker/group/feature_level.
+// raise when they know each other, see broker/control/replication/feature_level.
 void Cluster::change_groups(storage::Storage& storage) {
   const auto ignore = [](const Result<void>&) {};
   state::Proposals& proposals = storage.proposals();

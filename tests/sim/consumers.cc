@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/offset/consumer_offsets.h"
+#include "broker/messaging/offset/consumer_offsets.h"
 #include "state/name_rules.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/time_units.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/client/client_session.h"
+#include "broker/messaging/client/client_session.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/ledger.h"
 #include "tests/sim/producers.h"

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "broker/lite/lites.h"
-#include "broker/pop/pop_service.h"
+#include "broker/messaging/lite/lites.h"
+#include "broker/messaging/pop/pop_service.h"
 #include "protocol/lite.h"
 #include "protocol/message_id.h"
 #include "protocol/properties.h"

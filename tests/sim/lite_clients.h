@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/pop/pop_request.h"
+#include "broker/messaging/pop/pop_request.h"
 #include "tests/sim/cluster.h"
 
 namespace gantry::simtest {

@@ -173,7 +173,7 @@ bool Pod::may_go(Leaving leaving) {
   return !sidecar_is_killed() && go;
 }
 
-// As broker/group/maintenance does it.
+// As broker/control/replication/maintenance does it.
 bool Pod::has_drained() {
   if (!node_.up()) return true;
   replog::Replica& replica = node_.storage().replica();

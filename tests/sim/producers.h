@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "broker/transaction/end_requests.h"
+#include "broker/messaging/transaction/end_requests.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/ledger.h"
 

@@ -419,8 +419,8 @@ class Scenario {
     });
   }
 
-  // As broker/group/maintenance does it, until the member starts again, or ends it. Who is still in
-  // it when everything has healed may be all of the set: it serves all the same.
+  // As broker/control/replication/maintenance does it, until the member starts again, or ends it.
+  // Who is still in it when everything has healed may be all of the set: it serves all the same.
   void maintenance() {
     Node& node = any();
     if (!node.up()) return;

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "broker/group/member_rules.h"
+#include "broker/control/replication/member_rules.h"
 
 namespace gantry::simtest {
 namespace {

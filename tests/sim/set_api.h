@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the brokers of a simulated set answer to their sidecars. The rules are those of
-// broker/group; only HTTP and the connections between members are left out.
+// broker/control/replication; only HTTP and the connections between members are left out.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <string>
 
-#include "broker/group/stop_permits.h"
+#include "broker/control/replication/stop_permits.h"
 #include "members/set_state.h"
 #include "tests/sim/cluster.h"
 

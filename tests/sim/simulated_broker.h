@@ -6,10 +6,10 @@
 #include <map>
 #include <memory>
 
-#include "broker/admin/config_file.h"
-#include "broker/core/connection_directory.h"
-#include "broker/core/stats.h"
-#include "broker/messaging.h"
+#include "broker/common/stats.h"
+#include "broker/control/admin/config_file.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/messaging/messaging.h"
 
 namespace gantry::simtest {
 

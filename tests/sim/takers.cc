@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "broker/pop/pop_service.h"
+#include "broker/messaging/pop/pop_service.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/producers.h"
 #include "tests/sim/time_units.h"

@@ -11,7 +11,7 @@ import tempfile
 from driver import install
 from rpc.client import protocol, signed
 
-# The messages of each method, by their names in broker/grpc/admin.proto.
+# The messages of each method, by their names in broker/frontend/grpc/admin.proto.
 METHODS = {
     "ChangeLogLevel": ("LogLevelRequest", "LogLevelResponse"),
     "GetProxyRuntimeStats": ("StatsRequest", "StatsResponse"),
@@ -36,7 +36,7 @@ METHODS = {
 def classes():
     protocol()
     with tempfile.TemporaryDirectory() as folder:
-        subprocess.run(["protoc", f"--python_out={folder}", "wire.proto", "admin.proto"], cwd=install.HERE.parents[1] / "broker/grpc", check=True)
+        subprocess.run(["protoc", f"--python_out={folder}", "wire.proto", "admin.proto"], cwd=install.HERE.parents[1] / "broker/frontend/grpc", check=True)
         sys.path.append(folder)
         return {name: value for module in ("wire_pb2", "admin_pb2") for name, value in vars(importlib.import_module(module)).items()}
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "access/signature.h"
-#include "broker/core/requests.h"
+#include "broker/frontend/remoting/requests.h"
 #include "protocol/message_id.h"
 #include "tests/unit/broker/broker_rig.h"
 

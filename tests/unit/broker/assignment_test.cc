@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/client/assignment.h"
+#include "broker/messaging/client/assignment.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // In which order the pulls of consumers that are far behind run, and what runs between them.
-#include "broker/core/backlog.h"
+#include "broker/common/backlog.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 #include <string>
 
-#include "broker/pull/held_pulls.h"
+#include "broker/messaging/pull/held_pulls.h"
 #include "sim/sim_loop.h"
 #include "sim/world.h"
 

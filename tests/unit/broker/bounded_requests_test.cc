@@ -11,7 +11,7 @@
 #include <string>
 
 #include "base/bytes.h"
-#include "broker/client/client_manager.h"
+#include "broker/messaging/client/client_manager.h"
 #include "protocol/heartbeat.h"
 #include "protocol/lock_batch.h"
 #include "tests/unit/broker/broker_rig.h"

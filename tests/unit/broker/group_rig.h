@@ -16,10 +16,10 @@
 #include <stdexcept>
 #include <string>
 
-#include "broker/admin/config_file.h"
-#include "broker/core/connection_directory.h"
-#include "broker/core/context.h"
-#include "broker/core/stats.h"
+#include "broker/common/context.h"
+#include "broker/common/stats.h"
+#include "broker/control/admin/config_file.h"
+#include "broker/frontend/remoting/connection_directory.h"
 #include "runtime/shard.h"
 #include "storage/storage.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/admin/ha_status.h"
+#include "broker/control/admin/ha_status.h"
 
 #include <gtest/gtest.h>
 

@@ -2,8 +2,8 @@
 // Pulls and pops that wait for a message: which of them are woken.
 #include <gtest/gtest.h>
 
-#include "broker/pop/held_pops.h"
-#include "broker/pull/held_pulls.h"
+#include "broker/messaging/pop/held_pops.h"
+#include "broker/messaging/pull/held_pulls.h"
 
 namespace gantry::broker {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A member that does not lead, between a client and a server in the leader's place.
-#include "broker/group/leader_gate.h"
+#include "broker/frontend/remoting/leader_gate.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 #include <mutex>
 #include <optional>
 
-#include "broker/core/connection_directory.h"
+#include "broker/frontend/remoting/connection_directory.h"
 #include "net/remoting_client.h"
 #include "net/remoting_server.h"
 #include "tests/unit/broker/group_rig.h"

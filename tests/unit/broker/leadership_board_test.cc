@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/http/leadership_board.h"
+#include "broker/frontend/http/leadership_board.h"
 
 #include <gtest/gtest.h>
 

@@ -4,13 +4,13 @@
 
 #include <array>
 
-#include "broker/core/memory_shares.h"
-#include "broker/core/stats_item.h"
-#include "broker/lock/queue_locks.h"
-#include "broker/pull/message_filter.h"
-#include "broker/pull/pull_request.h"
-#include "broker/remoting/send_fields.h"
-#include "broker/send/client_properties.h"
+#include "broker/common/memory_shares.h"
+#include "broker/common/stats_item.h"
+#include "broker/frontend/remoting/send_fields.h"
+#include "broker/messaging/lock/queue_locks.h"
+#include "broker/messaging/pull/message_filter.h"
+#include "broker/messaging/pull/pull_request.h"
+#include "broker/messaging/send/client_properties.h"
 #include "protocol/codes.h"
 #include "protocol/properties.h"
 #include "state/state_machine.h"

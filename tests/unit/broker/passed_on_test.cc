@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/group/passed_on.h"
+#include "broker/frontend/remoting/passed_on.h"
 
 #include <gtest/gtest.h>
 

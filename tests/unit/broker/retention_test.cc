@@ -5,7 +5,7 @@
 
 #include <ctime>
 
-#include "broker/retention/retention_rules.h"
+#include "broker/messaging/retention/retention_rules.h"
 #include "tests/unit/broker/broker_rig.h"
 
 namespace gantry::broker::test {

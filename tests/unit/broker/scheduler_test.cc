@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // When the sources of the scheduler run, in virtual time.
-#include "broker/schedule/scheduler.h"
+#include "broker/messaging/schedule/scheduler.h"
 
 #include <gtest/gtest.h>
 

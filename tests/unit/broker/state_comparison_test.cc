@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/group/state_comparison.h"
+#include "broker/control/replication/state_comparison.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the broker counts for topics and groups stays within its share of the memory.
-#include "broker/core/stats.h"
+#include "broker/common/stats.h"
 
 #include <gtest/gtest.h>
 

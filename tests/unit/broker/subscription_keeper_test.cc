@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // When the leader writes what a group subscribes to, and what it writes.
-#include "broker/client/subscription_keeper.h"
+#include "broker/messaging/client/subscription_keeper.h"
 
 #include <gtest/gtest.h>
 
-#include "broker/client/client_manager.h"
+#include "broker/messaging/client/client_manager.h"
 #include "tests/unit/state/fakes.h"
 
 namespace gantry::broker {

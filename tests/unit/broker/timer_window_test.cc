@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // More timers than there is room for, and such that come while others are read.
-#include "broker/schedule/timer_window.h"
+#include "broker/messaging/schedule/timer_window.h"
 
 #include <gtest/gtest.h>
 

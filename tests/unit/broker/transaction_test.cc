@@ -2,8 +2,8 @@
 // When producers are asked for the outcome of a transaction, and how.
 #include <gtest/gtest.h>
 
-#include "broker/remoting/check_message.h"
-#include "broker/transaction/check_rule.h"
+#include "broker/frontend/remoting/check_message.h"
+#include "broker/messaging/transaction/check_rule.h"
 #include "protocol/codes.h"
 #include "protocol/message_id.h"
 #include "protocol/properties.h"

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Subscription groups as requests see them: found, or created on first use when
+// autoCreateSubscriptionGroup allows it. Log shard only.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "protocol/subscription_group_config.h"
+
+namespace gantry::broker {
+
+// Null: unknown and not to be created (disabled, no room, or the name is not allowed). The pointer
+// is valid until the next change of the state.
+const protocol::SubscriptionGroupConfig* find_or_create_group(BrokerContext& context,
+                                                              std::string_view group);
+
+// What the client hears when that has returned null: `remark`, and why if there was no room.
+Refusal no_group(BrokerContext& context, std::string_view group, std::string remark);
+
+}  // namespace gantry::broker

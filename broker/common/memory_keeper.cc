@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/common/memory_keeper.h"
+
+#include "storage/log_options.h"
+
+namespace gantry::broker {
+
+MemoryKeeper::MemoryKeeper(BrokerContext& context, net::BufferBudget& buffers,
+                           std::int64_t memory_bytes)
+    : log_(context.storage.log()),
+      buffers_(buffers),
+      cache_share_(storage::tail_cache_bytes(context.config, memory_bytes)),
+      buffer_share_(buffers.bytes_max()),
+      watch_(static_cast<std::size_t>(memory_bytes), context.clock),
+      timer_(context.loop.every(room::MemoryWatch::kPeriod, [this] { look(); })) {}
+
+void MemoryKeeper::look() {
+  watch_.look();
+  log_.limit_tail_cache(watch_.for_cache(log_.tail_cache().bytes(), cache_share_));
+  if (const auto bytes =
+          watch_.for_buffers(buffers_.bytes(), net::kClientBufferBytesMin, buffer_share_))
+    buffers_.set_bytes_max(*bytes);
+}
+
+}  // namespace gantry::broker

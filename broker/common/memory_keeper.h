@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shrinks the tail cache and the buffers of connections when the broker nears its memory limit, and
+// lets them grow again afterwards (room/memory_watch.h). Log shard only.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+
+#include "broker/common/context.h"
+#include "room/memory_watch.h"
+
+namespace gantry::broker {
+
+class MemoryKeeper {
+ public:
+  MemoryKeeper(BrokerContext& context, net::BufferBudget& buffers, std::int64_t memory_bytes);
+
+ private:
+  void look();
+
+  replog::Log& log_;
+  net::BufferBudget& buffers_;
+  const std::size_t cache_share_, buffer_share_;
+  room::MemoryWatch watch_;
+  const std::unique_ptr<runtime::Timer> timer_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which offsets a queue has, whether it is a topic's or a lite topic's.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "broker/common/context.h"
+
+namespace gantry::broker {
+
+struct QueueBounds {
+  QueueOffset min, max;
+};
+
+// nullopt: nothing was ever written to it.
+inline std::optional<QueueBounds> queue_bounds(const BrokerContext& context, std::string_view topic,
+                                               std::int32_t queue_id) {
+  if (const auto* const queue = context.storage.queues().find(topic, queue_id)) {
+    return QueueBounds{queue->min(), queue->max()};
+  }
+  const auto* const lite =
+      queue_id == 0 ? context.storage.state().lites().find_queue(topic) : nullptr;
+  if (lite != nullptr) return QueueBounds{lite->begin(), lite->end()};
+  return std::nullopt;
+}
+
+}  // namespace gantry::broker

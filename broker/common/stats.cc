@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/common/stats.h"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "protocol/group_topics.h"
+
+namespace gantry::broker {
+
+void BrokerStats::limit(std::size_t bytes) {
+  item_share_.set_bytes_max(bytes);
+  group_share_.set_bytes_max(bytes / 2);
+}
+
+GroupTopicStats& BrokerStats::new_group_topic() {
+  constexpr std::size_t kBytes = 256;
+  return group_share_.admit(groups_.size() * kBytes, kBytes) ? entry(groups_, key_) : uncounted_;
+}
+
+bool BrokerStats::has_room_for_item() {
+  std::size_t count = 0;
+  for (const StringMap<StatsItem>& of_name : items_) count += of_name.size();
+  return item_share_.admit(count * StatsItem::kBytes, StatsItem::kBytes).has_value();
+}
+
+void BrokerStats::keep_only(const Exists& topic_exists, const Exists& group_exists) {
+  const auto erase_items = [this](const std::string& key, std::initializer_list<StatName> names) {
+    for (const StatName name : names) items_[static_cast<std::size_t>(name)].erase(key);
+  };
+  last_topic_.forget();
+  std::erase_if(topics_, [&](const auto& entry) {
+    if (topic_exists(entry.first)) return false;
+    erase_items(entry.first, {StatName::kTopicPutNums, StatName::kTopicPutSize});
+    return true;
+  });
+  std::erase_if(groups_, [&](const auto& entry) {
+    const std::string_view key = entry.first;
+    const std::size_t at = key.find('@');
+    if (topic_exists(key.substr(0, at)) && group_exists(key.substr(at + 1))) return false;
+    erase_items(entry.first,
+                {StatName::kGroupGetNums, StatName::kGroupGetSize, StatName::kSendBackPutNums});
+    return true;
+  });
+}
+
+void BrokerStats::count_put(std::string_view name, MessageType type, std::uint64_t record_bytes,
+                            std::uint64_t body_bytes) {
+  TopicStats& stats = topic(name);
+  const auto t = static_cast<std::size_t>(type);
+  ++stats.put_messages;
+  stats.put_bytes += record_bytes;
+  ++stats.put_by_type[t];
+  const auto bucket = static_cast<std::size_t>(std::ranges::lower_bound(kSizeBounds, body_bytes) -
+                                               kSizeBounds.begin());
+  ++stats.size_buckets[t][bucket];
+  stats.size_sum[t] += body_bytes;
+  ++put_messages;
+  if (!stats.of_system) ++day_.put_now;
+  put_bytes += record_bytes;
+}
+
+void BrokerStats::count_put_latency(std::int64_t ms, std::uint64_t messages) {
+  const auto bucket =
+      static_cast<std::size_t>(std::ranges::lower_bound(kPutBounds, ms) - kPutBounds.begin());
+  put_latency[bucket] += messages;
+  put_entire_time_max_ms = std::max(put_entire_time_max_ms, ms);
+}
+
+std::int64_t BrokerStats::put_latency_ms(double quantile) const {
+  const auto total = std::accumulate(put_latency.begin(), put_latency.end(), std::uint64_t{0});
+  const double wanted = quantile * static_cast<double>(total);
+  std::uint64_t seen = 0;
+  std::int64_t bound = 0;
+  for (std::size_t i = 0; i < kPutBounds.size(); ++i) {
+    seen += put_latency[i];
+    if (static_cast<double>(seen) >= wanted) break;
+    bound = kPutBounds[i];
+  }
+  return bound;
+}
+
+std::optional<StatName> stat_name(std::string_view text) {
+  static constexpr std::pair<std::string_view, StatName> kNames[] = {
+      {"TOPIC_PUT_NUMS", StatName::kTopicPutNums},
+      {"TOPIC_PUT_SIZE", StatName::kTopicPutSize},
+      {"GROUP_GET_NUMS", StatName::kGroupGetNums},
+      {"GROUP_GET_SIZE", StatName::kGroupGetSize},
+      {"SNDBCK_PUT_NUMS", StatName::kSendBackPutNums},
+      {"BROKER_PUT_NUMS", StatName::kBrokerPutNums},
+      {"BROKER_GET_NUMS", StatName::kBrokerGetNums}};
+  for (const auto& [name, value] : kNames) {
+    if (name == text) return value;
+  }
+  return std::nullopt;
+}
+
+const StatsItem& BrokerStats::item(StatName name, std::string_view key) const {
+  static const StatsItem kNever;
+  const auto it = items(name).find(key);
+  return it == items(name).end() ? kNever : it->second;
+}
+
+void BrokerStats::sample(std::int64_t now_ms, std::string_view cluster) {
+  const auto put = [&](StatName name, std::string_view key, std::uint64_t value,
+                       std::uint64_t times) {
+    mutable_item(name, key).sample(now_ms, static_cast<std::int64_t>(value),
+                                   static_cast<std::int64_t>(times));
+  };
+  bool has_room = true;
+  const auto has_rates = [&](StatName name, std::string_view key) {
+    if (has_item(name, key)) return true;
+    has_room = has_room && has_room_for_item();
+    return has_room;
+  };
+  for (const auto& [name, t] : topics_) {
+    if (!has_rates(StatName::kTopicPutNums, name)) continue;
+    put(StatName::kTopicPutNums, name, t.put_messages, t.put_messages);
+    put(StatName::kTopicPutSize, name, t.put_bytes, t.put_messages);
+  }
+  for (const auto& [name, g] : groups_) {
+    if (!has_rates(StatName::kGroupGetNums, name)) continue;
+    put(StatName::kGroupGetNums, name, g.get_messages, g.get_rpcs);
+    put(StatName::kGroupGetSize, name, g.get_bytes, g.get_rpcs);
+    put(StatName::kSendBackPutNums, name, g.send_back_messages, g.send_back_messages);
+  }
+  put(StatName::kBrokerPutNums, cluster, put_messages, put_messages);
+  put(StatName::kBrokerGetNums, cluster, get_messages, get_found);
+  const auto total = [&](StatsItem& item, std::uint64_t value) {
+    item.sample(now_ms, static_cast<std::int64_t>(value), static_cast<std::int64_t>(value));
+  };
+  total(puts_, put_messages);
+  total(found_, get_found);
+  total(missed_, get_miss);
+  total(transferred_, get_messages);
+
+  const std::int64_t day_number = now_ms / (24LL * 3600 * 1000);
+  if (day_number != day_number_) {
+    if (day_number_ >= 0) {
+      day_.put_yesterday_morning = day_.put_today_morning;
+      day_.get_yesterday_morning = day_.get_today_morning;
+      day_.put_today_morning = day_.put_now;
+      day_.get_today_morning = day_.get_now;
+    }
+    day_number_ = day_number;
+  }
+}
+
+void BrokerStats::count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
+                            std::size_t bytes, std::int64_t spent_ms) {
+  ++get_found;
+  get_messages += messages;
+  if (!is_system_topic_(topic)) day_.get_now += messages;
+  get_bytes += bytes;
+  get_entire_time_max_ms = std::max(get_entire_time_max_ms, spent_ms);
+  if (group == protocol::kToolsGroup) return;
+  GroupTopicStats& entry = group_topic(topic, group);
+  ++entry.get_rpcs;
+  entry.get_messages += messages;
+  entry.get_bytes += bytes;
+  entry.get_latency_ms_sum += static_cast<std::uint64_t>(spent_ms);
+}
+
+}  // namespace gantry::broker

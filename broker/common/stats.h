@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a broker counts on its hot path: per topic and per (topic, group). Log shard only; metrics,
+// code 28 and code 315 read it there.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/string_hash.h"
+#include "broker/common/rpc_latency.h"
+#include "broker/common/stats_item.h"
+#include "room/share.h"
+
+namespace gantry::broker {
+
+enum class MessageType : std::uint8_t { kNormal, kDelay, kTransaction, kFifo };
+
+struct TopicStats {
+  bool of_system = false;
+  std::uint64_t put_messages = 0;
+  std::uint64_t put_bytes = 0;
+  std::array<std::uint64_t, 4> put_by_type{};  // by MessageType
+  // Message size histogram: <=1KiB, 4KiB, 512KiB, 1MiB, 2MiB, 4MiB, larger (RocketMQ's buckets).
+  std::array<std::array<std::uint64_t, 7>, 4> size_buckets{};  // by MessageType
+  std::array<std::uint64_t, 4> size_sum{};
+};
+
+struct GroupTopicStats {
+  std::uint64_t get_messages = 0;
+  std::uint64_t get_bytes = 0;
+  std::uint64_t get_rpcs = 0;
+  std::uint64_t send_back_messages = 0;
+  std::uint64_t dead_letters = 0;
+  std::uint64_t get_latency_ms_sum = 0;
+};
+
+// RocketMQ's names of code 315, as far as something is counted for them.
+enum class StatName : std::uint8_t {
+  kTopicPutNums,
+  kTopicPutSize,
+  kGroupGetNums,
+  kGroupGetSize,
+  kSendBackPutNums,
+  kBrokerPutNums,
+  kBrokerGetNums,
+};
+std::optional<StatName> stat_name(std::string_view text);  // "TOPIC_PUT_NUMS", ...
+
+class BrokerStats {
+ public:
+  static constexpr std::array<std::uint64_t, 6> kSizeBounds = {1 << 10, 4 << 10, 512 << 10,
+                                                               1 << 20, 2 << 20, 4 << 20};
+  // Put latency buckets of code 28, upper bounds in ms; the last is open.
+  static constexpr std::array<std::int64_t, 12> kPutBounds = {0,    10,   50,   100,  200,  500,
+                                                              1000, 2000, 3000, 4000, 5000, 10000};
+
+  // What rates may take, and half of it for the counters of groups. Without it, there is no limit.
+  void limit(std::size_t bytes);
+  // Drops what was counted for topics and groups that do not exist any more.
+  using Exists = std::function<bool(std::string_view name)>;
+  void keep_only(const Exists& topic_exists, const Exists& group_exists);
+  // Their messages are left out of the totals of the day, as in RocketMQ. Call it before counting.
+  void set_system_topics(Exists is_system) { is_system_topic_ = std::move(is_system); }
+
+  TopicStats& topic(std::string_view name) {
+    if (TopicStats* found = last_topic_.get(name)) return *found;
+    auto it = topics_.find(name);
+    if (it == topics_.end()) {
+      it = topics_.emplace(name, TopicStats{.of_system = is_system_topic_(name)}).first;
+    }
+    return *last_topic_.remember(*it);
+  }
+  // `topic@group`, RocketMQ's key.
+  GroupTopicStats& group_topic(std::string_view topic, std::string_view group) {
+    key_.assign(topic);
+    key_.push_back('@');
+    key_.append(group);
+    const auto it = groups_.find(key_);
+    return it != groups_.end() ? it->second : new_group_topic();
+  }
+  // nullptr: nothing was counted for them.
+  const GroupTopicStats* find_group_topic(std::string_view topic, std::string_view group) const {
+    const auto it = groups_.find(group_topic_key(topic, group));
+    return it != groups_.end() ? &it->second : nullptr;
+  }
+  static std::string group_topic_key(std::string_view topic, std::string_view group) {
+    return std::string(topic).append("@").append(group);
+  }
+  const StringMap<TopicStats>& topics() const { return topics_; }
+  const StringMap<GroupTopicStats>& groups() const { return groups_; }
+
+  void count_put(std::string_view topic, MessageType type, std::uint64_t record_bytes,
+                 std::uint64_t body_bytes);
+  void count_put_latency(std::int64_t ms, std::uint64_t messages = 1);
+  // The bound below the bucket that the quantile falls into.
+  std::int64_t put_latency_ms(double quantile) const;
+
+  // Call every 10 s; `cluster` is the key of the broker's own items.
+  void sample(std::int64_t now_ms, std::string_view cluster);
+  // An item that was never sampled has empty windows.
+  const StatsItem& item(StatName name, std::string_view key) const;
+  bool has_item(StatName name, std::string_view key) const {
+    return items(name).find(key) != items(name).end();
+  }
+  // Totals of the broker, for code 28.
+  const StatsItem& puts() const { return puts_; }
+  const StatsItem& found() const { return found_; }
+  const StatsItem& missed() const { return missed_; }
+  const StatsItem& transferred() const { return transferred_; }
+  // Messages that a consumer has got with one answer, `spent_ms` after it had asked, or after
+  // they had come if it was waiting for them.
+  void count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
+                 std::size_t bytes, std::int64_t spent_ms);
+  struct Day {
+    std::uint64_t put_yesterday_morning = 0, put_today_morning = 0, put_now = 0;
+    std::uint64_t get_yesterday_morning = 0, get_today_morning = 0, get_now = 0;
+  };
+  const Day& day() const { return day_; }
+
+  // Delayed, half and unacknowledged messages whose topic or group was deleted.
+  std::uint64_t dropped_with_topic = 0, dropped_with_group = 0;
+  std::uint64_t put_messages = 0, put_bytes = 0, put_failed = 0;
+  std::uint64_t get_messages = 0, get_bytes = 0, get_found = 0, get_miss = 0;
+  std::int64_t put_entire_time_max_ms = 0, get_entire_time_max_ms = 0;
+  std::array<std::uint64_t, 13> put_latency{};
+  RpcLatency rpc;
+  RpcLatency grpc;  // by the number of the method and by status: see grpc/port.h
+
+ private:
+  template <class T>
+  static T& entry(StringMap<T>& map, std::string_view key) {
+    const auto it = map.find(key);
+    return it != map.end() ? it->second : map.emplace(std::string(key), T{}).first->second;
+  }
+  const StringMap<StatsItem>& items(StatName name) const {
+    return items_[static_cast<std::size_t>(name)];
+  }
+  StatsItem& mutable_item(StatName name, std::string_view key) {
+    return entry(items_[static_cast<std::size_t>(name)], key);
+  }
+  GroupTopicStats& new_group_topic();  // for key_
+  bool has_room_for_item();
+
+  room::Share item_share_{"rates of topics and groups"}, group_share_{"counters of groups"};
+  GroupTopicStats uncounted_;  // for those without room
+  std::array<StringMap<StatsItem>, 7> items_;
+  StatsItem puts_, found_, missed_, transferred_;
+  Exists is_system_topic_ = [](std::string_view) { return false; };
+  Day day_;
+  std::int64_t day_number_ = -1;
+  StringMap<TopicStats> topics_;
+  StringMap<GroupTopicStats> groups_;
+  LastFound<TopicStats> last_topic_;
+  std::string key_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a backup is made of: the committed log, and the state at its end. Any member can give them
+// while it serves. Log shard only.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "base/lifetime.h"
+#include "broker/common/context.h"
+#include "io/spool.h"
+
+namespace gantry::broker {
+
+class BackupSource {
+ public:
+  explicit BackupSource(BrokerContext& context) : context_(context) {}
+  ~BackupSource() { lifetime_.end(); }
+
+  // Files before it may still be there, but the state has forgotten them.
+  LogPosition begin() const;
+  // Apache RocketMQ has written no record from here on.
+  LogPosition own_from() const;
+  // Bytes of one file. They are read on a thread of their own, and push nothing out of the broker's
+  // caches.
+  void read_log(LogPosition position, std::int64_t bytes,
+                std::move_only_function<void(Result<std::string>)> done);
+
+  struct Snapshot {
+    LogPosition begin, end;
+    Term term;
+    std::string membership;
+    io::Spool body;
+  };
+  // Only one is kept, for as long as somebody reads it. Valid until the end of the turn.
+  Result<const Snapshot*> take_snapshot();
+  Result<const Snapshot*> find_snapshot(LogPosition end);
+
+ private:
+  Result<void> check_range(LogPosition position, std::int64_t bytes) const;
+
+  BrokerContext& context_;
+  std::optional<Snapshot> snapshot_;
+  std::unique_ptr<runtime::Timer> forget_timer_;
+  std::int64_t next_snapshot_us_ = 0;
+  int reads_ = 0;
+  Lifetime lifetime_;
+  std::unique_ptr<runtime::TaskRunner> reader_;  // from the first read on
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/admin/config_admin.h"
+
+#include <fmt/core.h>
+
+#include "broker/control/admin/config_file.h"
+#include "broker/control/registration/namesrv_registrar.h"
+#include "broker/control/registration/store_host.h"
+#include "config/source.h"
+#include "log/log.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+constexpr Logger kLog("admin");
+
+// What a change of several keys comes to.
+struct Outcome {
+  std::vector<config::Entry> accepted;  // to be stored
+  std::string at_restart, unknown;      // keys, for people
+};
+
+void append_key(std::string& list, const std::string& key) {
+  if (!list.empty()) list += ", ";
+  list += key;
+}
+
+// The other members of a set would not talk to this one any more.
+bool names_the_set(const BrokerContext& context, const config::Entry& entry) {
+  if (context.storage.replica().core().membership().members.size() < 2) return false;
+  return (entry.key == "brokerName" && entry.value != context.config.broker_name) ||
+         (entry.key == "brokerClusterName" && entry.value != context.config.broker_cluster_name);
+}
+
+// On a copy of the configuration, so that a bad value changes nothing.
+std::expected<Outcome, Refusal> change(const BrokerContext& context, config::BrokerConfig& config,
+                                       const std::vector<config::Entry>& entries) {
+  const auto updated = config::update(config, entries);
+  if (!updated)
+    return refuse(ResponseCode::kSystemError, Cause::kBadConfiguration, updated.error().message);
+  Outcome outcome;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    const config::Entry& entry = entries[i];
+    if (names_the_set(context, entry)) {
+      return refuse(ResponseCode::kSystemError, Cause::kBadConfiguration,
+                    fmt::format("key \"{}\" has the value \"{}\": the other members of the broker "
+                                "set would refuse this one after its next start",
+                                entry.key, entry.value));
+    }
+    switch ((*updated)[i]) {
+      case config::Updated::kRefused:
+        return refuse(ResponseCode::kNoPermission, Cause::kProtectedKey,
+                      "Can not update config in black list.");
+      case config::Updated::kUnknown:
+        append_key(outcome.unknown, entry.key);
+        continue;
+      case config::Updated::kRestart:
+        append_key(outcome.at_restart, entry.key);
+        break;
+      case config::Updated::kLive:
+      case config::Updated::kIgnored:
+        break;
+    }
+    outcome.accepted.push_back(entry);
+  }
+  return outcome;
+}
+
+void take_effect(BrokerContext& context, config::BrokerConfig changed) {
+  const config::BrokerConfig before = context.swap_config(std::move(changed));
+  const config::BrokerConfig& now = context.config;
+  if (now.log_level != before.log_level) {
+    if (const auto level = log::parse_level(now.log_level)) log::set_level(*level);
+  }
+  if (now.namesrv_addr != before.namesrv_addr) context.registrar->set_addresses(now.namesrv_addr);
+  if (now.broker_permission != before.broker_permission ||
+      now.leader_external_address != before.leader_external_address) {
+    context.registrar->register_all();
+  }
+  if (now.store_host_external || before.store_host_external) context.store_host_source->look_up();
+}
+
+// The change is in force; the remark says what about it is not as one might think.
+std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
+  std::string remark;
+  const auto add = [&](std::string text) {
+    if (!remark.empty()) remark += "; ";
+    remark += text;
+  };
+  if (!outcome.at_restart.empty()) add("takes effect at the next start: " + outcome.at_restart);
+  if (!outcome.unknown.empty()) add("unknown and ignored: " + outcome.unknown);
+  if (!stored) add("not stored, lost at the next start: " + stored.error().message);
+  return remark;
+}
+
+// Once the file has taken it, or cannot take it: then the change holds until the next start only.
+// Others may have changed the configuration meanwhile.
+std::expected<std::string, Refusal> finish_update(BrokerContext& context,
+                                                  const std::vector<config::Entry>& entries,
+                                                  const Result<void>& stored) {
+  if (!stored && stored.error().code == ErrorCode::kInvalidArgument) {
+    return refuse(
+        ResponseCode::kSystemError, Cause::kBadConfiguration,
+        "nothing was changed, the broker would not start again: " + stored.error().message);
+  }
+  config::BrokerConfig changed = context.config;
+  const auto outcome = change(context, changed, entries);
+  if (!outcome) return std::unexpected(outcome.error());
+  take_effect(context, std::move(changed));
+  for (const config::Entry& entry : outcome->accepted)
+    kLog.info("configuration changed {}={}", entry.key, entry.value);
+  if (!stored) kLog.warn("a changed configuration is not stored: {}", stored.error().message);
+  if (!outcome->at_restart.empty()) {
+    kLog.info("takes effect at the next start keys={}", outcome->at_restart);
+  }
+  return remark_of(*outcome, stored);
+}
+
+}  // namespace
+
+void update_config(BrokerContext& context, std::vector<config::Entry> entries, WhenUpdated done) {
+  config::BrokerConfig changed = context.config;
+  auto outcome = change(context, changed, entries);
+  if (!outcome) return done(std::unexpected(std::move(outcome).error()));
+  if (outcome->accepted.empty()) return done(remark_of(*outcome, {}));
+  context.config_file.store(
+      std::move(outcome->accepted), config::ports_of(context.config),
+      [&context, entries = std::move(entries), done = std::move(done)](
+          const Result<void>& stored) mutable { done(finish_update(context, entries, stored)); });
+}
+
+config::Reread take_over_config(BrokerContext& context, const config::BrokerConfig& read) {
+  config::BrokerConfig changed = context.config;
+  config::Reread reread = config::take_over(changed, read);
+  take_effect(context, std::move(changed));
+  return reread;
+}
+
+Result<void> set_external_address(BrokerContext& context, const std::string& address) {
+  if (address == context.config.leader_external_address) return {};
+  constexpr std::string_view kKey = "leaderExternalAddress";
+  config::BrokerConfig changed = context.config;
+  const auto updated = config::update(changed, kKey, address);
+  if (!updated) return std::unexpected(updated.error());
+  if (*updated != config::Updated::kLive) {
+    return make_error(ErrorCode::kConflict, fmt::format("key \"{}\" is in configBlackList", kKey));
+  }
+  take_effect(context, std::move(changed));
+  kLog.info("clients outside reach the leader at {}", address.empty() ? "no address" : address);
+  return {};
+}
+
+}  // namespace gantry::broker

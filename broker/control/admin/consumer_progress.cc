@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/admin/consumer_progress.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/common/stats.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/offset/offset_by_time.h"
+
+namespace gantry::broker {
+namespace {
+
+// Adds all read queues of `topic` as `group` sees them.
+void add_topic(BrokerContext& context, LogLookup& lookup, const std::string& group,
+               const std::string& topic, protocol::ConsumeStats& stats) {
+  const auto* config = context.storage.proposals().find_topic(topic);
+  if (config == nullptr) return;
+  for (std::int32_t id = 0; id < config->read_queue_nums; ++id) {
+    protocol::OffsetWrapper& entry = stats.offset_table[{topic, context.config.broker_name, id}];
+    if (const auto* queue = context.storage.queues().find(topic, id)) {
+      entry.broker_offset = std::max<std::int64_t>(0, queue->max().v);
+    }
+    const state::OffsetManager& offsets = context.storage.offsets();
+    entry.consumer_offset = offsets.query(group, topic, id).value_or(QueueOffset(0)).v;
+    entry.pull_offset = offsets.query_pull_offset(group, topic, id).value_or(QueueOffset(0)).v;
+    const state::PopWindow* const taken = context.storage.state().pops().find(group, topic, id);
+    if (taken != nullptr && taken->begin().v == entry.consumer_offset) {
+      entry.pull_offset = taken->next().v;
+      entry.acknowledged = taken->next() - taken->begin() - std::ssize(taken->leases());
+    }
+    if (entry.consumer_offset > 0) {
+      entry.last_timestamp_ms =
+          store_time_at(context, lookup, topic, id, QueueOffset(entry.consumer_offset - 1))
+              .value_or(0);
+    }
+  }
+  stats.consume_tps +=
+      context.stats.item(StatName::kGroupGetNums, topic + "@" + group).minute().tps;
+}
+
+protocol::QueueTimeSpan time_span(BrokerContext& context, LogLookup& lookup,
+                                  const std::string& topic, const std::string& group,
+                                  std::int32_t id) {
+  protocol::QueueTimeSpan span;
+  span.message_queue = {topic, context.config.broker_name, id};
+  const auto* queue = context.storage.queues().find(topic, id);
+  if (queue == nullptr) return span;
+  const auto time_at = [&](QueueOffset offset) {
+    return store_time_at(context, lookup, topic, id, offset);
+  };
+  span.min_timestamp_ms = time_at(queue->min()).value_or(-1);
+  span.max_timestamp_ms = time_at(queue->max() - 1).value_or(-1);
+  const auto consumed = context.storage.offsets().query(group, topic, id);
+  span.consume_timestamp_ms = consumed && consumed->v > 0
+                                  ? time_at(*consumed - 1).value_or(span.min_timestamp_ms)
+                                  : span.min_timestamp_ms;
+  const QueueOffset next = consumed.value_or(QueueOffset(0));
+  if (next < queue->max()) {
+    if (const auto next_ms = time_at(std::max(next, queue->min()))) {
+      span.delay_time_ms = std::max<std::int64_t>(0, context.clock.wall_ms() - *next_ms);
+    }
+  }
+  return span;
+}
+
+}  // namespace
+
+std::vector<std::string> topics_consumed(const BrokerContext& context, const std::string& group) {
+  std::vector<std::string> topics = context.storage.offsets().topics_of(group);
+  const ConsumerGroup* online = context.clients->consumers(group);
+  if (online != nullptr && !online->subscriptions.empty()) {
+    std::erase_if(topics, [&](const auto& t) { return online->subscription(t) == nullptr; });
+  }
+  return topics;
+}
+
+protocol::ConsumeStats progress(BrokerContext& context, LogLookup& lookup, const std::string& group,
+                                const std::vector<std::string>& topics) {
+  protocol::ConsumeStats stats;
+  for (const std::string& topic : topics) add_topic(context, lookup, group, topic, stats);
+  return stats;
+}
+
+protocol::ConsumeStatsList progress_of_all(BrokerContext& context, LogLookup& lookup,
+                                           bool ordered) {
+  protocol::ConsumeStatsList all;
+  all.broker_addr = context.address;
+  for (const auto* group : context.storage.state().groups().all()) {
+    std::vector<protocol::ConsumeStats> of_group;
+    for (const std::string& topic : context.storage.offsets().topics_of(group->group_name)) {
+      const auto* config = context.storage.proposals().find_topic(topic);
+      if (config == nullptr || (ordered && !config->order)) continue;
+      protocol::ConsumeStats stats = progress(context, lookup, group->group_name, {topic});
+      for (const auto& [queue, offsets] : stats.offset_table) {
+        all.total_diff += offsets.lag();
+        all.total_inflight_diff += offsets.in_flight();
+      }
+      of_group.push_back(std::move(stats));
+    }
+    if (of_group.empty()) continue;
+    all.consume_stats_list.push_back({{group->group_name, std::move(of_group)}});
+  }
+  return all;
+}
+
+std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(BrokerContext& context,
+                                                                  LogLookup& lookup,
+                                                                  const std::string& group,
+                                                                  const std::string& topic) {
+  const auto* config = context.storage.proposals().find_topic(topic);
+  if (config == nullptr) {
+    return refuse(protocol::ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("topic[{}] not exist", topic));
+  }
+  protocol::QueryConsumeTimeSpan spans;
+  for (std::int32_t id = 0; id < std::max(config->read_queue_nums, config->write_queue_nums);
+       ++id) {
+    spans.consume_time_span_set.push_back(time_span(context, lookup, topic, group, id));
+  }
+  return spans;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// How far consumer groups are, in messages and in time. A function that takes a LogLookup is a pass
+// of look_up(). Log shard only.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <vector>
+
+#include "broker/common/context.h"
+#include "broker/common/log_lookup.h"
+#include "broker/common/refusal.h"
+#include "protocol/consume_stats.h"
+#include "protocol/consume_time_span.h"
+
+namespace gantry::broker {
+
+// Where the group has offsets; of a group that is online, only what it still subscribes to.
+std::vector<std::string> topics_consumed(const BrokerContext& context, const std::string& group);
+
+protocol::ConsumeStats progress(BrokerContext& context, LogLookup& lookup, const std::string& group,
+                                const std::vector<std::string>& topics);
+// `ordered`: only topics whose messages are in order.
+protocol::ConsumeStatsList progress_of_all(BrokerContext& context, LogLookup& lookup, bool ordered);
+
+// What each queue of the topic spans in time, and how old what the group gets next is.
+std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(BrokerContext& context,
+                                                                  LogLookup& lookup,
+                                                                  const std::string& group,
+                                                                  const std::string& topic);
+
+}  // namespace gantry::broker

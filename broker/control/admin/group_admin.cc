@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/admin/group_admin.h"
+
+#include <fmt/core.h>
+
+#include <initializer_list>
+#include <utility>
+
+#include "broker/common/stats.h"
+#include "broker/messaging/client/client_manager.h"
+#include "state/attribute_rules.h"
+#include "state/name_rules.h"
+#include "state/topic_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+std::optional<Refusal> refuse_group(const protocol::SubscriptionGroupConfig& group) {
+  if (const auto valid = state::validate_group_name(group.group_name); !valid) {
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
+  }
+  // Its retry topic will have as many.
+  if (const auto valid = state::validate_queue_nums(group.retry_queue_nums); !valid) {
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadSettings,
+                   "retryQueueNums: " + valid.error().message};
+  }
+  return std::nullopt;
+}
+
+using Named = std::pair<std::string_view, std::string_view>;  // what it is, and its name
+
+std::optional<Refusal> refuse_names(const BrokerContext& context,
+                                    std::initializer_list<Named> names) {
+  const state::StateMachine& tables = context.storage.state();
+  for (const auto& [what, name] : names) {
+    // The names of lite topics and of some retry topics have further characters.
+    const bool exists =
+        tables.topics().find(name) != nullptr || tables.lites().find_queue(name) != nullptr;
+    if (what == "topic" && exists) continue;
+    if (const auto valid = state::validate_known_name(what, name); !valid) {
+      return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupConfig> groups,
+                WhenDone done) {
+  for (auto& group : groups) {
+    if (auto refusal = refuse_group(group)) return done(std::move(refusal));
+    const auto* const current = context.storage.proposals().find_group(group.group_name);
+    auto attributes = state::alter_group_attributes(
+        current == nullptr ? nullptr : &current->attributes, group.attributes);
+    if (!attributes) {
+      return done(
+          Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
+                  fmt::format("group {}: {}", group.group_name, attributes.error().message)});
+    }
+    group.attributes = *std::move(attributes);
+  }
+  context.storage.proposals().put_groups(std::move(groups), when_applied(std::move(done)));
+}
+
+void delete_group(BrokerContext& context, std::string_view group, state::CleanOffsets clean,
+                  WhenDone done) {
+  // Like RocketMQ, we agree to delete a group that does not exist, whatever its name.
+  if (!state::validate_known_name("group", group) &&
+      context.storage.proposals().find_group(group) == nullptr) {
+    return done(std::nullopt);
+  }
+  // With its offsets kept, a group of the same name gets these messages again.
+  if (clean == state::CleanOffsets::kYes) {
+    context.stats.dropped_with_group += context.storage.state().pops().leases_of(group, {});
+    context.clients->begin_anew(group);
+  }
+  context.storage.proposals().delete_group(group, clean, when_applied(std::move(done)));
+}
+
+void clone_offsets(BrokerContext& context, std::string_view from, std::string_view to,
+                   std::string_view topic, WhenDone done) {
+  auto refusal = refuse_names(context, {{"group", from}, {"group", to}});
+  if (!refusal && !topic.empty()) refusal = refuse_names(context, {{"topic", topic}});
+  if (refusal) return done(std::move(refusal));
+  context.storage.offsets().clone(from, to, topic, when_applied(std::move(done)));
+}
+
+void allow_to_read(BrokerContext& context, const std::string& group, const std::string& topic,
+                   bool allowed, WhenDone done) {
+  const std::int32_t now = context.storage.state().groups().forbidden(group, topic);
+  const std::int32_t next = allowed ? now & ~protocol::kPermRead : now | protocol::kPermRead;
+  if (now == 0) {
+    if (auto refusal = refuse_names(context, {{"group", group}, {"topic", topic}}))
+      return done(std::move(refusal));
+  }
+  context.storage.proposals().set_forbidden({{group, topic, next}}, when_applied(std::move(done)));
+}
+
+}  // namespace gantry::broker

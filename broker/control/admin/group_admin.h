@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Subscription groups as administrators make, change and delete them. Log shard only.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "protocol/subscription_group_config.h"
+
+namespace gantry::broker {
+
+// All of them or none.
+void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupConfig> groups,
+                WhenDone done);
+void delete_group(BrokerContext& context, std::string_view group, state::CleanOffsets clean,
+                  WhenDone done);
+
+// An empty `topic` stands for every topic of the group `from`.
+void clone_offsets(BrokerContext& context, std::string_view from, std::string_view to,
+                   std::string_view topic, WhenDone done);
+
+void allow_to_read(BrokerContext& context, const std::string& group, const std::string& topic,
+                   bool allowed, WhenDone done);
+
+}  // namespace gantry::broker

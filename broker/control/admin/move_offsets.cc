@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/admin/move_offsets.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "broker/common/groups.h"
+#include "broker/common/log_lookup.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/offset/offset_by_time.h"
+#include "config/option.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+struct Target {
+  std::int32_t queue_id;
+  QueueOffset offset;
+};
+
+std::expected<QueueOffset, Refusal> target_of(BrokerContext& context, LogLookup& lookup,
+                                              const MoveOffsets& move, std::int32_t id) {
+  const auto* queue = context.storage.queues().find(move.topic, id);
+  const QueueOffset min = queue != nullptr ? queue->min() : QueueOffset(0);
+  const QueueOffset max = queue != nullptr ? queue->max() : QueueOffset(0);
+  if (move.queue_id >= 0 && move.offset && *move.offset != -1) {
+    if (*move.offset >= min.v && *move.offset <= max.v) return QueueOffset(*move.offset);
+    return refuse(ResponseCode::kSystemError, Cause::kBadOffset,
+                  fmt::format("Target offset {} not in consume queue range [{}-{}]", *move.offset,
+                              min.v, max.v));
+  }
+  if (move.timestamp_ms < 0) return max;
+  return offset_by_time(context, lookup, move.topic, id, move.timestamp_ms, Boundary::kLower);
+}
+
+// Means nothing until `lookup` is complete.
+std::expected<std::vector<Target>, Refusal> targets_of(BrokerContext& context, LogLookup& lookup,
+                                                       const MoveOffsets& move) {
+  const auto* topic = context.storage.proposals().find_topic(move.topic);
+  if (topic == nullptr) {
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("Topic {} not exist!", move.topic));
+  }
+  if (find_or_create_group(context, move.group) == nullptr) {
+    return std::unexpected(
+        no_group(context, move.group, fmt::format("Group {} not exist!", move.group)));
+  }
+  // A topic that is being shrunk has queues that are only read.
+  const std::int32_t queues = std::max(topic->read_queue_nums, topic->write_queue_nums);
+  if (move.queue_id >= queues) {
+    return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
+                  fmt::format("topic {} has no queue {}", move.topic, move.queue_id));
+  }
+  std::vector<Target> targets;
+  for (std::int32_t id = 0; id < queues; ++id) {
+    if (move.queue_id >= 0 && id != move.queue_id) continue;
+    auto offset = target_of(context, lookup, move, id);
+    if (!offset) return std::unexpected(std::move(offset).error());
+    targets.push_back({id, *offset});
+  }
+  return targets;
+}
+
+// Every client of the group is told, and moves by itself.
+void tell_clients(BrokerContext& context, const MoveOffsets& move, protocol::ResetOffsetBody body,
+                  WhenMoved done) {
+  const ConsumerGroup* online = context.clients->consumers(move.group);
+  if (online == nullptr) {
+    return done(refuse(
+        ResponseCode::kConsumerNotOnline, Cause::kClientOffline,
+        fmt::format(
+            "Consumer not online, so can not reset offset, Group: {} Topic: {} Timestamp: {}",
+            move.group, move.topic, move.timestamp_ms)));
+  }
+  const OffsetReset told{.topic = move.topic,
+                         .group = move.group,
+                         .timestamp_ms = move.timestamp_ms,
+                         .force = move.force,
+                         .offsets = body};
+  for (const auto& [id, channel] : online->channels) channel.session->tell_offsets_reset(told);
+  done(std::move(body));
+}
+
+void move_to(BrokerContext& context, const MoveOffsets& move, const std::vector<Target>& targets,
+             WhenMoved done) {
+  protocol::ResetOffsetBody body;
+  std::vector<state::OffsetEntry> entries;
+  for (const Target& target : targets) {
+    body.offset_table[{move.topic, context.config.broker_name, target.queue_id}] = target.offset.v;
+    entries.push_back({move.group, move.topic, target.queue_id, target.offset});
+  }
+  if (!context.config.use_server_side_reset_offset) {
+    return tell_clients(context, move, std::move(body), std::move(done));
+  }
+  context.storage.offsets().reset(
+      std::move(entries), state::PendingReset::kYes,
+      when_applied([body = std::move(body), done = std::move(done)](auto refusal) mutable {
+        if (refusal) return done(std::unexpected(*std::move(refusal)));
+        done(std::move(body));
+      }));
+}
+
+}  // namespace
+
+void move_offsets(BrokerContext& context, MoveOffsets move, WhenMoved done) {
+  look_up(context.storage.log(),
+          [&context, move = std::move(move), done = std::move(done)](LogLookup& lookup) mutable {
+            auto targets = targets_of(context, lookup, move);
+            if (!lookup.complete()) return;
+            if (!targets) return done(std::unexpected(std::move(targets).error()));
+            move_to(context, move, *targets, std::move(done));
+          });
+}
+
+std::map<std::int32_t, std::int64_t> lowest_offsets(const BrokerContext& context,
+                                                    std::string_view topic,
+                                                    std::string_view compare,
+                                                    std::string_view left_out) {
+  const state::OffsetManager& offsets = context.storage.offsets();
+  std::vector<std::string> ignored = config::split_list(left_out, ',');
+  std::ranges::sort(ignored);
+  std::map<std::int32_t, std::int64_t> lowest;
+  for (const std::string& group : offsets.groups_of(topic)) {
+    if (group == compare || std::ranges::binary_search(ignored, group)) continue;
+    for (const auto& [id, offset] : offsets.queues(group, topic)) {
+      const auto [it, first] = lowest.emplace(id, offset.v);
+      if (!first) it->second = std::min(it->second, offset.v);
+    }
+  }
+  for (const auto& [id, offset] : offsets.queues(compare, topic)) {
+    const auto it = lowest.find(id);
+    if (it != lowest.end() && it->second > offset.v) it->second = INT64_MAX;
+  }
+  return lowest;
+}
+
+}  // namespace gantry::broker

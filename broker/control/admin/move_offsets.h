@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Moving the offsets of consumer groups, on an administrator's behalf. Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "protocol/reset_offset.h"
+
+namespace gantry::broker {
+
+struct MoveOffsets {
+  std::string topic;
+  std::string group;
+  std::int32_t queue_id = -1;            // -1: all
+  std::int64_t timestamp_ms = -1;        // to the first message at or after that; -1: to the end
+  std::optional<std::int64_t> offset{};  // of one queue, whatever the time is
+  bool force = false;
+};
+
+// `done` runs now or later, with the group's new offset in each queue.
+using WhenMoved = std::move_only_function<void(std::expected<protocol::ResetOffsetBody, Refusal>)>;
+void move_offsets(BrokerContext& context, MoveOffsets move, WhenMoved done);
+
+// By queue: the lowest offset of the topic's groups, without `compare` and those that stand in
+// `left_out`; INT64_MAX where `compare` is behind it.
+std::map<std::int32_t, std::int64_t> lowest_offsets(const BrokerContext& context,
+                                                    std::string_view topic,
+                                                    std::string_view compare,
+                                                    std::string_view left_out);
+
+}  // namespace gantry::broker

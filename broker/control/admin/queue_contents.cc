@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/admin/queue_contents.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/pull/message_filter.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr std::int32_t kEntriesMax = 4096;
+
+Result<std::vector<store::QueueEntry>> read(store::ConsumeQueue& queue, QueueOffset from,
+                                            std::int32_t count) {
+  std::vector<store::QueueEntry> entries(
+      static_cast<std::size_t>(std::clamp(count, 0, kEntriesMax)));
+  std::size_t got = 0;
+  while (got < entries.size()) {
+    const auto n =
+        queue.read(from + static_cast<std::int64_t>(got), std::span(entries).subspan(got));
+    if (!n) return std::unexpected(n.error());
+    if (*n == 0) break;
+    got += *n;
+  }
+  entries.resize(got);
+  return entries;
+}
+
+}  // namespace
+
+std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
+    BrokerContext& context, std::string_view topic, std::int32_t queue_id, QueueOffset from,
+    std::int32_t count, std::string_view group) {
+  using protocol::ResponseCode;
+  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  if (queue == nullptr) {
+    return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
+                  fmt::format("{}@{} is not exist!", queue_id, topic));
+  }
+  protocol::QueryConsumeQueueResponse contents;
+  contents.min_queue_index = queue->min().v;
+  contents.max_queue_index = queue->max().v;
+  MessageFilter filter;
+  if (const ConsumerGroup* online = group.empty() ? nullptr : context.clients->consumers(group)) {
+    if (const auto* data = online->subscription(topic)) {
+      contents.subscription_data = *data;
+      filter = MessageFilter(*data);
+    }
+  }
+  const auto entries = read(*queue, from, count);
+  if (!entries)
+    return refuse(ResponseCode::kSystemError, cause_of(entries.error()), entries.error().message);
+  for (const store::QueueEntry& found : *entries) {
+    protocol::ConsumeQueueEntry entry;
+    entry.physic_offset = found.position.v;
+    entry.physic_size = found.size;
+    entry.tags_code = found.tags_code;
+    entry.eval = filter.matches(found.tags_code);
+    contents.queue_data.push_back(std::move(entry));
+  }
+  return contents;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// Topics as administrators make, change and delete them. Log shard only.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/common/context.h"
+#include "broker/common/log_lookup.h"
+#include "broker/common/refusal.h"
+#include "protocol/topic_config.h"
+#include "protocol/topic_stats_table.h"
+
+namespace gantry::broker {
+
+struct TopicChange {
+  protocol::TopicConfig config;  // without attributes
+  // "+key=value" and "-key", with commas between them; the others stay as they are.
+  std::string attributes;
+};
+
+// All of them or none.
+void put_topics(BrokerContext& context, std::vector<TopicChange> changes, WhenDone done);
+// With the topics in which groups keep its retries.
+void delete_topic(BrokerContext& context, const std::string& topic, WhenDone done);
+
+// What its queues hold. A pass of look_up().
+std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& context,
+                                                              LogLookup& lookup,
+                                                              const std::string& topic);
+// Groups that subscribe to it now, and those that have offsets there.
+std::vector<std::string> groups_of_topic(BrokerContext& context, std::string_view topic);
+
+}  // namespace gantry::broker

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/admin/user_admin.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "access/acl_info.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+constexpr std::string_view kSuper = "Super", kNormal = "Normal";
+constexpr std::string_view kEnabled = "enable", kDisabled = "disable";
+constexpr std::size_t kNameBytesMax = 255;
+
+Refusal not_permitted(std::string why, Cause cause = Cause::kBadUserChange) {
+  return {ResponseCode::kNoPermission, cause, std::move(why)};
+}
+
+// Whether a text is the first or the second of two words; nullopt: it is missing.
+std::expected<std::optional<bool>, Refusal> either(std::string_view what,
+                                                   const std::optional<std::string>& text,
+                                                   std::string_view yes, std::string_view no) {
+  if (!text || text->empty()) return std::nullopt;
+  if (*text == yes) return true;
+  if (*text == no) return false;
+  return refuse(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
+                fmt::format("{} '{}': expected {} or {}", what, *text, yes, no));
+}
+
+std::expected<state::UserChange, Refusal> change_of(const protocol::UserInfo& user) {
+  const bool is_name = !user.username.empty() && user.username.size() <= kNameBytesMax &&
+                       std::ranges::none_of(user.username, [](char c) {
+                         return static_cast<unsigned char>(c) <= ' ';
+                       });
+  if (!is_name) {
+    return refuse(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
+                  fmt::format("username '{}': expected 1 to {} characters without blanks",
+                              user.username, kNameBytesMax));
+  }
+  const auto is_super = either("userType", user.type, kSuper, kNormal);
+  if (!is_super) return std::unexpected(is_super.error());
+  const auto enabled = either("userStatus", user.status, kEnabled, kDisabled);
+  if (!enabled) return std::unexpected(enabled.error());
+  state::UserChange change{.name = user.username, .is_super = *is_super, .enabled = *enabled};
+  if (user.password && !user.password->empty()) change.password = user.password;
+  return change;
+}
+
+const access::User* find(const BrokerContext& context, std::string_view name) {
+  return context.storage.state().users().find(name);
+}
+
+Refusal no_such_user(std::string_view name) {
+  return not_permitted(fmt::format("there is no user {}", name));
+}
+
+constexpr std::string_view kOnlySupers = "only super users make, change and delete super users";
+
+}  // namespace
+
+void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
+                 WhenDone done) {
+  auto change = change_of(user);
+  if (!change) return done(std::move(change).error());
+  if (change->is_super.value_or(false) && !by_super) {
+    return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
+  }
+  if (!change->password) return done(not_permitted("the user has no password"));
+  if (find(context, change->name) != nullptr) {
+    return done(not_permitted(fmt::format("there is a user {} already", change->name)));
+  }
+  change->is_new = true;
+  context.storage.proposals().change_user(*change, when_applied(std::move(done)));
+}
+
+void update_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
+                 WhenDone done) {
+  const auto change = change_of(user);
+  if (!change) return done(change.error());
+  if (change->is_super.value_or(false) && !by_super) {
+    return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
+  }
+  const access::User* const known = find(context, change->name);
+  if (known == nullptr) return done(no_such_user(change->name));
+  if (known->is_super && !by_super)
+    return done(not_permitted(std::string(kOnlySupers), Cause::kNotAllowed));
+  context.storage.proposals().change_user(*change, when_applied(std::move(done)));
+}
+
+void delete_user(BrokerContext& context, std::string_view name, bool by_super, WhenDone done) {
+  const access::User* const known = find(context, name);
+  if (known == nullptr) return done(std::nullopt);
+  if (known->is_super && !by_super)
+    return done(not_permitted(std::string(kOnlySupers), Cause::kNotAllowed));
+  context.storage.proposals().delete_user(name, when_applied(std::move(done)));
+}
+
+std::vector<protocol::UserInfo> users(const BrokerContext& context, std::string_view filter,
+                                      bool by_super) {
+  std::vector<protocol::UserInfo> found;
+  for (const auto& [name, user] : context.storage.state().users().all()) {
+    if (!name.contains(filter)) continue;
+    protocol::UserInfo info{.username = name,
+                            .password = std::nullopt,
+                            .type = std::string(user.is_super ? kSuper : kNormal),
+                            .status = std::string(user.enabled ? kEnabled : kDisabled)};
+    if (by_super) info.password = user.password;
+    found.push_back(std::move(info));
+  }
+  return found;
+}
+
+void put_rules(BrokerContext& context, const protocol::AclInfo& acl, WhenDone done) {
+  const std::string_view user = access::user_of_subject(acl.subject);
+  if (find(context, user) == nullptr) return done(no_such_user(user));
+  auto rules = access::rules_of(acl);
+  if (!rules) return done(not_permitted(std::move(rules).error().message));
+  context.storage.proposals().change_rules({.user = std::string(user), .put = *std::move(rules)},
+                                           when_applied(std::move(done)));
+}
+
+void delete_rules(BrokerContext& context, std::string_view subject, std::string_view policy,
+                  std::string_view resource, WhenDone done) {
+  const std::string_view name = access::user_of_subject(subject);
+  const access::User* const user = find(context, name);
+  if (user == nullptr) return done(no_such_user(name));
+  if (user->rules.empty()) return done(not_permitted(fmt::format("user {} has no rules", name)));
+  state::RulesChange change{.user = std::string(name)};
+  if (resource.empty()) {
+    change.remove_all = true;
+  } else {
+    auto parsed = access::Resource::parse(resource);
+    if (!parsed) return done(not_permitted(fmt::format("'{}' is no resource", resource)));
+    change.remove = {*std::move(parsed), policy == "Default"};
+  }
+  context.storage.proposals().change_rules(change, when_applied(std::move(done)));
+}
+
+std::vector<protocol::AclInfo> rules(const BrokerContext& context, std::string_view subject_filter,
+                                     std::string_view resource_filter) {
+  std::vector<protocol::AclInfo> found;
+  for (const auto& [name, user] : context.storage.state().users().all()) {
+    access::User shown = user;
+    std::erase_if(shown.rules, [&](const access::Rule& rule) {
+      return !rule.resource.text().contains(resource_filter);
+    });
+    if (shown.rules.empty()) continue;
+    protocol::AclInfo info = access::info_of(shown);
+    if (info.subject.contains(subject_filter)) found.push_back(std::move(info));
+  }
+  return found;
+}
+
+std::expected<protocol::AclInfo, Refusal> rules_of(const BrokerContext& context,
+                                                   std::string_view subject) {
+  const std::string_view name = access::user_of_subject(subject);
+  const access::User* const user = find(context, name);
+  if (user == nullptr) return std::unexpected(no_such_user(name));
+  return access::info_of(*user);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,445 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/registration/namesrv_registrar.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+
+#include "broker/common/topic_slices.h"
+#include "log/log.h"
+#include "protocol/name_server_headers.h"
+#include "protocol/register_broker.h"
+#include "protocol/route_data.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("registrar");
+constexpr std::chrono::milliseconds kUnregisterTimeout{1000};
+constexpr std::chrono::milliseconds kRetryPeriod{2000};
+constexpr std::chrono::milliseconds kAskTimeout{1000};
+constexpr std::chrono::milliseconds kWaitMax{1000};  // less than any tool waits for the broker
+// The next leader registers as soon as it leads; this is for one that is slow.
+constexpr std::chrono::milliseconds kStepDownDelay{1000};
+constexpr std::int32_t kReadWrite = protocol::kPermRead | protocol::kPermWrite;
+constexpr std::size_t kWholeBytesMax = protocol::kFrameBytesMax - (64 << 10);
+// With several NameServers the first of these counts: a wrong name never passes by itself, a server
+// that is away may come back.
+constexpr std::array kTroubles{reason::kNameServerUnresolvable, reason::kNameServerRefused,
+                               reason::kNameServerUnreachable, reason::kRegistrationPending};
+
+}  // namespace
+
+NamesrvRegistrar::NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard)
+    : TurnHook(Phase::kCommit),
+      context_(context),
+      client_(shard, nullptr, context.member_security) {
+  for (const std::string& address : context.config.namesrv_addr) namesrvs_[address] = {};
+  context_.storage.state().add_listener(this);
+  client_.on_lost([this](const std::string& address) { on_lost(address); });
+}
+
+NamesrvRegistrar::~NamesrvRegistrar() {
+  lifetime_.end();
+  context_.loop.unschedule(*this);
+  context_.storage.state().remove_listener(this);
+}
+
+void NamesrvRegistrar::start() {
+  running_ = true;
+  register_all();
+  const std::int64_t period =
+      std::clamp<std::int64_t>(context_.config.register_name_server_period_ms, 10000, 60000);
+  timer_ = context_.loop.every(std::chrono::milliseconds(period), [this] { register_all(); });
+  // A NameServer that was away learns of us soon after it is back.
+  retry_timer_ = context_.loop.every(kRetryPeriod, [this] {
+    if (!broker_id()) return;
+    for (auto& [address, namesrv] : namesrvs_) {
+      if (!namesrv.registered && !namesrv.in_flight) send_registration(address);
+    }
+  });
+}
+
+void NamesrvRegistrar::on_role_changed() {
+  if (!running_) return;
+  const auto id = broker_id();
+  const Term term = context_.storage.replica().core().term();
+  if (id == registered_id_ && term == registered_term_) return;
+  if (context_.storage.replica().leading()) {
+    step_down_timer_.reset();
+  } else if (registered_id_ == 0) {
+    step_down();
+  }
+  registered_id_ = id;
+  registered_term_ = term;
+  all_changed_ = true;
+  context_.loop.schedule(*this);
+}
+
+void NamesrvRegistrar::step_down() {
+  step_down_timer_ = context_.loop.after(kStepDownDelay, [this] {
+    step_down_timer_.reset();
+    all_changed_ = true;
+    context_.loop.schedule(*this);
+  });
+}
+
+std::optional<std::int64_t> NamesrvRegistrar::broker_id() const {
+  const replog::Replica& replica = context_.storage.replica();
+  if (replica.leading()) return 0;
+  if (step_down_timer_) return std::nullopt;
+  const raft::Core& core = replica.core();
+  const raft::Member* self = core.membership().find(core.self());
+  if (self == nullptr || core.leading()) return std::nullopt;  // about to lead, or no member
+  if (core.membership().voter_count() == 1 && self->voter) return std::nullopt;
+  return self->number;
+}
+
+// The leader's advertised address follows the leader; any other member is reached as itself.
+std::string NamesrvRegistrar::own_address() const {
+  const std::string& leader = context_.config.leader_advertised_address;
+  return leader.empty() || broker_id() != 0 ? context_.address : leader;
+}
+
+void NamesrvRegistrar::register_all() {
+  if (!broker_id()) return;
+  for (const auto& [address, namesrv] : namesrvs_) send_registration(address);
+}
+
+void NamesrvRegistrar::set_read_only(bool read_only) {
+  if (std::exchange(read_only_, read_only) != read_only) register_all();
+}
+
+void NamesrvRegistrar::set_addresses(const std::vector<std::string>& addresses) {
+  const std::set<std::string> wanted(addresses.begin(), addresses.end());
+  std::erase_if(namesrvs_, [&](const auto& entry) { return !wanted.contains(entry.first); });
+  for (const std::string& address : wanted) {
+    if (namesrvs_.try_emplace(address).second && running_ && broker_id())
+      send_registration(address);
+  }
+}
+
+void NamesrvRegistrar::on_topics_changed(std::span<const std::string> names) {
+  if (!running_) return;
+  for (const std::string& name : names) changed_.insert(name);
+  context_.loop.schedule(*this);
+}
+
+void NamesrvRegistrar::on_reload() {
+  if (!running_) return;
+  all_changed_ = true;
+  context_.loop.schedule(*this);
+}
+
+void NamesrvRegistrar::on_turn_end() {
+  const std::set<std::string> changed = std::exchange(changed_, {});
+  std::vector<const protocol::TopicConfig*> topics;
+  for (const std::string& name : changed)
+    topics.push_back(context_.storage.state().topics().find(name));
+  const bool deleted = std::ranges::find(topics, nullptr) != topics.end();
+  const bool all = std::exchange(all_changed_, false) || deleted;
+  if (!broker_id()) return;
+  for (auto& [address, namesrv] : namesrvs_) {
+    if (all || !namesrv.registered) {
+      send_registration(address);
+    } else if (context_.config.enable_single_topic_register) {
+      for (const protocol::TopicConfig* topic : topics) send_topic(address, *topic);
+    } else {
+      namesrv.untold.want(changed);
+      send_untold(address);
+    }
+  }
+}
+
+std::int32_t NamesrvRegistrar::own_perm() const {
+  const std::int32_t own = context_.config.broker_permission;
+  return read_only_ ? own & ~protocol::kPermWrite : own;
+}
+
+std::int32_t NamesrvRegistrar::visible_perm(const protocol::TopicConfig& topic) const {
+  const std::int32_t own = own_perm();
+  return (own & kReadWrite) == kReadWrite ? topic.perm : topic.perm & own;
+}
+
+protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
+  const state::TopicTable& table = context_.storage.state().topics();
+  // NameServers take topics only from the leader. If this member becomes that, its version is new.
+  if (broker_id() != 0) {
+    namesrv.untold.forget();
+    return registration({}, {});
+  }
+  if (fit_into(table, namesrv.takes_parts ? RegistrationParts::kPartBytes : kWholeBytesMax)) {
+    namesrv.untold.forget();
+    return registration({table.all().begin(), table.all().end()}, table.data_version());
+  }
+  RegistrationParts::Part part = namesrv.untold.take(table);
+  if (!namesrv.takes_parts) {
+    static RateLimit limit(3'600'000);
+    kLog.warn(limit,
+              "the topics do not fit into one registration, so a NameServer that takes no parts "
+              "gets several; it must not have deleteTopicWithBrokerRegistration topics={}",
+              table.size());
+    // Unless the version is new, it ignores the topics that it knows already.
+    part.version.counter += ++parts_as_whole_;
+    return registration(part.topics, part.version);
+  }
+  protocol::Command request = registration(part.topics, part.version);
+  request.code = to_int(protocol::RequestCode::kRegisterPart);
+  protocol::FieldWriter writer(request);
+  protocol::RegistrationPart::fields(writer, part.place);
+  return request;
+}
+
+protocol::Command NamesrvRegistrar::registration(
+    const std::vector<const protocol::TopicConfig*>& topics, protocol::DataVersion version) const {
+  const config::BrokerConfig& c = context_.config;
+  protocol::RegisterBrokerHeader header;
+  header.broker_name = c.broker_name;
+  header.broker_addr = own_address();
+  header.cluster_name = c.broker_cluster_name;
+  header.ha_server_addr = fmt::format("{}:{}", c.broker_ip2, c.raft_listen_port);
+  header.broker_id = broker_id().value_or(0);
+  if (!c.leader_external_address.empty()) header.external_addr = c.leader_external_address;
+  protocol::RegisterBrokerBody body;
+  // A leader of an earlier term must not take the route back.
+  version.state_version = context_.storage.replica().core().term().v;
+  // Another permission needs another version, or the NameServer keeps the topics as they are.
+  version.timestamp_ms += own_perm() ^ kReadWrite;
+  body.topic_configs.data_version = version;
+  for (const protocol::TopicConfig* topic : topics) {
+    protocol::TopicConfig& shown =
+        body.topic_configs.topics.emplace(topic->topic_name, *topic).first->second;
+    shown.perm = visible_perm(*topic);
+  }
+  auto request = protocol::make_register_broker_request(header, body, false);
+  if (!request) {
+    kLog.error("encoding the registration failed: {}", request.error().message);
+    return protocol::Command::request(
+        static_cast<std::int32_t>(protocol::RequestCode::kRegisterBroker));
+  }
+  return std::move(*request);
+}
+
+void NamesrvRegistrar::send_registration(const std::string& address) {
+  namesrvs_[address].untold.want_round();
+  send_untold(address);
+}
+
+void NamesrvRegistrar::send_untold(const std::string& address) {
+  if (!broker_id()) return;  // the next change of role brings it here again
+  Namesrv& namesrv = namesrvs_[address];
+  if (namesrv.in_flight || !namesrv.untold.pending()) return;
+  namesrv.in_flight = true;
+  // Whether or not its answer will come.
+  if (broker_id() != 0) namesrv.follower = broker_id();
+  protocol::Command request = next_registration(namesrv);
+  const Sent sent{*broker_id(), own_address(),
+                  request.code == to_int(protocol::RequestCode::kRegisterPart)};
+  client_.call(address, std::move(request),
+               std::chrono::milliseconds(context_.config.register_broker_timeout_ms),
+               lifetime_.guard([this, address, sent](const Result<protocol::Command>& reply) {
+                 on_registered(address, sent, reply);
+               }));
+}
+
+void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sent,
+                                     const Result<protocol::Command>& reply) {
+  const auto found = namesrvs_.find(address);
+  if (found == namesrvs_.end()) return;  // left out of namesrvAddr meanwhile
+  Namesrv& namesrv = found->second;
+  if (sent.is_part && reply &&
+      reply->code == to_int(protocol::ResponseCode::kRequestCodeNotSupported)) {
+    kLog.info("{} takes no registration in parts, so it gets all topics at once if they fit",
+              address);
+    namesrv.takes_parts = false;
+    namesrv.untold.forget();
+    namesrv.untold.want_round();
+    return on_landed(address);
+  }
+  std::string error;
+  if (!reply) {
+    error = reply.error().message;
+  } else if (reply->code != 0) {
+    error = fmt::format("answer {} {}", reply->code, reply->remark.value_or(""));
+  }
+  if (!error.empty()) {
+    // One line a change of state, not one a try. The retry timer goes on.
+    if (!namesrv.warned) kLog.warn("registering at {} failed: {}", address, error);
+    namesrv.warned = true;
+    namesrv.registered = false;
+    namesrv.last_error = error;
+    namesrv.refused = reply.has_value();
+    namesrv.untold.forget();
+    return on_landed(address);
+  }
+  if (!namesrv.registered) kLog.info("registered at {}", address);
+  namesrv.registered = true;
+  namesrv.warned = false;
+  // What a NameServer says of a registration that it took: another broker has the same name.
+  std::string remark = reply->remark.value_or("");
+  if (!remark.empty() && remark != namesrv.last_error) kLog.warn("{}: {}", address, remark);
+  namesrv.last_error = std::move(remark);
+  namesrv.last_success_ms = context_.clock.wall_ms();
+  if (sent.broker_id == 0) {
+    const auto number = std::exchange(namesrv.follower, std::nullopt);
+    if (number && sent.broker_addr != context_.address) return forget_follower(address, *number);
+  }
+  on_landed(address);
+}
+
+void NamesrvRegistrar::on_lost(const std::string& address) {
+  const auto found = namesrvs_.find(address);
+  if (found == namesrvs_.end() || !running_) return;
+  if (found->second.registered) kLog.info("the connection to {} is lost", address);
+  found->second.registered = false;
+  found->second.takes_parts = true;
+  found->second.untold.forget();
+}
+
+void NamesrvRegistrar::on_landed(const std::string& address) {
+  const auto found = namesrvs_.find(address);
+  if (found == namesrvs_.end()) return;
+  found->second.in_flight = false;
+  if (running_) send_untold(address);
+  for (auto it = waiters_.begin(); it != waiters_.end();) {
+    const auto waiter = it++;
+    waiter->addresses.erase(address);
+    if (waiter->addresses.empty()) release(waiter);
+  }
+}
+
+void NamesrvRegistrar::after_registrations(std::move_only_function<void()> done) {
+  std::set<std::string> addresses;
+  for (const auto& [address, namesrv] : namesrvs_) {
+    if (namesrv.in_flight) addresses.insert(address);
+  }
+  if (addresses.empty()) return done();
+  waiters_.push_front({std::move(addresses), std::move(done), nullptr});
+  const auto waiter = waiters_.begin();
+  waiter->timer = context_.loop.after(kWaitMax, [this, waiter] { release(waiter); });
+}
+
+void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
+  auto done = std::move(waiter->done);
+  waiters_.erase(waiter);
+  done();
+}
+
+// Its answer does not matter: who misses it forgets the address after brokerNotActiveTimeout. Only
+// the order does, which is why no registration is sent before it.
+void NamesrvRegistrar::forget_follower(const std::string& address, std::int64_t number) {
+  client_.call(
+      address, farewell(context_.address, number), kUnregisterTimeout,
+      lifetime_.guard([this, address](const Result<protocol::Command>&) { on_landed(address); }));
+}
+
+protocol::Command NamesrvRegistrar::farewell(const std::string& broker_addr,
+                                             std::int64_t broker_id) const {
+  const config::BrokerConfig& c = context_.config;
+  const protocol::BrokerMemberHeader member{
+      .who = {.of = {.cluster = c.broker_cluster_name, .broker = c.broker_name},
+              .address = broker_addr},
+      .id = broker_id};
+  return make_request(protocol::RequestCode::kUnregisterBroker, member);
+}
+
+// A NameServer that cannot do it, or does not know us any more, gets a registration. One that has
+// restarted answers 0 and forgets the topic; the next periodic registration mends that, as in
+// RocketMQ.
+void NamesrvRegistrar::send_topic(const std::string& address, const protocol::TopicConfig& topic) {
+  protocol::TopicRouteData route;
+  route.queue_datas.push_back({.broker_name = context_.config.broker_name,
+                               .read_queue_nums = topic.read_queue_nums,
+                               .write_queue_nums = topic.write_queue_nums,
+                               .perm = visible_perm(topic),
+                               .topic_sys_flag = topic.topic_sys_flag});
+  auto request = make_request(protocol::RequestCode::kRegisterTopicInNamesrv,
+                              protocol::RegisterTopicHeader{topic.topic_name});
+  request.body = route.to_json();
+  client_.call(address, std::move(request),
+               std::chrono::milliseconds(context_.config.register_broker_timeout_ms),
+               lifetime_.guard([this, address](const Result<protocol::Command>& reply) {
+                 if (!namesrvs_.contains(address) || !running_) return;
+                 if (!reply || reply->code != 0) send_registration(address);
+               }));
+}
+
+void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
+  running_ = false;
+  timer_.reset();
+  retry_timer_.reset();
+  if (step_down_timer_) {
+    auto later = std::make_shared<std::move_only_function<void()>>(std::move(done));
+    step_down_timer_ = context_.loop.after(kStepDownDelay, [this, later] {
+      step_down_timer_.reset();
+      unregister(std::move(*later));
+    });
+    return;
+  }
+  // Who was never registered must not take another member out of the route.
+  const auto id = broker_id();
+  if (namesrvs_.empty() || !id) return done();
+  auto left = std::make_shared<std::size_t>(namesrvs_.size());
+  auto shared_done = std::make_shared<std::move_only_function<void()>>(std::move(done));
+  for (const auto& [address, namesrv] : namesrvs_) {
+    client_.call(address, farewell(own_address(), *id), kUnregisterTimeout,
+                 [left, shared_done](const Result<protocol::Command>&) {
+                   if (--*left == 0) (*shared_done)();
+                 });
+  }
+}
+
+void NamesrvRegistrar::ask(protocol::Command request, Answer done) {
+  std::vector<std::string> addresses;
+  for (const auto& [address, namesrv] : namesrvs_) addresses.push_back(address);
+  if (addresses.empty()) {
+    return done(make_error(ErrorCode::kUnavailable, "namesrvAddr names no NameServer"));
+  }
+  ask_next(std::move(addresses), std::move(request), std::move(done));
+}
+
+void NamesrvRegistrar::ask_next(std::vector<std::string> addresses, protocol::Command request,
+                                Answer done) {
+  const std::string address = std::move(addresses.back());
+  addresses.pop_back();
+  client_.call(address, request, kAskTimeout,
+               lifetime_.guard([this, addresses = std::move(addresses), request,
+                                done = std::move(done)](Result<protocol::Command> answer) mutable {
+                 if (answer || addresses.empty()) return done(std::move(answer));
+                 ask_next(std::move(addresses), std::move(request), std::move(done));
+               }));
+}
+
+std::vector<NamesrvRegistrar::Status> NamesrvRegistrar::status() const {
+  std::vector<Status> result;
+  for (const auto& [address, namesrv] : namesrvs_) {
+    result.push_back({address, namesrv.registered, namesrv.last_success_ms, namesrv.last_error});
+  }
+  return result;
+}
+
+std::string_view NamesrvRegistrar::trouble_with(const std::string& address,
+                                                const Namesrv& namesrv) const {
+  if (namesrv.last_error.empty()) return reason::kRegistrationPending;
+  if (namesrv.refused) return reason::kNameServerRefused;
+  return client_.unresolved(address) ? reason::kNameServerUnresolvable
+                                     : reason::kNameServerUnreachable;
+}
+
+std::optional<NotReady> NamesrvRegistrar::obstacle() const {
+  if (namesrvs_.empty() || !broker_id()) return {};
+  std::string tried;
+  std::size_t worst = kTroubles.size() - 1;
+  for (const auto& [address, namesrv] : namesrvs_) {
+    if (namesrv.last_success_ms != 0) return {};
+    tried += fmt::format("{}{} ({})", tried.empty() ? "" : ", ", address,
+                         namesrv.last_error.empty() ? "no answer yet" : namesrv.last_error);
+    const auto rank = std::ranges::find(kTroubles, trouble_with(address, namesrv));
+    worst = std::min(worst, static_cast<std::size_t>(rank - kTroubles.begin()));
+  }
+  return NotReady{.text = "registered at none of the NameServers of namesrvAddr yet: " + tried,
+                  .reason = kTroubles.at(worst)};
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/registration/store_host.h"
+
+#include <chrono>
+#include <utility>
+
+#include "log/log.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("store-host");
+constexpr std::chrono::seconds kRetryAfter{2};
+
+// All addresses were checked when the configuration was read, but some may be empty.
+net::HostPort wanted_by(const config::BrokerConfig& config, std::uint16_t port) {
+  if (config.store_host_external) {
+    if (auto external = net::parse_host_port(config.leader_external_address)) return *external;
+  }
+  const auto leader = net::parse_host_port(config.leader_advertised_address);
+  return leader ? *leader : net::HostPort{config.broker_ip1, port};
+}
+
+}  // namespace
+
+StoreHost::StoreHost(runtime::Shard& shard, const config::BrokerConfig& config, std::uint16_t port,
+                     const std::string& own_ip, Changed changed)
+    : shard_(shard),
+      config_(config),
+      own_port_(port),
+      changed_(std::move(changed)),
+      wanted_(wanted_by(config, port)),
+      lookup_(shard) {
+  auto host = protocol::RecordHost::parse(wanted_.host, wanted_.port);
+  if (!host) host = protocol::RecordHost::parse(own_ip, port);
+  if (host) value_ = *host;
+}
+
+void StoreHost::look_up() {
+  retry_timer_.reset();
+  wanted_ = wanted_by(config_, own_port_);
+  if (const auto numeric = protocol::RecordHost::parse(wanted_.host, wanted_.port))
+    return take(*numeric);
+  lookup_.find(wanted_.host, [this, name = wanted_.host](const Result<std::string>& ip) {
+    if (name == wanted_.host) on_found(ip);
+  });
+}
+
+void StoreHost::on_found(const Result<std::string>& ip) {
+  auto host = ip ? protocol::RecordHost::parse(*ip, wanted_.port)
+                 : Result<protocol::RecordHost>(std::unexpected(ip.error()));
+  if (host) return take(*host);
+  if (!std::exchange(warned_, true)) {
+    kLog.warn("records name {} until the advertised name is known: {}", value_.text(),
+              host.error().message);
+  }
+  retry_timer_ = shard_.after(kRetryAfter, [this] { look_up(); });
+}
+
+void StoreHost::take(const protocol::RecordHost& host) {
+  warned_ = false;
+  if (host == value_) return;
+  value_ = host;
+  kLog.info("records name {} for {}", value_.text(), wanted_.host);
+  changed_(value_);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/replication/maintenance.h"
+
+#include <chrono>
+#include <utility>
+
+#include "broker/control/registration/namesrv_registrar.h"
+#include "log/log.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("group");
+
+constexpr std::chrono::seconds kDrivePeriod{1};
+// Another voter that restarts, catches up or ends its maintenance is there by then. Refusing costs
+// producers more: they learn of a route that is open again after half a minute.
+constexpr std::chrono::microseconds kSuccessorWaitMax{std::chrono::seconds(10)};
+
+}  // namespace
+
+Maintenance::Maintenance(BrokerContext& context, GroupMembers& members)
+    : context_(context), members_(members) {
+  context_.storage.add_role_observer(*this);
+}
+
+Maintenance::~Maintenance() { context_.storage.remove_role_observer(*this); }
+
+void Maintenance::begin() {
+  if (std::exchange(on_, true)) return;
+  kLog.info("maintenance: this member hands over what it leads");
+  context_.storage.replica().set_passive(true);
+  drive_timer_ = context_.loop.every(kDrivePeriod, [this] { drive(); });
+  drive();
+}
+
+void Maintenance::end() {
+  if (!std::exchange(on_, false)) return;
+  kLog.info("maintenance is over");
+  drive_timer_.reset();
+  obstacle_.clear();
+  context_.storage.replica().set_passive(false);
+  refuse_messages(false);
+}
+
+bool Maintenance::finished() const {
+  if (!on_) return false;
+  if (!context_.storage.leading()) return true;
+  const replog::Log& log = context_.storage.log();
+  return context_.refuses_messages && log.committed() == log.end();
+}
+
+void Maintenance::drive() {
+  if (!on_ || !context_.storage.leading()) return;
+  if (const auto begun = members_.transfer({}); !begun) leads_on(begun.error().message);
+}
+
+void Maintenance::leads_on(const std::string& why) {
+  const std::int64_t now_us = context_.clock.steady_us();
+  if (obstacle_.empty()) obstacle_since_us_ = now_us;
+  if (obstacle_ != why) {
+    obstacle_ = why;
+    kLog.warn("maintenance: this member leads on: {}", obstacle_);
+  }
+  const bool alone = context_.storage.replica().core().membership().voter_count() == 1;
+  const bool lasts = now_us - obstacle_since_us_ >= kSuccessorWaitMax.count();
+  if (alone || lasts) refuse_messages(true);
+  // This waits even if it is alone, so that a restart moves no ordered messages to other queues.
+  if (lasts) context_.registrar->set_read_only(true);
+}
+
+void Maintenance::refuse_messages(bool refuse) {
+  if (std::exchange(context_.refuses_messages, refuse) == refuse) return;
+  if (refuse) return kLog.warn("maintenance: messages are refused");
+  context_.registrar->set_read_only(false);
+}
+
+void Maintenance::on_following() {
+  if (!on_) return;
+  obstacle_.clear();
+  refuse_messages(false);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/replication/removed_store.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "broker/control/replication/group_peers.h"
+#include "log/log.h"
+#include "peer/removal.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("group");
+
+std::string without_last_slash(const std::string& path) {
+  return path.substr(0, path.find_last_not_of('/') + 1);
+}
+
+// The new store would be made beside the link, which may be on another disk.
+Result<void> check_directory(const std::string& store) {
+  std::error_code unknown;
+  if (!std::filesystem::is_symlink(store, unknown)) return {};
+  return make_error(ErrorCode::kUnsupported, "storePathRootDir is a symbolic link");
+}
+
+void log_that_it_stays(const Error& why) {
+  kLog.warn("this is the store of a removed member, and it can only join as it is: {}",
+            why.message);
+}
+
+}  // namespace
+
+RemovalWatch::RemovalWatch(BrokerContext& context, GroupPeers& peers,
+                           std::function<void(std::string path)> removed)
+    : context_(context), peers_(peers), removed_(std::move(removed)) {
+  peers_.watch(this, [this] { look(); });
+}
+
+RemovalWatch::~RemovalWatch() { peers_.unwatch(this); }
+
+void RemovalWatch::look() {
+  if (!removed_ || !context_.config.set_removed_store_aside) return;
+  // A member that is removed while it runs is about to end.
+  const raft::Core& core = context_.storage.replica().core();
+  if (core.has_caught_up() || !core.leader().empty()) return;
+  const auto group = peer::membership_after_removal(peers_.self(), peers_.trusted_hellos());
+  if (!group) return;
+  const auto removed = std::exchange(removed_, nullptr);
+  const std::string store = without_last_slash(context_.config.store_path_root_dir);
+  for (const Result<void>& check : {check_way_back(*group), check_directory(store), check_room()}) {
+    if (!check) return log_that_it_stays(check.error());
+  }
+  removed(store + ".removed-" + core.self());
+}
+
+// An empty store that asks none of the members would form a second set of the same name.
+Result<void> RemovalWatch::check_way_back(const raft::Membership& group) const {
+  const auto leads_there = [&](const std::string& address) {
+    const auto hello = peers_.hello_at(address);
+    return hello && group.find(hello->member_uuid) != nullptr;
+  };
+  const auto is_listed = [&](const std::string& address) {
+    return address != peers_.self().address &&
+           std::ranges::count(group.members, address, &raft::Member::address) > 0;
+  };
+  const std::vector<std::string>& asked = context_.config.raft_initial_members;
+  if (std::ranges::any_of(asked, is_listed) || std::ranges::any_of(asked, leads_there)) return {};
+  return make_error(ErrorCode::kConflict, "raftInitialMembers names no member of its broker set");
+}
+
+// A member whose disk is too full would delete messages early as soon as it leads.
+Result<void> RemovalWatch::check_room() const {
+  const auto space = context_.files.space(context_.config.store_path_commit_log);
+  if (!space) return std::unexpected(space.error());
+  const replog::Log& log = context_.storage.log();
+  std::int64_t log_bytes = log.end() - log.begin();
+  for (const peer::Hello& hello : peers_.trusted_hellos()) {
+    log_bytes = std::max(log_bytes, std::min(hello.log_bytes, space->total_bytes));
+  }
+  const std::int64_t needed = log_bytes + 2 * log.file_bytes();
+  const int percent = context_.config.disk_max_used_space_ratio;
+  const std::int64_t used = space->total_bytes - space->available_bytes;
+  if (used + needed <= space->total_bytes / 100 * percent) return {};
+  return make_error(ErrorCode::kDiskFull,
+                    fmt::format("a second store of {} bytes would fill more than {} % of the disk "
+                                "(diskMaxUsedSpaceRatio)",
+                                needed, percent));
+}
+
+void set_store_aside(io::FileSystem& files, const std::string& store, const std::string& path) {
+  if (const auto renamed = files.rename(without_last_slash(store), path); !renamed) {
+    return log_that_it_stays(renamed.error());
+  }
+  ignore_result(files.sync_directory(io::parent_directory(path)),
+                "making the new store syncs this directory again");
+  kLog.warn(
+      "the store of a removed member is set aside, and takes room until you delete it path={}",
+      path);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/replication/stop_permits.h"
+
+#include <fmt/core.h>
+#include <fmt/ranges.h>
+
+#include <string>
+#include <vector>
+
+namespace gantry::broker {
+namespace {
+
+// To hand over, linger, stop and be gone. Who has not gone by then has changed its mind.
+constexpr std::int64_t kStopMaxUs = 300'000'000;
+constexpr std::int64_t kAsksAgainUs = 3'000'000;  // a hook that waits asks twice a second
+
+}  // namespace
+
+std::unexpected<Error> no_member(const raft::MemberId& uuid) {
+  return make_error(ErrorCode::kNotFound,
+                    fmt::format("member {} does not belong to this broker set", uuid));
+}
+
+bool StopPermits::given(const raft::Core& leader, const raft::MemberId& member) const {
+  const auto permit = permits_.find(member);
+  if (permit == permits_.end() || clock_.steady_us() >= permit->second.until_us) return false;
+  const auto progress = leader.progress().find(member);
+  return member == leader.self() || progress == leader.progress().end() ||
+         progress->second.start == permit->second.start;
+}
+
+// A permit counts from when it is given, long before its member stops answering. A member in
+// maintenance may have a permit from an earlier leader. One that this leader has not heard from may
+// be gone.
+bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) const {
+  if (given(leader, member.id)) return false;
+  const auto waiting = waits_until_us_.find(member.id);
+  const bool waits = waiting != waits_until_us_.end() && clock_.steady_us() < waiting->second;
+  if (member.id == leader.self()) return waits || !leader.passive();
+  const auto found = leader.progress().find(member.id);
+  if (found == leader.progress().end()) return false;
+  const raft::Progress& progress = found->second;
+  return progress.start != 0 && !progress.recovering && (waits || !progress.passive) &&
+         leader.answers(progress) && leader.committed() - progress.written() <= kKeepsUpLagMax;
+}
+
+Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& member) {
+  const raft::Membership& group = leader.membership();
+  const raft::Member* who = group.find(member);
+  if (who == nullptr) return no_member(member);
+  const auto progress = leader.progress().find(member);
+  const std::uint64_t start = progress == leader.progress().end() ? 0 : progress->second.start;
+  // Nobody counts on a learner, and nobody can stand in for the only voter.
+  if (who->voter && group.voter_count() > 1) {
+    if (member != leader.self() && start == 0) {
+      return make_error(ErrorCode::kUnavailable,
+                        fmt::format("member {} has not been heard yet", member));
+    }
+    if (auto spared = check_others_stay(leader, member); !spared) {
+      note_waiting(member);
+      return spared;
+    }
+  }
+  std::erase_if(permits_, [&](const auto& entry) { return group.find(entry.first) == nullptr; });
+  permits_[member] = {.start = start, .until_us = clock_.steady_us() + kStopMaxUs};
+  waits_until_us_.erase(member);
+  return {};
+}
+
+void StopPermits::note_waiting(const raft::MemberId& member) {
+  const std::int64_t now_us = clock_.steady_us();
+  std::erase_if(waits_until_us_, [&](const auto& entry) { return entry.second <= now_us; });
+  waits_until_us_[member] = now_us + kAsksAgainUs;
+}
+
+Result<void> StopPermits::wait(const raft::Core& leader, const raft::MemberId& member) {
+  if (leader.membership().find(member) == nullptr) return no_member(member);
+  permits_.erase(member);
+  note_waiting(member);
+  return {};
+}
+
+Result<void> StopPermits::check_others_stay(const raft::Core& leader,
+                                            const raft::MemberId& member) const {
+  const raft::Membership& group = leader.membership();
+  std::size_t staying = 0;
+  std::vector<std::string> away;
+  for (const raft::Member& other : group.members) {
+    if (!other.voter || other.id == member) continue;
+    if (stays(leader, other)) {
+      ++staying;
+    } else {
+      away.push_back(other.address);
+    }
+  }
+  if (staying < group.quorum()) {
+    return make_error(ErrorCode::kConflict,
+                      fmt::format("the others would have no majority: {} of {} voters {} away, far "
+                                  "behind or about to stop: {}",
+                                  away.size(), group.voter_count(), away.size() == 1 ? "is" : "are",
+                                  fmt::join(away, ", ")));
+  }
+  return {};
+}
+
+}  // namespace gantry::broker

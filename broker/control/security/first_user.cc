@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/security/first_user.h"
+
+#include "log/log.h"
+
+namespace gantry::broker {
+namespace {
+constexpr Logger kLog("access");
+}  // namespace
+
+FirstUser::FirstUser(BrokerContext& context, access::LiveCredentials user)
+    : context_(context), user_(std::move(user)) {
+  if (user_.empty()) return;
+  context_.storage.add_role_observer(*this);
+  context_.storage.state().add_listener(this);
+}
+
+FirstUser::~FirstUser() {
+  lifetime_.end();
+  context_.storage.remove_role_observer(*this);
+  context_.storage.state().remove_listener(this);
+}
+
+void FirstUser::on_leading(Term /*term*/) { make_later(); }
+void FirstUser::on_feature_level(std::int32_t /*level*/) { make_later(); }
+
+// Not from inside the state machine or the replica.
+void FirstUser::make_later() {
+  context_.loop.post(lifetime_.guard([this] { make(); }));
+}
+
+void FirstUser::make() {
+  const access::Credentials first = user_.get();
+  storage::Storage& storage = context_.storage;
+  if (!storage.leading() || storage.state().feature_level() < state::kUsersLevel ||
+      storage.state().users().find(first.user) != nullptr) {
+    return;
+  }
+  storage.proposals().change_user(
+      {.name = first.user, .password = first.password, .is_super = true, .is_new = true},
+      [name = first.user](const Result<void>& made) {
+        if (made) {
+          kLog.info("user {} is there: it may do everything", name);
+        } else {
+          kLog.warn("user {} of initAuthenticationUser was not made: {}", name,
+                    made.error().message);
+        }
+      });
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes the user of initAuthenticationUser as soon as this member leads and the broker set may have
+// users. Log shard only.
+#pragma once
+
+#include <utility>
+
+#include "access/signature.h"
+#include "base/lifetime.h"
+#include "broker/common/context.h"
+
+namespace gantry::broker {
+
+class FirstUser final : private storage::RoleObserver, private state::StateMachine::Listener {
+ public:
+  FirstUser(BrokerContext& context, access::LiveCredentials user);
+  ~FirstUser() override;
+
+ private:
+  void on_leading(Term term) override;
+  void on_feature_level(std::int32_t level) override;
+  void make_later();
+  void make();
+
+  BrokerContext& context_;
+  const access::LiveCredentials user_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

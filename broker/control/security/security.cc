@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/security/security.h"
+
+#include <utility>
+
+#include "access/signature.h"
+#include "io/file_system.h"
+#include "secrets/secret_text.h"
+#include "tls/layers.h"
+
+namespace gantry::broker {
+namespace {
+
+template <class T>
+Result<void> put(Result<T> read, T& to) {
+  if (!read) return std::unexpected(std::move(read).error());
+  to = *std::move(read);
+  return {};
+}
+
+Result<peer::Secrets> read_raft_secrets(const std::string& path) {
+  constexpr std::size_t kFileBytesMax = 64 << 10;
+  secrets::forbid_core_files();
+  const auto text = io::read_file(io::posix_file_system(), path, kFileBytesMax);
+  if (!text) return make_error(text.error().code, "raftSecretFile: " + text.error().message);
+  auto parsed = peer::Secrets::parse(*text);
+  if (!parsed) parsed.error().message.insert(0, "raftSecretFile: " + path + ": ");
+  return parsed;
+}
+
+Result<void> read_certificates(const config::BrokerConfig& config, Security& security) {
+  using config::TlsServerMode;
+  const tls::OwnFiles own{config.tls_server_cert_path, config.tls_server_key_path};
+  const std::string& authorities = config.tls_client_trust_cert_path;
+  if (config.tls_server_mode != TlsServerMode::kDisabled && !own.certificate.empty()) {
+    GANTRY_TRY(put(tls::server_context(own), security.server_tls));
+  }
+  if (config.tls_server_mode != TlsServerMode::kDisabled &&
+      (config.grpc_server_port >= 0 || config.grpc_admin_server_enable)) {
+    GANTRY_TRY(put(tls::http2_server_context(own), security.grpc_tls));
+  }
+  if (config.tls_enable) {
+    GANTRY_TRY(put(tls::client_context({authorities, config.tls_client_server_name}),
+                   security.client_tls));
+  }
+  if (config.raft_tls_mode == TlsServerMode::kDisabled) return {};
+  const std::string& name =
+      config.raft_tls_name.empty() ? config.broker_name : config.raft_tls_name;
+  return put(tls::mutual_context(own, {authorities, name}), security.raft_tls);
+}
+
+}  // namespace
+
+// A broker that is alone needs no user besides the first.
+net::ClientSecurity Security::as_client() const {
+  return {tls::client_layer(client_tls), access::signer(member.empty() ? first_user : member)};
+}
+
+Result<Security> Security::read(const config::BrokerConfig& config) {
+  Security security;
+  if (config.authentication_enabled) secrets::forbid_core_files();  // the state has passwords
+  GANTRY_TRY(
+      put(access::follow_credentials("initAuthenticationUser", config.init_authentication_user),
+          security.first_user));
+  GANTRY_TRY(put(access::follow_credentials("innerClientAuthenticationCredentials",
+                                            config.inner_client_authentication_credentials),
+                 security.member));
+  GANTRY_TRY(put(http::follow_tokens(config.http_token_file), security.http_tokens));
+  if (const std::string& path = config.raft_secret_file; !path.empty()) {
+    const auto read = [path] { return read_raft_secrets(path); };
+    GANTRY_TRY(put(secrets::Renewed<peer::Secrets>::from({path}, read), security.raft_secrets));
+  }
+  GANTRY_TRY(read_certificates(config, security));
+  return security;
+}
+
+}  // namespace gantry::broker

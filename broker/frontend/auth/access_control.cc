@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/auth/access_control.h"
+
+#include <fmt/core.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/frontend/remoting/leader_gate.h"
+#include "config/option.h"
+#include "net/connection.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("access");
+constexpr Logger kAudit("audit");
+constexpr std::size_t kAllowedMax = 8;  // that a session remembers
+constexpr access::Actions kChanges = access::kCreate | access::kUpdate | access::kDelete;
+
+// `codes`: numbers with commas between them.
+bool is_listed(std::string_view codes, std::int32_t code) {
+  if (codes.empty()) return false;
+  const std::vector<std::string> items = config::split_list(codes, ',');
+  return std::ranges::find(items, std::to_string(code)) != items.end();
+}
+
+std::string text_of(const access::Wanted& wanted) {
+  const access::Resource resource{wanted.kind,
+                                  wanted.name.empty() ? access::Match::kAny : access::Match::kName,
+                                  std::string(wanted.name)};
+  return fmt::format("{} {}", fmt::join(access::names_of(wanted.actions), " or "), resource.text());
+}
+
+bool says_it_is_forwarded(const protocol::CommandView& request) {
+  return request.ext.find(kForwardedUser) || request.ext.find(kForwardedBornHost) ||
+         request.ext.find(kForwardHops);
+}
+
+bool is_by(const AccessControl::Claim& claim, const access::Credentials& credentials) {
+  return claim.user == credentials.user &&
+         (claim.is_signed_with(credentials.password) ||
+          std::ranges::any_of(credentials.also_accepted, claim.is_signed_with));
+}
+
+}  // namespace
+
+bool AccessControl::admit(const Row& row, Exchange& exchange) {
+  const config::BrokerConfig& config = context_.config;
+  const std::int32_t code = exchange.request().code;
+  if (!config.authentication_enabled || is_listed(config.authentication_whitelist, code)) {
+    return true;
+  }
+  const std::string_view user = exchange.request().ext.get(access::kUser);
+  if (is_anonymous(user)) {
+    ++stats_.anonymous;
+    if (!row.traits.frequent) note_change(row, exchange, "(anonymous)");
+    return true;
+  }
+  Session& session = sessions_[exchange.connection().id()];
+  const bool is_proved = row.traits.frequent && session.user == user && !user.empty() &&
+                         session.users_version == context_.storage.state().users().version() &&
+                         context_.clock.steady_us() < session.proved_until_us;
+  const std::string& address = exchange.connection().peer().host;
+  if (!is_proved) {
+    const auto is_signed_with = [&](const std::string& password) {
+      return access::is_signed_with(exchange.request(), password);
+    };
+    if (auto why = prove(session, {user, address, is_signed_with})) {
+      return refuse(exchange, Cause::kNotAuthenticated, *std::move(why));
+    }
+  }
+  if (!session.is_member && says_it_is_forwarded(exchange.request())) {
+    return refuse(exchange, Cause::kNotAuthenticated,
+                  "only members of the broker set may pass requests on");
+  }
+  if (!session.is_super && config.authorization_enabled &&
+      !is_listed(config.authorization_whitelist, code)) {
+    find_needs(row, exchange);
+    if (auto why = forbids(session, needs_, address)) {
+      return refuse(exchange, Cause::kNotAllowed, *std::move(why));
+    }
+  }
+  if (!row.traits.frequent) note_change(row, exchange, user);
+  return true;
+}
+
+std::optional<AccessControl::Denial> AccessControl::refuses(std::string_view call,
+                                                            const Claim& claim,
+                                                            const Needs& needs) {
+  if (!context_.config.authentication_enabled) return std::nullopt;
+  if (is_anonymous(claim.user)) {
+    ++stats_.anonymous;
+    return std::nullopt;
+  }
+  Session session;
+  std::optional<std::string> why = prove(session, claim);
+  const bool is_proved = !why;
+  if (!is_proved) {
+    ++stats_.not_proved;
+  } else if (!session.is_super && context_.config.authorization_enabled) {
+    why = forbids(session, needs, claim.address);
+    if (why) ++stats_.not_allowed;
+  }
+  if (!why) return std::nullopt;
+  kLog.warn(refusals_, "{} refused: {} from={}", call, *why, claim.address);
+  return Denial{*std::move(why), is_proved};
+}
+
+void AccessControl::find_needs(const Row& row, const Exchange& exchange) {
+  needs_.begin(context_.config.broker_cluster_name);
+  row.traits.needs(exchange.request(), needs_);
+}
+
+std::optional<std::string> AccessControl::prove(Session& session, const Claim& claim) {
+  const std::string_view name = claim.user;
+  if (name.empty()) return "the request names no user: AccessKey and Signature are expected";
+  const std::string& address = claim.address;
+  const std::int64_t now_us = context_.clock.steady_us();
+  if (!logins_.has_tries(address, now_us)) {
+    return fmt::format("too many requests from {} had a wrong signature, try again in a minute",
+                       address);
+  }
+  session = {.user = std::string(name)};
+  const state::UserTable& users = context_.storage.state().users();
+  const access::User* const known = users.find(name);
+  const bool is_member = is_by(claim, context_.member.get());
+  const bool is_first = known == nullptr && is_by(claim, first_user_.get());
+  // An unknown user gets the same answer as a wrong signature: nobody learns who there is.
+  if (!is_member && !is_first && (known == nullptr || !claim.is_signed_with(known->password))) {
+    logins_.failed(address, now_us);
+    session = {};
+    return fmt::format("user {} is unknown, or the signature is not that of the password", name);
+  }
+  if (!is_member && !is_first && !known->enabled) {
+    session = {};
+    return fmt::format("user {} is disabled", name);
+  }
+  session.is_member = is_member;
+  session.is_super = is_member || is_first || known->is_super;
+  session.users_version = users.version();
+  session.proved_until_us =
+      now_us +
+      std::int64_t{context_.config.stateful_authentication_cache_expired_second} * 1'000'000;
+  return std::nullopt;
+}
+
+std::optional<std::string> AccessControl::forbids(Session& session, const Needs& needs,
+                                                  const std::string& address) {
+  if (needs.only_super()) {
+    return fmt::format("user {} is not a super user, and only they may do this", session.user);
+  }
+  const access::User* const user = context_.storage.state().users().find(session.user);
+  for (const access::Wanted& wanted : needs.all()) {
+    if (remembers(session, wanted)) continue;
+    const access::Decision decision = access::decide(user->rules, wanted, address);
+    if (decision != access::Decision::kAllowed) {
+      return fmt::format(
+          "user {} may not {} from {}: {}", session.user, text_of(wanted), address,
+          decision == access::Decision::kDenied ? "a rule denies it" : "no rule allows it");
+    }
+    if (session.allowed.size() == kAllowedMax) session.allowed.erase(session.allowed.begin());
+    session.allowed.push_back({wanted.kind, std::string(wanted.name), wanted.actions});
+  }
+  return std::nullopt;
+}
+
+bool AccessControl::remembers(const Session& session, const access::Wanted& wanted) const {
+  return std::ranges::any_of(session.allowed, [&](const Session::Allowed& allowed) {
+    return allowed.kind == wanted.kind && allowed.actions == wanted.actions &&
+           allowed.name == wanted.name;
+  });
+}
+
+// Clients may have kept an access key from earlier, which was ignored while access control was off.
+bool AccessControl::is_anonymous(std::string_view user) const {
+  if (!context_.config.anonymous_allowed) return false;
+  return user.empty() ||
+         (context_.storage.state().users().find(user) == nullptr && !is_super(user));
+}
+
+bool AccessControl::is_super(std::string_view user) const {
+  const access::User* const known = context_.storage.state().users().find(user);
+  if (known != nullptr) return known->is_super;
+  return user == context_.member.get().user || user == first_user_.get().user;
+}
+
+bool AccessControl::is_super(const protocol::CommandView& request) const {
+  if (!context_.config.authentication_enabled) return true;
+  const std::string_view user =
+      request.ext.find(kForwardedUser).value_or(request.ext.get(access::kUser));
+  return user.empty() || is_anonymous(user) || is_super(user);
+}
+
+TopicCheck AccessControl::topic_check(const Exchange& exchange) const {
+  if (!context_.config.authorization_enabled || is_super(exchange.request())) return {};
+  const protocol::ExtFields& fields = exchange.request().ext;
+  std::string user(fields.find(kForwardedUser).value_or(fields.get(access::kUser)));
+  std::string address = exchange.connection().peer().host;
+  if (const auto client = fields.find(kForwardedBornHost)) {
+    if (const auto parsed = net::parse_host_port(*client)) address = parsed->host;
+  }
+  return [this, user = std::move(user), address = std::move(address)](std::string_view topic,
+                                                                      access::Actions actions) {
+    const access::User* const known = context_.storage.state().users().find(user);
+    Needs needs;
+    needs.topic(topic, actions);
+    return known != nullptr && std::ranges::all_of(needs.all(), [&](const access::Wanted& wanted) {
+             return access::decide(known->rules, wanted, address) == access::Decision::kAllowed;
+           });
+  };
+}
+
+void AccessControl::note_change(const Row& row, const Exchange& exchange, std::string_view user) {
+  // The member that serves it notes it.
+  if (row.traits.decides != Decides::kAnyMember && !context_.storage.accepting()) return;
+  find_needs(row, exchange);
+  std::vector<std::string> changes;
+  for (const access::Wanted& wanted : needs_.all()) {
+    if ((wanted.actions & kChanges) != 0) changes.push_back(text_of(wanted));
+  }
+  if (changes.empty() && !needs_.only_super()) return;
+  const protocol::CommandView& request = exchange.request();
+  kAudit.info("{} {} user={} from={}", protocol::request_code_name(request.code),
+              fmt::join(changes, ", "), request.ext.find(kForwardedUser).value_or(user),
+              request.ext.find(kForwardedBornHost).value_or(exchange.connection().peer().text()));
+}
+
+bool AccessControl::refuse(Exchange& exchange, Cause cause, std::string why) {
+  ++(cause == Cause::kNotAllowed ? stats_.not_allowed : stats_.not_proved);
+  kLog.warn(refusals_, "{} refused: {} from={}",
+            protocol::request_code_name(exchange.request().code), why,
+            exchange.connection().peer().text());
+  exchange.reply(protocol::ResponseCode::kNoPermission, cause, std::move(why));
+  return false;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+// What consumers say about a message that they have: AckMessage, ChangeInvisibleDuration and
+// ForwardMessageToDeadLetterQueue. With Keep, a broker speaks for them.
+#include "broker/frontend/grpc/handles.h"
+#include "broker/frontend/grpc/service.h"
+#include "broker/frontend/grpc/settings.h"
+#include "broker/messaging/pop/pop_service.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+using Standing = PopService::Standing;
+
+// With any other code, Java clients would repeat the call for ever.
+Problem malformed() {
+  return {wire::INVALID_RECEIPT_HANDLE, "expected the receipt handle of a received message"};
+}
+Problem outdated() {
+  return {wire::INVALID_RECEIPT_HANDLE,
+          "the receipt handle is outdated: the message has another one, or is finished"};
+}
+
+// A delivery as the leader of its set sees it.
+struct Held {
+  Receipt receipt;
+  state::QueueKey of;
+  Standing standing;
+};
+
+// nullopt: the call is taken care of.
+template <class Request>
+std::optional<Held> find(Service& service, const CallPtr& call, const Request& request) {
+  const auto receipt = Receipt::parse(request.receipt());
+  if (!receipt) {
+    call->refuse(malformed());
+    return std::nullopt;
+  }
+  service.leases.forget(*call, request.group().name(), request.receipt());
+  if (!service.relay.stays_here(call, request.topic().name(), receipt->set)) return std::nullopt;
+  const state::QueueKey of = receipt->queue(request.group().name(), request.topic().name());
+  return Held{*receipt, of, service.context.pops->standing(of, receipt->delivery)};
+}
+
+// Node's push consumers take the seconds of a retry policy for milliseconds, and would use up all
+// attempts of a message at once. They get the delay of their group.
+std::int64_t meant_ms(const Service& service, const Call& call, const Held& held,
+                      std::int64_t asked_ms) {
+  const auto session = service.clients.find(call.caller.key());
+  const auto* const group = service.context.storage.proposals().find_group(held.of.group);
+  if (session == nullptr || group == nullptr || session->settings.type() != wire::PUSH_CONSUMER ||
+      session->settings.agent().language() != wire::NODE_JS)
+    return asked_ms;
+  const auto* const window =
+      service.context.storage.state().pops().find(held.of.group, held.of.topic, held.of.queue_id);
+  const std::int64_t delay_ms =
+      retry_delay_ms(*group, window->find(held.receipt.delivery.offset)->returns);
+  return check_invisible(delay_ms, 0) ? asked_ms : delay_ms;
+}
+
+}  // namespace
+
+void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
+  constexpr int kAcksMax = 1024;
+  if (request.acks().empty() || request.acks_size() > kAcksMax) {
+    return call->refuse(
+        {wire::BAD_REQUEST, fmt::format("the request names {} messages, 1 to {} are expected",
+                                        request.acks_size(), kAcksMax)});
+  }
+  const std::string &group = request.group().name(), &topic = request.topic().name();
+  std::string its_set;
+  wire::AckResponse response;
+  std::vector<PopService::Finished> all;  // one for each result without a status
+  for (const wire::Ack& ack : request.acks()) {
+    wire::AckResult& result = *response.add_results();
+    result.set_message_id(ack.message_id());
+    result.set_receipt(ack.receipt());
+    const auto receipt = Receipt::parse(ack.receipt());
+    if (!receipt) {
+      set(*result.mutable_status(), malformed());
+    } else if (!its_set.empty() && receipt->set != its_set) {
+      set(*result.mutable_status(),
+          {wire::BAD_REQUEST, "the messages of a request must come from the same broker"});
+    } else {
+      its_set = receipt->set;
+      all.push_back({receipt->queue(group, topic), {receipt->delivery}});
+      service.leases.forget(*call, group, ack.receipt());
+    }
+  }
+  if (!all.empty() && !service.relay.stays_here(call, topic, its_set)) return;
+  PopService& pops = *service.context.pops;
+  pops.finish(all, service.guard([&service, &pops, call, all, response = std::move(response)](
+                                     const std::optional<Refusal>& refusal) mutable {
+    if (refusal) return service.fail(call, *refusal);
+    auto one = all.begin();
+    for (wire::AckResult& result : *response.mutable_results()) {
+      if (result.has_status()) continue;
+      const bool is_finished =
+          pops.standing(one->of, one->deliveries.front()) == Standing::kFinished;
+      is_finished ? result.mutable_status()->set_code(wire::OK)
+                  : set(*result.mutable_status(), outdated());
+      ++one;
+    }
+    sum_up(response);
+    call->answer(response);
+  }));
+}
+
+void on_hide(Service& service, const CallPtr& call, wire::HideRequest& request) {
+  const std::int64_t invisible_ms = to_ms(request.invisible());
+  if (const auto problem = check_invisible(invisible_ms, 0)) return call->refuse(*problem);
+  const auto held = find(service, call, request);
+  if (!held) return;
+  if (held->standing != Standing::kHeld) return call->refuse(outdated());
+  PopService& pops = *service.context.pops;
+  pops.hide(held->of, held->receipt.delivery, meant_ms(service, *call, *held, invisible_ms),
+            request.suspend(),
+            service.guard([&service, &pops, call, of = held->of,
+                           receipt = held->receipt](const auto& popped_ms) mutable {
+              if (!popped_ms) return service.fail(call, popped_ms.error());
+              receipt.delivery.popped_ms = *popped_ms;
+              if (pops.standing(of, receipt.delivery) != Standing::kHeld)
+                return call->refuse(outdated());
+              call->succeed(receipt.text());
+            }));
+}
+
+void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterRequest& request) {
+  if (request.receipt().empty()) {  // as C++ clients send it
+    request.set_receipt(
+        service.leases.receipt_of(*call, request.group().name(), request.message_id()));
+    call->request = request.SerializeAsString();
+  }
+  const auto held = find(service, call, request);
+  if (!held) return;
+  // Clients repeat this call until it succeeds. Whoever has the message now decides about it.
+  if (held->standing != Standing::kHeld) return call->succeed();
+  service.context.pops->give_up(held->of, held->receipt.delivery, held->receipt.position,
+                                service.answer_later(call));
+}
+
+void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) {
+  if (const auto problem = check_invisible(request.invisible_ms(), 0))
+    return call->refuse(*problem);
+  const std::string &group = request.group().name(), &topic = request.topic().name();
+  if (!service.relay.stays_here(call, topic, call->chosen_set)) return;
+  PopService& pops = *service.context.pops;
+  // If a step fails, the next renewal comes in time, or the message comes back by itself.
+  const auto ignore = [](const auto&) {};
+  wire::KeepResponse response;
+  response.mutable_status()->set_code(wire::OK);
+  // Behind a proxy a client's calls reach any broker, but all announce it to the leader.
+  constexpr std::int64_t kSilentMaxMs = 86'400'000;
+  const std::int64_t heard_us =
+      call->began_us - std::clamp<std::int64_t>(request.silent_ms(), 0, kSilentMaxMs) * 1000;
+  if (request.invisible_ms() > 0 && request.silent_ms() > 0 &&
+      !service.clients.is_alive(call->caller.key(), heard_us)) {
+    response.set_is_client_gone(true);
+    return call->answer(response);
+  }
+  for (const std::string& text : request.receipts()) {
+    const auto receipt = Receipt::parse(text);
+    const state::QueueKey of = receipt ? receipt->queue(group, topic) : state::QueueKey();
+    if (!receipt || pops.standing(of, receipt->delivery) != Standing::kHeld) {
+      response.add_over(text);
+    } else if (request.invisible_ms() > 0) {
+      pops.renew(of, receipt->delivery, request.invisible_ms(), ignore);
+    } else {
+      pops.hide(of, receipt->delivery, 0, true, ignore);
+    }
+  }
+  call->answer(response);
+}
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/grpc/admin/admin_service.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <stop_token>
+
+#include "broker/frontend/grpc/admin/methods.h"
+#include "broker/frontend/grpc/service.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker::grpc::admin {
+namespace {
+
+using http2::GrpcStatus;
+
+constexpr Logger kAudit("audit");
+constexpr std::string_view kPath = "/apache.rocketmq.v2.Admin/";
+constexpr std::size_t kWaitingMax = 32;
+constexpr std::int64_t kTimeoutMaxUs = 30'000'000;
+
+// The names that a request may leave out.
+enum Optional : std::uint8_t { kNone, kTopic, kTopicOrGroup };
+
+// Returns the names, for the audit log.
+template <class Request>
+Outcome<std::string> check_names(const Request& request, Optional optional) {
+  std::string names;
+  std::optional<Error> error;
+  const auto check = [&](std::string_view kind, const wire::Resource& resource, bool is_needed) {
+    const std::string& name = resource.name();
+    if (name.empty() && !is_needed) return;
+    const auto valid =
+        kind == "Topic" ? state::validate_topic_name(name) : state::validate_group_name(name);
+    if (!valid) error = valid.error();
+    names += fmt::format(" {}:{}", kind, name);
+  };
+  if constexpr (requires { request.topic(); }) check("Topic", request.topic(), optional == kNone);
+  if constexpr (requires { request.group(); })
+    check("Group", request.group(), optional != kTopicOrGroup);
+  if constexpr (requires { request.topics(); }) {
+    for (const wire::Resource& topic : request.topics()) check("Topic", topic, true);
+  }
+  if constexpr (requires { request.client_id(); }) {
+    if (request.client_id().empty()) return bad_request("the request names no client");
+  }
+  if (error) return bad_request(error->message);
+  if (optional == kTopicOrGroup && names.empty())
+    return bad_request("the request names neither a topic nor a group");
+  return names;
+}
+
+// nullopt: the call has been refused.
+template <class Request>
+std::optional<Request> read(const AdminCall& call, std::string_view bytes, Optional optional) {
+  Request request;
+  if (!parse(bytes, request)) {
+    call.stream->finish(
+        GrpcStatus::kInvalidArgument,
+        fmt::format("this is no request of {}, or a text in it is not UTF-8", call.method));
+    return std::nullopt;
+  }
+  const auto names = check_names(request, optional);
+  if (!names) {
+    call.refuse(names.error());
+    return std::nullopt;
+  }
+  const Caller caller = caller_of(*call.stream);
+  const auto signature = access::CallSignature::parse(caller.authorization);
+  kAudit.info("{}{:.1000} user={} from={}", call.method, *names,
+              signature.user.empty() ? "(anonymous)" : signature.user, caller.address.text());
+  return request;
+}
+
+template <class Request>
+void run(void (*handle)(AdminService&, const AdminCall&, const Request&), AdminService& admin,
+         const AdminCall& call, std::string_view bytes, Optional optional) {
+  if (const auto request = read<Request>(call, bytes, optional)) handle(admin, call, *request);
+}
+
+template <class Request, class Response>
+void run(Outcome<Response> (*handle)(Cluster&, const Request&), AdminService& admin,
+         const AdminCall& call, std::string_view bytes, Optional optional) {
+  auto request = read<Request>(call, bytes, optional);
+  if (!request) return;
+  admin.ask_cluster(
+      call, [handle, request = *std::move(request)](Cluster& cluster) -> Outcome<std::string> {
+        auto response = handle(cluster, request);
+        if (!response) return std::unexpected(response.error());
+        response->mutable_status()->set_code(wire::OK);
+        return frame_of(*response);
+      });
+}
+
+template <auto Handle, Optional LeftOut = kNone>
+void serve(AdminService& admin, const AdminCall& call, std::string_view bytes) {
+  run(Handle, admin, call, bytes, LeftOut);
+}
+
+struct AdminMethod {
+  std::string_view name;
+  void (*serve)(AdminService&, const AdminCall&, std::string_view request);
+  std::string_view resource;  // of the kind Cluster
+  access::Actions action;
+};
+
+constexpr std::string_view kClient = "proxy.admin.client", kRoute = "proxy.admin.route",
+                           kOps = "proxy.admin.ops", kConnection = "proxy.admin.connection",
+                           kConfig = "proxy.admin.config";
+constexpr auto kMethods = std::to_array<AdminMethod>({
+    {"ChangeLogLevel", serve<change_log_level>, kConfig, access::kUpdate},
+    {"GetProxyRuntimeStats", serve<tell_stats>, kOps, access::kGet},
+    {"AdminSendMessage", serve<send_message>, kOps, access::kPub},
+    {"DeleteSubscription", serve<delete_relation>, kOps, access::kDelete},
+    {"DescribeTopicStatus", serve<describe_topic>, kOps, access::kGet},
+    {"GetTopicRoute", serve<tell_route>, kRoute, access::kGet},
+    {"QueryMessage", serve<search>, kOps, access::kGet},
+    {"VerifyMessage", serve<verify_message>, kConnection, access::kUpdate},
+    {"DescribeGroupAccumulation", serve<tell_lag>, kClient, access::kGet},
+    {"QueryTimeSpan", serve<tell_time_spans>, kClient, access::kGet},
+    {"ResetGroupOffset", serve<reset_offsets>, kOps, access::kUpdate},
+    {"ListConsumerConnection", serve<list_consumers, kTopic>, kClient, access::kList},
+    {"ListSubscription", serve<list_relations, kTopicOrGroup>, kClient, access::kList},
+    {"DescribeSubscription", serve<list_subscribers, kTopicOrGroup>, kClient, access::kGet},
+    {"GetConsumerRunningInfo", serve<tell_report>, kClient, access::kGet},
+    {"PrintThreadStackTrace", serve<print_stack, kTopic>, kConnection, access::kUpdate},
+});
+
+}  // namespace
+
+void AdminCall::answer(std::string frame) const {
+  stream->write(std::move(frame));
+  stream->finish();
+}
+
+void AdminCall::refuse(const Problem& problem) const {
+  wire::Answer response;
+  set(*response.mutable_status(), problem);
+  answer(frame_of(response));
+}
+
+AdminService::AdminService(Service& service, const http2::GrpcServer& port)
+    : messaging(service),
+      messaging_port(port),
+      worker_(service.context.loop.make_worker("grpc-admin")) {}
+
+void AdminService::on_stream(const std::shared_ptr<http2::GrpcStream>& stream) {
+  const std::string_view path = stream->header(":path");
+  const auto method = std::ranges::find(
+      kMethods, path.starts_with(kPath) ? path.substr(kPath.size()) : "", &AdminMethod::name);
+  if (method == kMethods.end()) {
+    return stream->finish(GrpcStatus::kUnimplemented,
+                          fmt::format("there is no method {:.200}", as_utf8(path)));
+  }
+  if (const config::BrokerConfig& config = messaging.context.config;
+      config.grpc_admin_server_auth_enable) {
+    if (!config.authentication_enabled || config.anonymous_allowed) {
+      return stream->finish(GrpcStatus::kUnauthenticated,
+                            "grpcAdminServerAuthEnable needs authenticationEnabled=true and "
+                            "anonymousAllowed=false");
+    }
+    if (!config.authorization_enabled) {
+      return stream->finish(GrpcStatus::kFailedPrecondition,
+                            "grpcAdminServerAuthEnable needs authorizationEnabled=true");
+    }
+  }
+  on_only_request(stream, [this, method, stream](std::string_view request) {
+    Needs needs;
+    needs.begin(method->resource);
+    needs.cluster(method->action);
+    if (const auto denial = deny(messaging.context, method->name, caller_of(*stream), needs)) {
+      return stream->finish(
+          denial->is_proved ? GrpcStatus::kPermissionDenied : GrpcStatus::kUnauthenticated,
+          denial->why);
+    }
+    method->serve(*this, {method->name, stream}, request);
+  });
+}
+
+void AdminService::ask_cluster(const AdminCall& call, Work work) {
+  const BrokerContext& context = messaging.context;
+  if (context.config.namesrv_addr.empty()) {
+    return call.refuse(
+        {wire::INTERNAL_SERVER_ERROR, "this broker has no namesrvAddr", Cause::kBadConfiguration});
+  }
+  if (waiting_.size() == kWaitingMax) {
+    return call.refuse({wire::TOO_MANY_REQUESTS,
+                        fmt::format("{} calls of the Admin service are waiting", kWaitingMax)});
+  }
+  waiting_.push_back(call);
+  const std::stop_source ended;
+  call.stream->on_end = [ended](bool /*complete*/) { ended.request_stop(); };
+  const auto is_over = [ended, &clock = context.clock, began_us = context.clock.steady_us()] {
+    return ended.stop_requested() || clock.steady_us() - began_us > kTimeoutMaxUs;
+  };
+  const auto finish = lifetime_.guard([this](Outcome<std::string> frame) {
+    const AdminCall first = std::move(waiting_.front());
+    waiting_.pop_front();
+    frame ? first.answer(*std::move(frame)) : first.refuse(frame.error());
+  });
+  worker_->post([name = context.config.broker_cluster_name, servers = context.config.namesrv_addr,
+                 security = context.member_security, &loop = context.loop, is_over, finish,
+                 work = std::move(work)]() mutable {
+    Cluster cluster(name, servers, security, is_over);
+    auto frame =
+        is_over()
+            ? std::unexpected(Problem{wire::TOO_MANY_REQUESTS, "earlier calls have taken too long"})
+            : work(cluster);
+    loop.post([then = finish, frame = std::move(frame)]() mutable { then(std::move(frame)); });
+  });
+}
+
+}  // namespace gantry::broker::grpc::admin

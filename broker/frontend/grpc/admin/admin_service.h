@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// Serves apache.rocketmq.v2.Admin (docs/protocol/grpc-admin.md). Calls are checked on the log
+// shard. Those about the whole cluster then run on a worker, one after the other.
+#pragma once
+
+#include <deque>
+
+#include "base/lifetime.h"
+#include "broker/frontend/grpc/admin/cluster.h"
+#include "broker/frontend/grpc/call.h"
+#include "http2/grpc_server.h"
+
+namespace gantry::broker::grpc::admin {
+
+struct AdminCall {
+  std::string_view method;
+  std::shared_ptr<http2::GrpcStream> stream;
+
+  void answer(std::string frame) const;
+  void refuse(const Problem& problem) const;
+};
+
+class AdminService {
+ public:
+  // Two bytes of a request can become an object of a hundred.
+  static constexpr std::size_t kRequestBytesMax = 256U << 10;
+
+  // `port`: where `service` serves its clients.
+  AdminService(Service& service, const http2::GrpcServer& port);
+
+  void on_stream(const std::shared_ptr<http2::GrpcStream>& stream);
+  // `work` runs on the worker, and returns the frame of the answer.
+  using Work = std::move_only_function<Outcome<std::string>(Cluster&)>;
+  void ask_cluster(const AdminCall& call, Work work);
+
+  Service& messaging;
+  const http2::GrpcServer& messaging_port;
+
+ private:
+  // Streams stay here, because they belong to the shard.
+  std::deque<AdminCall> waiting_;
+  const std::unique_ptr<runtime::TaskRunner> worker_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker::grpc::admin

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+// How far a group is, and moving it.
+#include <algorithm>
+#include <set>
+
+#include "broker/frontend/grpc/admin/methods.h"
+#include "protocol/consume_stats.h"
+#include "protocol/consume_time_span.h"
+#include "protocol/group_topics.h"
+#include "protocol/lite.h"
+#include "protocol/request_headers.h"
+#include "protocol/reset_offset.h"
+
+namespace gantry::broker::grpc::admin {
+namespace {
+
+using protocol::RequestCode;
+using Names = std::set<std::string>;
+
+Names topics_in(const wire::ProgressRequest& request) {
+  Names topics;
+  for (const wire::Resource& topic : request.topics()) topics.insert(topic.name());
+  return topics;
+}
+
+void add(wire::Lag& lag, const protocol::OffsetWrapper& offsets) {
+  lag.set_total(lag.total() + offsets.lag());
+  lag.set_in_flight(lag.in_flight() + offsets.in_flight());
+  lag.set_ready(lag.total() - lag.in_flight());
+  lag.set_last_consumed_ms(std::max(lag.last_consumed_ms(), offsets.last_timestamp_ms));
+}
+
+Outcome<std::vector<protocol::QueueTimeSpan>> spans_of(Cluster& cluster, const std::string& group,
+                                                       const std::string& topic) {
+  const auto sets = cluster.ask_all<protocol::QueryConsumeTimeSpan>(
+      topic,
+      make_request(RequestCode::kQueryConsumeTimeSpan, protocol::GroupTopicHeader{group, topic}));
+  if (!sets) return std::unexpected(sets.error());
+  std::vector<protocol::QueueTimeSpan> spans;
+  for (const auto& [name, body] : *sets)
+    std::ranges::copy(body.consume_time_span_set, std::back_inserter(spans));
+  return spans;
+}
+
+// With the messages that POP has moved to a retry topic.
+Outcome<void> add_topic(Cluster& cluster, const std::string& group, const std::string& topic,
+                        wire::Lag& own, wire::Lag& total) {
+  const std::string topics = topic + ';' + protocol::pop_retry_topic(group, topic) + ';' +
+                             protocol::pop_retry_topic_v2(group, topic);
+  const auto sets = cluster.ask_all<protocol::ConsumeStats>(
+      topic,
+      make_request(RequestCode::kGetConsumeStats,
+                   protocol::ConsumeStatsHeader{.group = group, .topic = {}, .topics = topics}));
+  if (!sets) return std::unexpected(sets.error());
+  const auto spans = spans_of(cluster, group, topic);
+  if (!spans) return std::unexpected(spans.error());
+  for (wire::Lag* const lag : {&own, &total}) {
+    for (const auto& [name, stats] : *sets) {
+      for (const auto& [queue, offsets] : stats.offset_table) add(*lag, offsets);
+    }
+    for (const protocol::QueueTimeSpan& span : *spans) {
+      if (span.delay_time_ms > to_ms(lag->delay())) set(*lag->mutable_delay(), span.delay_time_ms);
+    }
+  }
+  return {};
+}
+
+Outcome<wire::LagResponse> lag_of_lite(Cluster& cluster, const wire::ProgressRequest& request) {
+  if (request.topics_size() != 1)
+    return bad_request("a lite_topic needs the one topic that it is in");
+  const auto sets = cluster.ask_all<protocol::LiteGroupInfo>(
+      request.topics(0).name(),
+      make_request(RequestCode::kGetLiteGroupInfo,
+                   protocol::LiteGroupHeader{
+                       .group = request.group().name(), .lite = request.lite(), .count_max = 1}));
+  if (!sets) return std::unexpected(sets.error());
+  wire::LagResponse response;
+  for (const auto& [name, info] : *sets) add(*response.mutable_lag(), {.broker_offset = info.lag});
+  (*response.mutable_by_lite())[request.lite()] = response.lag();
+  return response;
+}
+
+}  // namespace
+
+Outcome<Names> topics_of(Cluster& cluster, const std::string& group) {
+  const auto sets = cluster.ask_all<protocol::ConsumeStats>(
+      {}, make_request(RequestCode::kGetConsumeStats,
+                       protocol::ConsumeStatsHeader{.group = group, .topic = {}, .topics = {}}));
+  if (!sets) return std::unexpected(sets.error());
+  Names topics;
+  for (const auto& [name, stats] : *sets) {
+    for (const auto& [queue, offsets] : stats.offset_table) {
+      if (!protocol::is_retry_topic(queue.topic)) topics.insert(queue.topic);
+    }
+  }
+  return topics;
+}
+
+Outcome<wire::LagResponse> tell_lag(Cluster& cluster, const wire::ProgressRequest& request) {
+  if (!request.lite().empty()) return lag_of_lite(cluster, request);
+  const std::string& group = request.group().name();
+  const auto topics = request.topics().empty() ? topics_of(cluster, group) : topics_in(request);
+  if (!topics) return std::unexpected(topics.error());
+  wire::LagResponse response;
+  for (const std::string& topic : *topics) {
+    const auto added = add_topic(cluster, group, topic, (*response.mutable_by_topic())[topic],
+                                 *response.mutable_lag());
+    if (!added) return std::unexpected(added.error());
+  }
+  if (!request.topics().empty()) return response;
+  wire::Lag retries;  // they belong to no topic
+  const auto added =
+      add_topic(cluster, group, protocol::retry_topic(group), retries, *response.mutable_lag());
+  if (!added && added.error().code != wire::TOPIC_NOT_FOUND) return std::unexpected(added.error());
+  return response;
+}
+
+Outcome<wire::TimeSpansResponse> tell_time_spans(Cluster& cluster,
+                                                 const wire::ProgressRequest& request) {
+  if (request.topics().empty()) return bad_request("the request names no topic");
+  wire::TimeSpansResponse response;
+  for (const std::string& topic : topics_in(request)) {
+    const auto spans = spans_of(cluster, request.group().name(), topic);
+    if (!spans) return std::unexpected(spans.error());
+    for (const protocol::QueueTimeSpan& from : *spans) {
+      wire::TimeSpan& span = *response.add_spans();
+      *span.mutable_queue() = queue_of(from.message_queue);
+      span.set_oldest_ms(from.min_timestamp_ms);
+      span.set_newest_ms(from.max_timestamp_ms);
+      span.set_consumed_ms(from.consume_timestamp_ms);
+      span.set_delay_ms(from.delay_time_ms);
+    }
+  }
+  return response;
+}
+
+Outcome<wire::Answer> reset_offsets(Cluster& cluster, const wire::ResetRequest& request) {
+  const std::int64_t ms = to_ms(request.time());
+  if (ms <= 0) return bad_request("expected a reset_timestamp after the start of Unix time");
+  const std::string& topic = request.topic().name();
+  const auto sets = cluster.ask_all<protocol::ResetOffsetBody>(
+      topic, make_request(RequestCode::kInvokeBrokerToResetOffset,
+                          protocol::ResetOffsetHeader{.topic = topic,
+                                                      .group = request.group().name(),
+                                                      .queue_id = -1,
+                                                      .timestamp_ms = ms,
+                                                      .offset = {},
+                                                      .force = true}));
+  if (!sets) return std::unexpected(sets.error());
+  for (const auto& [name, moved] : *sets) {
+    if (moved.offset_table.empty())
+      return std::unexpected(
+          Problem{wire::INTERNAL_SERVER_ERROR, "the broker set " + name + " has moved no offset"});
+  }
+  return wire::Answer();
+}
+
+}  // namespace gantry::broker::grpc::admin

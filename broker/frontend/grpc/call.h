@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// One request until it is answered. It may come from a client, from another broker that passes it
+// on, or from this broker itself. A call that cannot be served yet is served again from its bytes,
+// so handlers have no effect before they know that they will answer. Log shard only.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/grpc/values.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "http2/grpc_stream.h"
+
+namespace gantry::broker::grpc {
+
+struct Method;
+
+// The client, as the headers of its call describe it.
+struct Caller {
+  std::string client_id;
+  std::string authorization;
+  std::string date;
+  net::HostPort address;
+
+  // Contains the user, so that nobody can speak for the client of another user.
+  std::string key() const;
+};
+
+Caller caller_of(const http2::GrpcStream& stream);
+// nullopt: the caller may do what `needs` says.
+std::optional<AccessControl::Denial> deny(const BrokerContext& context, std::string_view method,
+                                          const Caller& caller, const Needs& needs);
+
+// The bytes that all calls hold. Calls may outlive the service.
+using CallBytes = std::shared_ptr<std::size_t>;
+
+class Call {
+ public:
+  Call(const Method& called, Caller who, std::string bytes, CallBytes all);
+  ~Call() { *all_ -= memory_; }
+  Call(const Call&) = delete;
+  Call& operator=(const Call&) = delete;
+
+  const Method& method;
+  const Caller caller;
+  std::string request;
+  std::int64_t began_us = 0, deadline_us = 0;  // by the monotonic clock
+
+  std::shared_ptr<http2::GrpcStream> stream;  // set if the client is connected to this broker
+  net::ConnectionId via = 0;                  // set if another broker has passed it on
+  const ConnectionDirectory* connections = nullptr;  // with `via`
+  std::int32_t hops = 0;
+  // What the first broker has chosen. The others do not choose again.
+  std::string chosen_set;
+  std::int32_t chosen_queue = -1;
+
+  std::string order;        // calls with the same one do not overtake each other while they wait
+  bool is_watched = false;  // by Leases
+  std::string text_of_refusals;  // see wire::Answer
+  // Takes the answer: its status, and its messages with their prefixes.
+  std::function<void(Call&, wire::Code, std::string frames)> on_answer;
+
+  bool is_cancelled() const {
+    return stream != nullptr ? !stream->is_open() : via != 0 && connections->find(via) == nullptr;
+  }
+
+  // Only the first of these counts.
+  void answer(wire::Code code, std::string frames);
+  void answer(const auto& response) { answer(response.status().code(), frame_of(response)); }
+  void succeed(std::string_view text = {});
+  void refuse(const Problem& problem);
+
+ private:
+  const CallBytes all_;
+  const std::size_t memory_;
+};
+
+using CallPtr = std::shared_ptr<Call>;
+
+}  // namespace gantry::broker::grpc

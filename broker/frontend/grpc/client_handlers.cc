@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+// Clients come and go: Telemetry, Heartbeat, NotifyClientTermination and SyncLiteSubscription.
+// Brokers tell each other with Announce, and ask for the settings of a group with Configure.
+#include <fmt/core.h>
+
+#include <set>
+
+#include "broker/frontend/grpc/service.h"
+#include "broker/frontend/grpc/settings.h"
+#include "broker/messaging/lite/lites.h"
+#include "log/log.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+constexpr Logger kLog("grpc");
+constexpr std::int64_t kBetweenHeartbeatsUs = 1'000'000;
+
+void leave(Service& service, const std::shared_ptr<Session>& session) {
+  service.clients.note_left(session);
+  service.clients.announce(session);
+}
+
+// Commands go to the newest stream of a client. When that ends, the client is offline until it is
+// heard again.
+void use_stream(Service& service, const Call& call, Session& session) {
+  session.stream = call.stream;
+  call.stream->on_end =
+      service.guard([&service, key = call.caller.key(), stream = call.stream](bool) {
+        const auto owner = service.clients.find(key);
+        if (owner != nullptr && owner->stream == stream) leave(service, owner);
+      });
+}
+
+// A producer stays responsible for the transactions of a topic that its settings never name.
+wire::Settings with_topics_of(const Session& session, wire::Settings settings) {
+  if (!settings.has_publishing()) return settings;
+  const std::vector<std::string> topics = topics_of(settings);
+  const std::set<std::string_view> named(topics.begin(), topics.end());
+  for (const wire::Resource& topic : session.settings.publishing().topics()) {
+    if (!named.contains(topic.name())) *settings.mutable_publishing()->add_topics() = topic;
+  }
+  return settings;
+}
+
+void answer_consumer(const Service& service, Call& call, wire::Telemetry& answer) {
+  wire::Settings& settings = *answer.mutable_settings();
+  const auto* const group =
+      service.context.storage.proposals().find_group(settings.consuming().group().name());
+  complete_for_consumer(settings, group != nullptr ? *group : protocol::SubscriptionGroupConfig());
+  call.answer(answer);
+}
+
+void take_settings(Service& service, const CallPtr& call, wire::Telemetry& request) {
+  wire::Settings& settings = *request.mutable_settings();
+  if (settings.role_case() == wire::Settings::ROLE_NOT_SET) {
+    return call->refuse(
+        {wire::BAD_REQUEST, "the settings are neither a producer's nor a consumer's"});
+  }
+  const auto session = service.clients.find_or_add(*call);
+  if (session == nullptr) return;
+  settings.clear_retries();  // the broker decides about them
+  use_stream(service, *call, *session);
+  if (const auto problem =
+          service.clients.set_settings(session, with_topics_of(*session, settings)))
+    return call->refuse(*problem);
+  service.clients.announce(session);
+  request.mutable_status()->set_code(wire::OK);
+  if (settings.has_publishing()) {
+    complete_for_producer(settings, service.context.config);
+    return call->answer(request);
+  }
+  // This broker may not know the group: it follows, or the topic is on other sets.
+  const CallPtr asked = service.make_own_call("Configure", {}, call->caller, request);
+  asked->on_answer = service.guard(
+      [&service, call, request](Call&, wire::Code status, std::string frames) mutable {
+        if (status == wire::OK) return call->answer(status, std::move(frames));
+        static RateLimit limit(10000);
+        kLog.warn(limit,
+                  "the leader could not be asked about a group, so its consumer gets the settings "
+                  "that this broker knows group={:.255} status={}",
+                  request.settings().consuming().group().name(), static_cast<int>(status));
+        answer_consumer(service, *call, request);
+      });
+  service.start(asked);
+}
+
+protocol::LiteSubscription subscription_of(const Call& call, const wire::LiteRequest& request) {
+  using enum protocol::LiteOffsetType;
+  protocol::LiteSubscription wanted{static_cast<protocol::LiteAction>(request.action()),
+                                    call.caller.client_id,
+                                    request.group().name(),
+                                    request.topic().name(),
+                                    {request.lites().begin(), request.lites().end()},
+                                    std::nullopt};
+  const wire::LiteOffset& offset = request.offset();
+  if (offset.has_policy()) wanted.offset = {kPolicy, offset.policy()};
+  if (offset.has_offset()) wanted.offset = {kOffset, offset.offset()};
+  if (offset.has_tail()) wanted.offset = {kTail, offset.tail()};
+  if (offset.has_timestamp()) wanted.offset = {kTimestamp, offset.timestamp()};
+  return wanted;
+}
+
+// The first failure is the answer, or else the last success.
+void pass_to_all_sets(Service& service, const CallPtr& call, const wire::LiteRequest& request) {
+  const Route* const route = service.relay.route_for(call, request.topic().name());
+  if (route == nullptr) return;
+  const auto left = std::make_shared<std::size_t>(route->sets.size());
+  for (const Route::Set& set : std::vector(route->sets)) {
+    const CallPtr part = service.make_own_call(call->method.name, set.name, call->caller, request);
+    part->on_answer = [call, left](Call&, wire::Code status, std::string frames) {
+      if (--*left == 0 || status != wire::OK) call->answer(status, std::move(frames));
+    };
+    service.start(part);
+  }
+}
+
+}  // namespace
+
+void on_telemetry(Service& service, const CallPtr& call, wire::Telemetry& request) {
+  if (request.has_settings()) return take_settings(service, call, request);
+  if (const auto session = service.clients.find(call->caller.key())) session->take_reply(request);
+}
+
+void on_configure(Service& service, const CallPtr& call, wire::Telemetry& request) {
+  const std::vector<std::string> topics = topics_of(request.settings());
+  const std::string topic = topics.empty() ? "" : topics.front();
+  std::string set = service.context.config.broker_name;
+  if (call->chosen_set.empty() && !topic.empty()) {
+    const Route* const route = service.relay.route_for(call, topic);
+    if (route == nullptr) return;
+    if (route->find(set) == nullptr) set = service.any_set(*route);
+  }
+  if (service.relay.stays_here(call, topic, set)) answer_consumer(service, *call, request);
+}
+
+// The settings of the client may have gone to another broker, or to this one before its restart.
+void on_heartbeat(Service& service, const CallPtr& call, wire::GroupRequest& request) {
+  const auto session = service.clients.find_or_add(*call);
+  if (session == nullptr) return;
+  // It is a few bytes, but registering a client of many topics is much work.
+  const std::int64_t now_us = service.context.clock.steady_us();
+  if (now_us < session->next_heartbeat_us) return call->succeed();
+  session->next_heartbeat_us = now_us + kBetweenHeartbeatsUs;
+  wire::Settings settings = session->settings;
+  if (settings.consuming().group().name() != request.group().name() &&
+      !request.group().name().empty()) {
+    *settings.mutable_consuming()->mutable_group() = request.group();
+  }
+  if (const auto problem = service.clients.set_settings(session, std::move(settings)))
+    return call->refuse(*problem);
+  service.clients.announce(session);
+  call->succeed();
+}
+
+void on_farewell(Service& service, const CallPtr& call, wire::GroupRequest& request) {
+  service.leases.release(*call, request.group().name());
+  if (const auto session = service.clients.find(call->caller.key())) leave(service, session);
+  call->succeed();
+}
+
+// Each broker on the way takes note, so that commands find their way back. Whoever is nearer to the
+// stream of a client knows better.
+void on_announcement(Service& service, const CallPtr& call, wire::Announcement& request) {
+  Clients& clients = service.clients;
+  if (call->via != 0) {
+    const auto session = clients.find_or_add(*call);
+    if (session == nullptr) return;
+    const bool knows_better =
+        session->stream != nullptr ||
+        (session->is_open() && session->via != call->via && !request.is_reachable());
+    if (request.is_reachable()) clients.reach_via(*session, call->via);
+    if (!request.has_settings()) {
+      if (!knows_better) clients.note_left(session);
+    } else if (const auto problem = knows_better
+                                        ? clients.note_alive(session)
+                                        : clients.set_settings(session, request.settings())) {
+      return call->refuse(*problem);
+    }
+  }
+  if (service.relay.stays_here(call, request.topic(), call->chosen_set)) call->succeed();
+}
+
+void on_lites(Service& service, const CallPtr& call, wire::LiteRequest& request) {
+  if (!wire::LiteAction_IsValid(request.action()))
+    return call->refuse({wire::BAD_REQUEST, "the action is unknown"});
+  for (const std::string& lite : request.lites()) {
+    if (protocol::is_valid_lite_name(lite)) continue;
+    return call->refuse(
+        {wire::ILLEGAL_LITE_TOPIC,
+         fmt::format("a lite topic has 1 to 64 letters, digits, '-' and '_': {}", lite)});
+  }
+  if (call->chosen_set.empty()) return pass_to_all_sets(service, call, request);
+  if (!service.relay.stays_here(call, request.topic().name(), call->chosen_set)) return;
+  const auto session = service.clients.find_or_add(*call);
+  if (session == nullptr) return;
+  service.context.lites->subscribing.change({subscription_of(*call, request)}, session,
+                                            service.answer_later(call));
+}
+
+}  // namespace gantry::broker::grpc

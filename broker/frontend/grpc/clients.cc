@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/grpc/clients.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+
+#include "broker/common/memory_shares.h"
+#include "broker/frontend/grpc/methods.h"
+#include "broker/frontend/grpc/service.h"
+#include "broker/frontend/grpc/settings.h"
+#include "broker/messaging/client/client_manager.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+// The ids of remoting sessions are those of connections, which never get this far.
+constexpr SessionId kFirstId = SessionId{1} << 63U;
+constexpr std::size_t kSessionBytes = 2048, kTopicBytes = 512, kTagBytes = 256;
+constexpr std::chrono::seconds kSweepPeriod{10};
+constexpr std::chrono::milliseconds kAnnouncePause{10};
+constexpr std::size_t kLookupsMax = 4096;
+constexpr std::size_t kAnnouncedAtOnce = 100;
+constexpr std::size_t kLeftMax = 4096;
+// Clients send a heartbeat every 10 s, Rust's every 30 s.
+constexpr std::int64_t kSilentMaxMs = 75'000;
+
+Problem no_room() {
+  return {wire::TOO_MANY_REQUESTS, "more gRPC clients do not fit into the memory of this broker"};
+}
+
+std::size_t memory_of(const Caller& caller, const wire::Settings& settings) {
+  std::size_t tags = 0;
+  for (const wire::Subscription& one : settings.consuming().subscriptions()) {
+    tags += static_cast<std::size_t>(std::ranges::count(one.filter().expression(), '|')) / 2;
+  }
+  return kSessionBytes +
+         2 * (caller.authorization.size() + caller.date.size() + settings.ByteSizeLong()) +
+         kTopicBytes * topics_of(settings).size() + kTagBytes * tags;
+}
+
+// Producers belong to a group with the name of each of their topics.
+protocol::HeartbeatData heartbeat_of(const Session& session) {
+  protocol::HeartbeatData data;
+  data.client_id = session.caller.client_id;
+  if (!session.settings.has_consuming()) {
+    data.producer_groups = topics_of(session.settings);
+    return data;
+  }
+  data.consumers.push_back(
+      {.group_name = session.settings.consuming().group().name(),
+       .consume_type = protocol::ConsumeType::kPop,
+       .subscriptions = subscriptions_of(session.settings, session.changed_ms)});
+  data.without_sub = data.consumers.front().subscriptions.empty();
+  return data;
+}
+
+}  // namespace
+
+Clients::Clients(Service& service)
+    : service_(service),
+      bytes_max_(grpc_share_bytes(runtime::process_limits().memory_bytes)),
+      last_id_(kFirstId) {
+  const BrokerContext& context = service.context;
+  // Heartbeats may go to another broker for a while, behind a proxy. A stream keeps its session.
+  sweep_timer_ = context.loop.every(kSweepPeriod, [this, &context] {
+    const std::int64_t limit_ms =
+        context.clock.steady_us() / 1000 - context.config.channel_expired_timeout_ms;
+    remove_if([&](const Session& session) {
+      return session.stream == nullptr && session.heard_us / 1000 < limit_ms;
+    });
+    std::erase_if(left_us_, [&](const auto& left) { return left.second / 1000 < limit_ms; });
+  });
+}
+
+std::shared_ptr<Session> Clients::find(std::string_view key) const {
+  const auto found = sessions_.find(key);
+  return found == sessions_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<Session> Clients::find_or_add(Call& call) {
+  std::string key = call.caller.key();
+  if (auto known = find(key)) return known;
+  if (!ceiling_.has_room(bytes_max_, bytes_)) {
+    call.refuse(no_room());
+    return nullptr;
+  }
+  auto session = std::make_shared<Session>(service_.context, ++last_id_, call.caller);
+  session->heard_us = service_.context.clock.steady_us();
+  session->memory = memory_of(call.caller, {});
+  bytes_ += session->memory;
+  return sessions_[std::move(key)] = std::move(session);
+}
+
+std::optional<Problem> Clients::set_settings(const std::shared_ptr<Session>& session,
+                                             wire::Settings settings) {
+  if (settings.SerializeAsString() == session->settings.SerializeAsString())
+    return note_alive(session);
+  if (topics_of(settings).size() > kHeartbeatGroupsMax) {
+    return Problem{wire::BAD_REQUEST,
+                   fmt::format("a client may have {} topics at most", kHeartbeatGroupsMax)};
+  }
+  // A producer's topics add up over its requests.
+  constexpr std::size_t kSettingsBytesMax = 512U << 10;
+  if (settings.ByteSizeLong() > kSettingsBytesMax) {
+    return Problem{
+        wire::BAD_REQUEST,
+        fmt::format("the settings of a client may have {} bytes at most", kSettingsBytesMax)};
+  }
+  const std::size_t memory = memory_of(session->caller, settings);
+  if (memory > session->memory && bytes_ + memory > ceiling_.of(bytes_max_, bytes_))
+    return no_room();
+  bytes_ += memory - std::exchange(session->memory, memory);
+  const bool stays_in_group =
+      settings.has_consuming() &&
+      settings.consuming().group().name() == session->settings.consuming().group().name();
+  if (!stays_in_group) service_.context.clients->on_session_ended(session->id);
+  session->settings = std::move(settings);
+  session->changed_ms = std::max(service_.context.clock.wall_ms(), session->changed_ms + 1);
+  return note_alive(session);
+}
+
+std::optional<Problem> Clients::note_alive(const std::shared_ptr<Session>& session) {
+  session->heard_us = service_.context.clock.steady_us();
+  ClientChannel channel{.session = session,
+                        .id = session->id,
+                        .client_id = session->caller.client_id,
+                        .language = language_of(session->settings),
+                        .version = protocol::kVersion,
+                        .address = session->caller.address.text(),
+                        .protocol = "grpc"};
+  // A group of remoting producers may have the name of one of its topics, too.
+  channel.may = [session](std::string_view topic, access::Actions) {
+    return std::ranges::count(session->settings.publishing().topics(), topic,
+                              &wire::Resource::name) > 0;
+  };
+  const auto refusal = service_.context.clients->take_heartbeat(
+      std::move(channel), heartbeat_of(*session), [](bool) {});
+  if (refusal) return problem_of(*refusal);
+  return std::nullopt;
+}
+
+void Clients::note_publishes(const Call& call, const wire::Resource& topic) {
+  const auto session = call.stream == nullptr ? nullptr : find(call.caller.key());
+  if (session == nullptr || !session->settings.has_publishing()) return;
+  const auto& known = session->settings.publishing().topics();
+  if (std::ranges::count(known, topic.name(), &wire::Resource::name) > 0) return;
+  wire::Settings settings = session->settings;
+  *settings.mutable_publishing()->add_topics() = topic;
+  if (!set_settings(session, std::move(settings))) announce(session);
+}
+
+void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& request) {
+  const auto session = call.stream == nullptr ? nullptr : find(call.caller.key());
+  if (session == nullptr) return;
+  const wire::Consuming& known = session->settings.consuming();
+  const auto is_it = [&](const wire::Subscription& one) {
+    return one.topic().name() == request.queue().topic().name();
+  };
+  if (known.group().name() != request.group().name() ||
+      std::ranges::any_of(known.subscriptions(), is_it))
+    return;
+  wire::Settings settings = session->settings;
+  wire::Subscription& added = *settings.mutable_consuming()->add_subscriptions();
+  *added.mutable_topic() = request.queue().topic();
+  *added.mutable_filter() = request.filter();
+  if (!set_settings(session, std::move(settings))) announce(session);
+}
+
+void Clients::remove(const std::shared_ptr<Session>& session) {
+  service_.context.clients->on_session_ended(session->id);
+  session->stream = nullptr;
+  session->via = 0;
+  session->fail_questions();
+  bytes_ -= std::exchange(session->memory, 0);
+  sessions_.erase(session->caller.key());
+}
+
+// Without an entry, a client counts as gone when it has been silent for long enough.
+void Clients::note_left(const std::shared_ptr<Session>& session) {
+  if (left_us_.size() < kLeftMax)
+    left_us_[session->caller.key()] = service_.context.clock.steady_us();
+  remove(session);
+}
+
+std::int64_t Clients::last_heard_us(const std::string& key, std::int64_t heard_us) const {
+  const auto session = find(key);
+  return session == nullptr ? heard_us : std::max(heard_us, session->heard_us);
+}
+
+bool Clients::has_left(const std::string& key, std::int64_t heard_us) const {
+  const auto left = left_us_.find(key);
+  return left != left_us_.end() && left->second >= last_heard_us(key, heard_us);
+}
+
+bool Clients::is_alive(const std::string& key, std::int64_t heard_us) const {
+  const BrokerContext& context = service_.context;
+  const std::int64_t silent_ms = (context.clock.steady_us() - last_heard_us(key, heard_us)) / 1000;
+  return silent_ms < std::min(kSilentMaxMs, context.config.channel_expired_timeout_ms) &&
+         !has_left(key, heard_us);
+}
+
+void Clients::remove_if(const std::function<bool(const Session&)>& is_gone) {
+  std::vector<std::shared_ptr<Session>> gone;
+  for (const auto& [key, session] : sessions_) {
+    if (is_gone(*session)) gone.push_back(session);
+  }
+  for (const auto& session : gone) remove(session);
+}
+
+void Clients::reach_via(Session& session, net::ConnectionId id) {
+  session.via = id;
+  relays_.insert(id);
+}
+
+void Clients::on_connection_closed(net::ConnectionId id) {
+  if (relays_.erase(id) == 0) return;
+  remove_if(
+      [id](const Session& session) { return session.via == id && session.stream == nullptr; });
+}
+
+void Clients::announce(const std::shared_ptr<Session>& session) {
+  const std::string& own = service_.context.config.broker_name;
+  announce_to(own, {}, *session);
+  const auto told = std::make_shared<std::set<std::string>>(std::set{own});
+  for (const std::string& topic : topics_of(session->settings)) {
+    if (lookups_ >= kLookupsMax && service_.routes.find(topic) == nullptr) continue;  // next time
+    ++lookups_;
+    service_.routes.when_known(topic, [this, topic, told, session] {
+      --lookups_;
+      for (const Route::Set& set : std::vector(service_.routes.find(topic)->sets)) {
+        if (told->insert(set.name).second) announce_to(set.name, topic, *session);
+      }
+    });
+  }
+}
+
+void Clients::announce_to(const std::string& set, const std::string& topic,
+                          const Session& session) {
+  wire::Announcement announcement;
+  if (find(session.caller.key()) != nullptr) *announcement.mutable_settings() = session.settings;
+  announcement.set_is_reachable(session.stream != nullptr);
+  announcement.set_topic(topic);
+  service_.start(service_.make_own_call("Announce", set, session.caller, announcement));
+}
+
+void Clients::on_leader_changed() {
+  unannounced_.clear();
+  for (const auto& [key, session] : sessions_) {
+    if (session->stream != nullptr) unannounced_.push_back(session);
+  }
+  announce_timer_ = service_.context.loop.every(kAnnouncePause, [this] { announce_some(); });
+}
+
+void Clients::announce_some() {
+  for (std::size_t i = 0; i < kAnnouncedAtOnce && !unannounced_.empty(); ++i) {
+    if (const auto session = unannounced_.front().lock())
+      announce_to(service_.context.config.broker_name, {}, *session);
+    unannounced_.pop_front();
+  }
+  if (unannounced_.empty()) announce_timer_.reset();
+}
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// The gRPC clients that are online. A client is its id, not a connection. Each is registered with
+// the ClientManager like a remoting client, and announced to the leaders of the broker sets that
+// have its topics. Log shard only.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "base/string_hash.h"
+#include "broker/frontend/grpc/session.h"
+#include "room/shortage.h"
+
+namespace gantry::broker::grpc {
+
+class Service;
+
+class Clients {
+ public:
+  explicit Clients(Service& service);
+
+  // Null: there is none. `key`: see Caller.
+  std::shared_ptr<Session> find(std::string_view key) const;
+  const StringMap<std::shared_ptr<Session>>& all() const { return sessions_; }
+  // Null: there is no room for another one, and the call has been refused.
+  std::shared_ptr<Session> find_or_add(Call& call);
+
+  // Each of these counts as a heartbeat. They return why the client is not registered.
+  std::optional<Problem> set_settings(const std::shared_ptr<Session>& session,
+                                      wire::Settings settings);
+  std::optional<Problem> note_alive(const std::shared_ptr<Session>& session);
+  // Clients use topics that their settings do not name, or not yet.
+  void note_publishes(const Call& call, const wire::Resource& topic);
+  void note_consumes(const Call& call, const wire::ReceiveRequest& request);
+  // Commands for the client go to the broker at the other end of that connection.
+  void reach_via(Session& session, net::ConnectionId id);
+  void remove(const std::shared_ptr<Session>& session);
+  // The same for a client whose Telemetry stream has ended, or which has said that it stops.
+  void note_left(const std::shared_ptr<Session>& session);
+  // The client has left, and has not been heard since. `heard_us`: when the caller last heard it.
+  bool has_left(const std::string& key, std::int64_t heard_us) const;
+  // It has not left, and its heartbeats or other calls have not stopped.
+  bool is_alive(const std::string& key, std::int64_t heard_us) const;
+
+  // Tells the leaders that the client is online or, if it has been removed, that it has left.
+  void announce(const std::shared_ptr<Session>& session);
+  void on_leader_changed();
+  void on_connection_closed(net::ConnectionId id);
+
+ private:
+  void announce_to(const std::string& set, const std::string& topic, const Session& session);
+  void announce_some();
+  std::int64_t last_heard_us(const std::string& key, std::int64_t heard_us) const;
+  void remove_if(const std::function<bool(const Session&)>& is_gone);
+
+  Service& service_;
+  const std::size_t bytes_max_;
+  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  std::size_t bytes_ = 0;
+  std::size_t lookups_ = 0;  // of routes, for which announcements wait
+  SessionId last_id_;
+  StringMap<std::shared_ptr<Session>> sessions_;
+  StringMap<std::int64_t> left_us_;  // by key, for channelExpiredTimeout
+  std::set<net::ConnectionId> relays_;
+  std::deque<std::weak_ptr<Session>> unannounced_;  // to the new leader
+  std::unique_ptr<runtime::Timer> sweep_timer_, announce_timer_;
+};
+
+}  // namespace gantry::broker::grpc

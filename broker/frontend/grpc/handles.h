@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Texts that clients get with a message and give back unchanged. They say all that is needed, so
+// any broker can act on them, also after a failover. Pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/messaging/pop/pop_request.h"
+
+namespace gantry::broker::grpc {
+
+// One delivery of a message. The group and the topic come with the request.
+struct Receipt {
+  std::string set;  // the name of the broker set
+  PopTopic topic = PopTopic::kItself;
+  std::string lite;  // empty: it is not from a lite topic
+  std::int32_t queue_id = 0;
+  state::PopFinish::Delivery delivery;
+  LogPosition position;
+
+  state::QueueKey queue(const std::string& group, const std::string& asked_topic) const;
+  std::string text() const;
+  static std::optional<Receipt> parse(std::string_view text);
+};
+
+// Where a half message is.
+struct TransactionId {
+  std::string set;
+  LogPosition position;
+  QueueOffset offset;
+
+  std::string text() const;
+  static std::optional<TransactionId> parse(std::string_view text);
+};
+
+}  // namespace gantry::broker::grpc

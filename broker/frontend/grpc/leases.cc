@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/grpc/leases.h"
+
+#include <algorithm>
+
+#include "broker/common/memory_shares.h"
+#include "broker/frontend/grpc/handles.h"
+#include "broker/frontend/grpc/service.h"
+#include "log/log.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+constexpr Logger kLog("grpc");
+constexpr std::size_t kLeaseBytes = 768;
+constexpr std::chrono::milliseconds kPeriod{250};
+// A consumer that stops still acknowledges what it is working on.
+constexpr std::int64_t kAfterFarewellMs = 1000;
+// The messages of an unconfirmed response come back after this time.
+constexpr std::int64_t kUnconfirmedMaxUs = 120'000'000;
+// A client that makes a call this long after a response was not paused when that arrived.
+constexpr std::int64_t kArrivalUs = 500'000;
+// The client's deadline began when it sent its request.
+constexpr std::int64_t kDeadlineMarginUs = 250'000;
+
+std::string queue_of(const wire::ReceiveRequest& request) {
+  constexpr std::size_t kNameBytesMax = 256;
+  return request.queue().broker().name().substr(0, kNameBytesMax) + ' ' +
+         std::to_string(request.queue().id());
+}
+
+std::string consumer_of(const Caller& caller, const std::string& group) {
+  return group + ' ' + caller.key();
+}
+
+StringMap<std::string> messages_in(std::string_view frames) {
+  constexpr std::size_t kIdBytesMax = 128;
+  StringMap<std::string> messages;
+  wire::ReceiveResponse response;
+  while (const auto frame = http2::take_frame(frames)) {
+    if (!parse(*frame, response) || !response.has_message()) continue;
+    const wire::SystemProperties& system = response.message().system();
+    messages.emplace(system.receipt(), system.message_id().substr(0, kIdBytesMax));
+  }
+  return messages;
+}
+
+}  // namespace
+
+Leases::Leases(Service& service)
+    : service_(service),
+      count_max_(grpc_share_bytes(runtime::process_limits().memory_bytes) / kLeaseBytes) {}
+
+void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
+  if (std::exchange(call.is_watched, true)) return;
+  const std::string &group = request.group().name(), &topic = request.queue().topic().name();
+  // A push consumer asks a queue again when it has taken the last response.
+  confirm_if(call, [&, queue = queue_of(request)](const Batch& batch) {
+    return batch.queue == queue && batch.topic == topic && batch.group == group;
+  });
+  call.on_answer =
+      lifetime_.guard([this, send = std::move(call.on_answer), group, topic,
+                       queue = queue_of(request), renews = request.auto_renew()](
+                          Call& answered, wire::Code status, std::string frames) mutable {
+        // A forwarded call is renewed by the broker that the client has called.
+        if (status == wire::OK && (answered.stream != nullptr || answered.is_cancelled())) {
+          const std::int64_t now_us = service_.context.clock.steady_us();
+          const auto batch =
+              std::make_shared<Batch>(Batch{.caller = answered.caller,
+                                            .group = group,
+                                            .topic = topic,
+                                            .queue = queue,
+                                            .began_us = now_us,
+                                            .renewed_us = now_us,
+                                            .held_us = now_us,
+                                            .deadline_us = answered.deadline_us - kDeadlineMarginUs,
+                                            .messages = messages_in(frames)});
+          if (answered.is_cancelled()) return keep(batch, 0);
+          batch->is_confirmed = answered.stream->header("grpc-timeout").empty();
+          answered.stream->on_end =
+              lifetime_.guard([this, batch, renews, asked_us = answered.began_us](bool complete) {
+                if (!complete) return keep(batch, 0);
+                if (renews) add(batch, asked_us);
+              });
+        }
+        send(answered, status, std::move(frames));
+      });
+}
+
+void Leases::note_heard(const Call& call) {
+  confirm_if(call,
+             [&](const Batch& batch) { return call.began_us >= batch.began_us + kArrivalUs; });
+}
+
+// Only a call that comes before the deadline of a batch can show that its response was in time.
+void Leases::confirm_if(const Call& call, const std::function<bool(const Batch&)>& is_proof) {
+  if (count_ == 0 || call.stream == nullptr) return;
+  const auto found = holders_.find(call.caller.key());
+  const auto holder = found == holders_.end() ? nullptr : found->second.lock();
+  if (holder == nullptr) return;
+  holder->heard_us = std::max(holder->heard_us, call.began_us);
+  std::erase_if(holder->unconfirmed, [&](const std::weak_ptr<Batch>& each) {
+    const BatchPtr batch = each.lock();
+    if (batch == nullptr || call.began_us >= batch->deadline_us) return true;
+    if (call.began_us >= batch->began_us && is_proof(*batch)) batch->is_confirmed = true;
+    return batch->is_confirmed;
+  });
+}
+
+void Leases::add(const BatchPtr& batch, std::int64_t asked_us) {
+  if (!ceiling_.has_room(count_max_, count_)) {
+    static RateLimit limit(10000);
+    kLog.warn(
+        limit,
+        "push consumers hold {} messages; further ones come again after defaultInvisibleTimeMills",
+        count_);
+    return;
+  }
+  std::weak_ptr<Holder>& known = holders_[batch->caller.key()];
+  batch->holder = known.lock();
+  if (batch->holder == nullptr) known = batch->holder = std::make_shared<Holder>();
+  batch->holder->heard_us = std::max(batch->holder->heard_us, asked_us);
+  if (!batch->is_confirmed) batch->holder->unconfirmed.push_back(batch);
+  const std::string consumer = consumer_of(batch->caller, batch->group);
+  for (const auto& [receipt, id] : batch->messages) {
+    if (consumers_[consumer].emplace(receipt, batch).second) ++count_;
+  }
+  if (!timer_) timer_ = service_.context.loop.every(kPeriod, [this] { renew_due(); });
+}
+
+void Leases::forget(const Call& call, const std::string& group, const std::string& receipt) {
+  if (count_ == 0) return;
+  const std::string consumer = consumer_of(call.caller, group);
+  if (const auto held = consumers_.find(consumer);
+      held != consumers_.end() && call.stream != nullptr) {
+    const auto lease = held->second.find(receipt);
+    if (lease != held->second.end()) lease->second->is_confirmed = true;
+  }
+  forget(consumer, receipt);
+}
+
+void Leases::forget(const std::string& consumer, const std::string& receipt) {
+  const auto held = consumers_.find(consumer);
+  if (held == consumers_.end()) return;
+  const auto lease = held->second.extract(receipt);
+  if (!lease) return;
+  --count_;
+  lease.mapped()->messages.erase(lease.key());
+  if (held->second.empty()) consumers_.erase(held);
+}
+
+void Leases::forget_all(const Batch& batch) {
+  const std::string consumer = consumer_of(batch.caller, batch.group);
+  for (const auto& [receipt, id] : StringMap<std::string>(batch.messages))
+    forget(consumer, receipt);
+}
+
+std::string Leases::receipt_of(const Call& call, const std::string& group,
+                               std::string_view message_id) const {
+  const auto held = consumers_.find(consumer_of(call.caller, group));
+  if (held == consumers_.end()) return {};
+  for (const auto& [receipt, batch] : held->second) {
+    if (batch->messages.at(receipt) == message_id) return receipt;
+  }
+  return {};
+}
+
+void Leases::release(const Call& call, const std::string& group) {
+  const std::string consumer = consumer_of(call.caller, group);
+  while (consumers_.contains(consumer)) {
+    const BatchPtr batch = consumers_.at(consumer).begin()->second;
+    batch->holder = nullptr;  // this last step does not depend on the client being alive
+    keep(batch, kAfterFarewellMs);
+    forget_all(*batch);
+  }
+}
+
+// After a third of the time, so that one renewal may fail.
+void Leases::renew_due() {
+  const config::BrokerConfig& config = service_.context.config;
+  const std::int64_t now_us = service_.context.clock.steady_us();
+  const std::int64_t third_us = config.default_invisible_time_ms * 1000 / 3;
+  std::vector<BatchPtr> due;
+  for (const auto& [consumer, held] : consumers_) {
+    for (const auto& [receipt, batch] : held) {
+      const std::int64_t period_us =
+          batch->is_confirmed ? third_us : std::min(third_us, kUnconfirmedMaxUs / 3);
+      if (now_us < batch->renewed_us + period_us) continue;
+      batch->renewed_us = now_us;
+      due.push_back(batch);
+    }
+  }
+  for (const BatchPtr& batch : due) renew(batch, now_us);
+  due.clear();
+  std::erase_if(holders_, [](const auto& entry) { return entry.second.expired(); });
+  if (count_ == 0) timer_.reset();
+}
+
+// A client that seems gone may be heard again before its messages become visible: proxies end idle
+// Telemetry streams.
+void Leases::renew(const BatchPtr& batch, std::int64_t now_us) {
+  const config::BrokerConfig& config = service_.context.config;
+  const std::int64_t invisible_ms =
+      batch->is_confirmed ? config.default_invisible_time_ms
+                          : std::min(config.default_invisible_time_ms,
+                                     (batch->began_us + kUnconfirmedMaxUs - now_us) / 1000);
+  const bool has_lapsed =
+      batch->is_client_gone && now_us >= batch->held_us + config.default_invisible_time_ms * 1000;
+  if (invisible_ms <= 0 || has_lapsed ||
+      now_us >= batch->began_us + config.renew_max_time_ms * 1000)
+    return forget_all(*batch);
+  if (service_.clients.has_left(batch->caller.key(), batch->holder->heard_us)) {
+    batch->is_client_gone = true;
+    return;
+  }
+  keep(batch, invisible_ms);
+}
+
+void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
+  const auto any =
+      batch->messages.empty() ? std::nullopt : Receipt::parse(batch->messages.begin()->first);
+  if (!any) return;
+  wire::KeepRequest request;
+  request.mutable_group()->set_name(batch->group);
+  request.mutable_topic()->set_name(batch->topic);
+  request.set_invisible_ms(invisible_ms);
+  if (batch->holder != nullptr) {
+    request.set_silent_ms((service_.context.clock.steady_us() - batch->holder->heard_us) / 1000);
+  }
+  for (const auto& [receipt, id] : batch->messages) request.add_receipts(receipt);
+  const CallPtr call = service_.make_own_call("Keep", any->set, batch->caller, request);
+  // The consumer may have acknowledged them through another broker.
+  call->on_answer = lifetime_.guard(
+      [this, batch, group = batch->group](Call& kept, wire::Code status, std::string_view frames) {
+        if (status != wire::OK) {
+          static RateLimit limit(10000);
+          kLog.warn(limit,
+                    "messages were not renewed, so other consumers may get them too group={} "
+                    "client={} status={}",
+                    group, kept.caller.client_id, static_cast<int>(status));
+        }
+        wire::KeepResponse response;
+        if (!parse(http2::take_frame(frames).value_or(""), response)) return;
+        batch->is_client_gone = response.is_client_gone();
+        if (status == wire::OK && !batch->is_client_gone) batch->held_us = kept.began_us;
+        for (const std::string& receipt : response.over()) forget(kept, group, receipt);
+      });
+  service_.serve(call);
+}
+
+}  // namespace gantry::broker::grpc

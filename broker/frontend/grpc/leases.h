@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Push consumers do not say how long they need. The broker that has delivered a message keeps it
+// invisible for as long as its consumer is alive (see Clients), whichever broker leads. Messages
+// that never reached a consumer are given back at once.
+//
+// A client drops a response that it reads after its deadline, without telling anybody. So a batch
+// is renewed only for a short time unless the client shows that it has it. Log shard only.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/lifetime.h"
+#include "base/string_hash.h"
+#include "broker/frontend/grpc/call.h"
+#include "room/shortage.h"
+#include "runtime/loop.h"
+
+namespace gantry::broker::grpc {
+
+class Service;
+
+class Leases {
+ public:
+  explicit Leases(Service& service);
+
+  // Looks at the answer to this call of a client, and at what becomes of it.
+  void watch(Call& call, const wire::ReceiveRequest& request);
+  // Any call of a client.
+  void note_heard(const Call& call);
+  // The consumer has answered for the message.
+  void forget(const Call& call, const std::string& group, const std::string& receipt);
+  // Empty: the consumer has no such message.
+  std::string receipt_of(const Call& call, const std::string& group,
+                         std::string_view message_id) const;
+  // The client has said that it stops.
+  void release(const Call& call, const std::string& group);
+
+ private:
+  struct Batch;
+  // A client that holds messages.
+  struct Holder {
+    std::int64_t heard_us = 0;
+    std::vector<std::weak_ptr<Batch>> unconfirmed{};
+  };
+  // One answer to a receive.
+  struct Batch {
+    Caller caller;
+    std::string group, topic;
+    std::string queue;  // as the request names it
+    std::int64_t began_us = 0, renewed_us = 0;
+    std::int64_t held_us = 0;      // when its invisible time last began
+    std::int64_t deadline_us = 0;  // of its call
+    bool is_confirmed = false;     // the client has the response
+    bool is_client_gone = false;   // so it was not renewed the last time
+    std::shared_ptr<Holder> holder{};
+    StringMap<std::string> messages{};  // their ids by receipt
+  };
+  using BatchPtr = std::shared_ptr<Batch>;
+  using ByReceipt = StringMap<BatchPtr>;
+
+  void add(const BatchPtr& batch, std::int64_t asked_us);
+  void confirm_if(const Call& call, const std::function<bool(const Batch&)>& is_proof);
+  void renew(const BatchPtr& batch, std::int64_t now_us);
+  void forget(const std::string& consumer, const std::string& receipt);
+  void forget_all(const Batch& batch);
+  void renew_due();
+  // 0: gives the messages back.
+  void keep(const BatchPtr& batch, std::int64_t invisible_ms);
+
+  Service& service_;
+  const std::size_t count_max_;
+  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  std::size_t count_ = 0;
+  StringMap<ByReceipt> consumers_;            // by group and client
+  StringMap<std::weak_ptr<Holder>> holders_;  // by client
+  std::unique_ptr<runtime::Timer> timer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker::grpc

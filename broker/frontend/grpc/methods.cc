@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/grpc/methods.h"
+
+#include <fmt/core.h>
+#include <google/protobuf/wire_format_lite.h>
+
+#include <algorithm>
+#include <array>
+
+#include "broker/frontend/grpc/service.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+// Two bytes of a request can become an object of a hundred, so only bodies may be large.
+constexpr std::size_t kFieldBytesMax = 256U << 10;
+constexpr std::size_t kClientIdBytesMax = 255;
+constexpr std::size_t kArenaBytes = 2048;  // enough for usual requests
+
+// The bytes of all fields at the end of `path`, which is a list of field numbers.
+std::size_t bytes_at(std::string_view message, std::span<const int> path) {
+  using Format = google::protobuf::internal::WireFormatLite;
+  if (path.empty()) return message.size();
+  google::protobuf::io::CodedInputStream in(reinterpret_cast<const std::uint8_t*>(message.data()),
+                                            static_cast<int>(message.size()));
+  std::size_t bytes = 0;
+  while (const std::uint32_t tag = in.ReadTag()) {
+    if (tag != Format::MakeTag(path.front(), Format::WIRETYPE_LENGTH_DELIMITED)) {
+      if (!Format::SkipField(&in, tag)) break;
+    } else if (int size = 0; in.ReadVarintSizeAsInt(&size) && in.Skip(size)) {
+      bytes += bytes_at(message.substr(static_cast<std::size_t>(in.CurrentPosition() - size),
+                                       static_cast<std::size_t>(size)),
+                        path.subspan(1));
+    }
+  }
+  return bytes;
+}
+
+template <class Request>
+bool is_too_large(std::string_view bytes) {
+  if (bytes.size() <= kFieldBytesMax) return false;
+  if constexpr (std::is_same_v<Request, wire::SendRequest>) {
+    constexpr std::array<int, 2> kBodies = {Request::kMessagesFieldNumber,
+                                            wire::Message::kBodyFieldNumber};
+    return bytes.size() - bytes_at(bytes, kBodies) > kFieldBytesMax;
+  } else if constexpr (std::is_same_v<Request, wire::Telemetry>) {
+    constexpr std::array<int, 2> kStack = {Request::kStackFieldNumber,
+                                           wire::Reply::kTextFieldNumber};
+    return bytes.size() - bytes_at(bytes, kStack) > kFieldBytesMax;
+  }
+  return true;
+}
+
+// The topics and groups that a request names, and what it wants to do with them.
+class Names {
+ public:
+  explicit Names(const BrokerContext& context) : context_(context) {}
+
+  void topic(const wire::Resource& topic, access::Actions actions) {
+    const std::string& name = topic.name();
+    if (const auto valid = state::validate_topic_name(name); !valid) {
+      problem_ = {wire::ILLEGAL_TOPIC, valid.error().message};
+    } else if (state::is_internal_topic(name) ||
+               context_.storage.system_topics().is_system_topic(name)) {
+      problem_ = {wire::ILLEGAL_TOPIC, fmt::format("{} is a system topic", name),
+                  Cause::kReservedName};
+    }
+    needs_.topic(name, actions);
+  }
+  void group(const wire::Resource& group) {
+    if (const auto valid = state::validate_group_name(group.name()); !valid) {
+      problem_ = {wire::ILLEGAL_CONSUMER_GROUP, valid.error().message};
+    } else if (state::is_system_group(group.name())) {
+      problem_ = {wire::ILLEGAL_CONSUMER_GROUP, fmt::format("{} is a system group", group.name()),
+                  Cause::kReservedName};
+    }
+    needs_.group(group.name(), access::kSub);
+  }
+
+  std::optional<Problem> refuses(const Call& call) const {
+    // A broker has checked the user: this one, or another that has proved who it is.
+    if (call.method.kind == Method::Kind::kInternal) return problem_;
+    const Caller& caller = call.caller;
+    if (caller.client_id.empty() || caller.client_id.size() > kClientIdBytesMax) {
+      return Problem{
+          wire::CLIENT_ID_REQUIRED,
+          fmt::format("the header x-mq-client-id must have 1 to {} bytes", kClientIdBytesMax)};
+    }
+    auto denial = deny(context_, call.method.name, caller, needs_);
+    return denial ? Problem{wire::UNAUTHORIZED, std::move(denial->why),
+                            denial->is_proved ? Cause::kNotAllowed : Cause::kNotAuthenticated}
+                  : problem_;
+  }
+
+ private:
+  const BrokerContext& context_;
+  Needs needs_;
+  std::optional<Problem> problem_;
+};
+
+void looks_up(const wire::RouteRequest& request, Names& names) {
+  names.topic(request.topic(), access::kPub | access::kSub | access::kGet);
+}
+
+template <class Request>
+void publishes(const Request& request, Names& names) {
+  names.topic(request.topic(), access::kPub);
+}
+
+// The handler insists that all messages have the same topic.
+void sends(const wire::SendRequest& request, Names& names) {
+  if (!request.messages().empty()) publishes(request.messages(0), names);
+}
+
+template <class Request>
+void consumes(const Request& request, Names& names) {
+  names.group(request.group());
+  names.topic(request.topic(), access::kSub);
+}
+
+void receives(const wire::ReceiveRequest& request, Names& names) {
+  names.group(request.group());
+  names.topic(request.queue().topic(), access::kSub);
+}
+
+void belongs(const wire::GroupRequest& request, Names& names) {
+  if (!request.group().name().empty()) names.group(request.group());
+}
+
+template <class Request>
+void has_settings(const Request& request, Names& names) {
+  const wire::Settings& settings = request.settings();
+  for (const wire::Resource& topic : settings.publishing().topics())
+    names.topic(topic, access::kPub);
+  if (settings.has_consuming()) names.group(settings.consuming().group());
+  for (const auto& one : settings.consuming().subscriptions())
+    names.topic(one.topic(), access::kSub);
+}
+
+template <class Request, void (*Handle)(Service&, const CallPtr&, Request&),
+          void (*Name)(const Request&, Names&)>
+void serve(Service& service, const CallPtr& call) {
+  if (is_too_large<Request>(call->request)) {
+    return call->refuse(
+        {wire::PAYLOAD_TOO_LARGE,
+         fmt::format("the request has more than {} bytes besides bodies: send less at a time",
+                     kFieldBytesMax)});
+  }
+  alignas(std::max_align_t) std::array<char, kArenaBytes> memory;
+  google::protobuf::Arena arena(memory.data(), memory.size());
+  Request& request = *google::protobuf::Arena::CreateMessage<Request>(&arena);
+  if (!parse(call->request, request)) {
+    return call->refuse(
+        {wire::BAD_REQUEST,
+         fmt::format("this is no request of {}, or a text in it is not UTF-8", call->method.name)});
+  }
+  // Java clients take the handle of the answer before they look at its status.
+  if constexpr (std::is_same_v<Request, wire::HideRequest>)
+    call->text_of_refusals = request.receipt();
+  Names names(service.context);
+  Name(request, names);
+  if (const auto problem = names.refuses(*call)) return call->refuse(*problem);
+  Handle(service, call, request);
+}
+
+// Go clients probe a connection with a heartbeat that says nothing and is not signed.
+void serve_heartbeat(Service& service, const CallPtr& call) {
+  if (call->caller.client_id.empty() && call->request.empty()) return call->succeed();
+  serve<wire::GroupRequest, on_heartbeat, belongs>(service, call);
+}
+
+using enum Method::Kind;
+constexpr auto kMethods = std::to_array<Method>({
+    {"SendMessage", serve<wire::SendRequest, on_send, sends>},
+    {"AckMessage", serve<wire::AckRequest, on_ack, consumes>},
+    {"ReceiveMessage", serve<wire::ReceiveRequest, on_receive, receives>},
+    {"ChangeInvisibleDuration", serve<wire::HideRequest, on_hide, consumes>},
+    {"ForwardMessageToDeadLetterQueue", serve<wire::DeadLetterRequest, on_dead_letter, consumes>},
+    {"EndTransaction", serve<wire::EndRequest, on_end_transaction, publishes>},
+    {"RecallMessage", serve<wire::RecallRequest, on_recall, publishes>},
+    {"QueryRoute", serve<wire::RouteRequest, on_route, looks_up>},
+    {"QueryAssignment", serve<wire::AssignmentRequest, on_assignment, consumes>},
+    {"SyncLiteSubscription", serve<wire::LiteRequest, on_lites, consumes>},
+    {"Heartbeat", serve_heartbeat},
+    {"NotifyClientTermination", serve<wire::GroupRequest, on_farewell, belongs>},
+    {"Telemetry", serve<wire::Telemetry, on_telemetry, has_settings>, kManyRequests},
+    {"Announce", serve<wire::Announcement, on_announcement, has_settings>, kInternal},
+    {"Configure", serve<wire::Telemetry, on_configure, has_settings>, kInternal},
+    {"Keep", serve<wire::KeepRequest, on_keep, consumes>, kInternal},
+    {"SendForAdmin", serve<wire::SendRequest, on_send, sends>, kInternal},
+});
+
+}  // namespace
+
+std::span<const Method> methods() { return kMethods; }
+
+const Method* find_method(std::string_view name) {
+  const auto found = std::ranges::find(kMethods, name, &Method::name);
+  return found == kMethods.end() ? nullptr : &*found;
+}
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// The methods of the service. Before a handler runs, its request is parsed, the names in it are
+// checked, and its user has the rights that it needs. Log shard only.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "broker/frontend/grpc/call.h"
+
+namespace gantry::broker::grpc {
+
+class Service;
+
+struct Method {
+  enum class Kind : std::uint8_t {
+    kOneRequest,
+    kManyRequests,  // each message of the stream is a call
+    kInternal,      // only brokers call it
+  };
+  std::string_view name;
+  void (*serve)(Service&, const CallPtr&);
+  Kind kind = Kind::kOneRequest;
+};
+
+std::span<const Method> methods();
+// Null: there is none of that name.
+const Method* find_method(std::string_view name);
+
+// route_handlers.cc
+void on_route(Service& service, const CallPtr& call, wire::RouteRequest& request);
+void on_assignment(Service& service, const CallPtr& call, wire::AssignmentRequest& request);
+
+// send_handlers.cc
+void on_send(Service& service, const CallPtr& call, wire::SendRequest& request);
+void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest& request);
+void on_recall(Service& service, const CallPtr& call, wire::RecallRequest& request);
+
+// receive_handlers.cc
+void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& request);
+
+// ack_handlers.cc
+void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request);
+void on_hide(Service& service, const CallPtr& call, wire::HideRequest& request);
+void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterRequest& request);
+void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request);
+
+// client_handlers.cc
+void on_telemetry(Service& service, const CallPtr& call, wire::Telemetry& request);
+void on_configure(Service& service, const CallPtr& call, wire::Telemetry& request);
+void on_heartbeat(Service& service, const CallPtr& call, wire::GroupRequest& request);
+void on_farewell(Service& service, const CallPtr& call, wire::GroupRequest& request);
+void on_announcement(Service& service, const CallPtr& call, wire::Announcement& request);
+void on_lites(Service& service, const CallPtr& call, wire::LiteRequest& request);
+
+}  // namespace gantry::broker::grpc

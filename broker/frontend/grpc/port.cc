@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/grpc/port.h"
+
+#include <array>
+
+#include "broker/frontend/grpc/admin/admin_service.h"
+#include "broker/frontend/grpc/service.h"
+#include "runtime/shard.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+// A request must fit into a frame of remoting, to be passed on.
+constexpr std::size_t kRequestBytesMax = protocol::kFrameBytesMax - (128U << 10);
+
+}  // namespace
+
+Port::Listener::Listener(runtime::Shard& shard, net::StreamServerOptions of_sockets,
+                         http2::GrpcServerOptions of_calls, http2::GrpcServer::OnCall on_call)
+    : server(shard, of_calls, std::move(on_call)),
+      sockets(shard, std::move(of_sockets), [this](auto stream, net::HostPort peer) {
+        server.adopt(std::move(stream), std::move(peer));
+      }) {}
+
+Port::Port(BrokerContext& context, runtime::Shard& shard, net::StreamServerOptions sockets,
+           net::BufferBudget& buffers, std::function<std::string()> leader_address)
+    : context_(context),
+      service_(std::make_unique<Service>(context, shard, std::move(leader_address))) {
+  context.grpc = service_.get();
+  http2::GrpcServerOptions options{
+      .message_bytes_max = kRequestBytesMax,
+      .idle_max = std::chrono::seconds(context.config.server_channel_max_idle_time_seconds),
+      .buffers = &buffers};
+  listener_.emplace(shard, sockets, options,
+                    [this](const auto& stream) { service_->on_stream(stream); });
+  if (!context.config.grpc_admin_server_enable) return;
+  admin_ = std::make_unique<admin::AdminService>(*service_, listener_->server);
+  options.message_bytes_max = admin::AdminService::kRequestBytesMax;
+  admin_listener_.emplace(shard, std::move(sockets), options,
+                          [this](const auto& stream) { admin_->on_stream(stream); });
+}
+
+Port::~Port() = default;
+
+Result<void> Port::listen() {
+  const config::BrokerConfig& config = context_.config;
+  if (admin_listener_) {
+    const auto bound = admin_listener_->sockets.listen(
+        config.bind_address, static_cast<std::uint16_t>(config.grpc_admin_server_port));
+    if (!bound)
+      return make_error(bound.error().code, "grpcAdminServerPort: " + bound.error().message);
+  }
+  if (config.grpc_server_port < 0) return {};
+  const auto bound = listener_->sockets.listen(config.bind_address,
+                                               static_cast<std::uint16_t>(config.grpc_server_port));
+  if (!bound) return make_error(bound.error().code, "grpcServerPort: " + bound.error().message);
+  number_ = *bound;
+  return {};
+}
+
+void Port::drain(std::function<void()> done) {
+  listener_->sockets.stop_accepting();
+  listener_->server.go_away();
+  if (!service_->has_short_calls()) return done();
+  drain_timer_ = context_.loop.every(
+      std::chrono::milliseconds(10), [this, done = std::move(done), looks_left = 100]() mutable {
+        if (!done || (service_->has_short_calls() && --looks_left > 0)) return;
+        std::exchange(done, nullptr)();
+      });
+}
+
+void Port::close() {
+  service_->end_receives();
+  admin_listener_.reset();
+  listener_.reset();
+}
+
+void Port::on_group_changed() {
+  const raft::MemberId& leader = context_.storage.replica().core().leader();
+  if (std::exchange(leader_, leader) != leader && !leader.empty()) {
+    service_->clients.on_leader_changed();
+    service_->relay.on_leader_changed();
+  }
+}
+
+void Port::on_remoting_closed(net::ConnectionId id) { service_->clients.on_connection_closed(id); }
+
+std::string_view method_name(std::int32_t number) {
+  return methods()[static_cast<std::size_t>(number)].name;
+}
+std::string_view status_name(std::int32_t code) { return wire::Code_Name(code); }
+
+}  // namespace gantry::broker::grpc
+
+namespace gantry::broker {
+
+// It names the address of a client, so only brokers may send it, which are super users.
+std::span<const Row> grpc_requests() {
+  static constexpr auto kRows = std::to_array<Row>({
+      {protocol::RequestCode::kGrpcCall,
+       [](BrokerContext& context, Exchange& exchange) { context.grpc->relay.on_call(exchange); },
+       {.carries_messages = true, .frequent = true, .needs = needs::only_super_users},
+       true},
+  });
+  return kRows;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// The gRPC ports of a broker, and all that the rest of the broker knows of gRPC. Without a port, it
+// still serves the calls that other brokers pass on. Log shard only.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "broker/common/context.h"
+#include "http2/grpc_server.h"
+#include "net/stream_server.h"
+
+namespace gantry::broker::grpc {
+
+namespace admin {
+class AdminService;
+}
+
+class Port {
+ public:
+  // `leader_address`: of this broker set, for remoting; empty: it is not known.
+  Port(BrokerContext& context, runtime::Shard& shard, net::StreamServerOptions sockets,
+       net::BufferBudget& buffers, std::function<std::string()> leader_address);
+  ~Port();
+
+  // Does nothing if the configuration has no port.
+  Result<void> listen();
+  std::uint16_t number() const { return number_; }  // 0: none
+  // Accepts no more connections, sends GOAWAY, and gives short calls a second to finish. Clients
+  // repeat a call that began after GOAWAY by themselves, but not one that was cut off.
+  void drain(std::function<void()> done);
+  // Ends all calls and connections.
+  void close();
+
+  void on_group_changed();
+  void on_remoting_closed(net::ConnectionId id);
+
+ private:
+  struct Listener {
+    Listener(runtime::Shard& shard, net::StreamServerOptions of_sockets,
+             http2::GrpcServerOptions of_calls, http2::GrpcServer::OnCall on_call);
+    http2::GrpcServer server;
+    net::StreamServer sockets;
+  };
+
+  BrokerContext& context_;
+  const std::unique_ptr<Service> service_;
+  std::unique_ptr<admin::AdminService> admin_;  // null: it is switched off
+  std::optional<Listener> listener_, admin_listener_;
+  std::unique_ptr<runtime::Timer> drain_timer_;
+  std::uint16_t number_ = 0;
+  raft::MemberId leader_;
+};
+
+// For the keys of BrokerStats::grpc.
+std::string_view method_name(std::int32_t number);
+std::string_view status_name(std::int32_t code);
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+// ReceiveMessage: from the request to PopService, and from its records to messages.
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/common/groups.h"
+#include "broker/frontend/grpc/handles.h"
+#include "broker/frontend/grpc/messages.h"
+#include "broker/frontend/grpc/service.h"
+#include "broker/frontend/grpc/settings.h"
+#include "broker/messaging/lite/lite_info.h"
+#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/lite/lites.h"
+#include "broker/messaging/pop/pop_service.h"
+#include "protocol/properties.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+using protocol::ResponseCode;
+
+constexpr std::int64_t kInvisibleMinMs = 1000;
+constexpr std::int64_t kAnswerMs = 500;  // of the client's time, for the answer to arrive
+constexpr std::size_t kExpressionBytesMax = 32U << 10;
+// Unpacked bodies can make an answer much larger than the records. The rest is given back.
+constexpr std::size_t kAnswerBytes = 1U << 20;
+
+// What is needed of a request when its messages are there.
+struct Asked {
+  std::string topic, name_space;
+  std::string expression;  // of tags
+  std::int64_t invisible_ms = 0;
+  std::int32_t retries_max = 0;
+  std::set<std::string, std::less<>> tags{};  // of the expression, but not while it waits
+};
+
+Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "there is no new message"}; }
+
+// Counts the messages that are taken out of an answer. If all are, the call looks for others, but
+// only after these are finished: the same attempt would get them again. If finishing one fails, so
+// does the call, and the client pauses before its next one.
+class LeftOut {
+ public:
+  WhenDone add() {
+    ++state_->open;
+    return [state = state_](std::optional<Refusal> refusal) {
+      if (refusal) state->refusal = std::move(refusal);
+      if (--state->open == 0 && state->then) state->then(state->refusal);
+    };
+  }
+  void when_finished(WhenDone then) {
+    if (state_->open == 0) return then(state_->refusal);
+    state_->then = std::move(then);
+  }
+
+ private:
+  struct State {
+    int open = 0;
+    std::optional<Refusal> refusal;
+    WhenDone then;
+  };
+  std::shared_ptr<State> state_ = std::make_shared<State>();
+};
+
+// False: the consumer must not get it.
+bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey& of,
+                     const Receipt& receipt, const protocol::RecordView& record,
+                     LeftOut& left_out) {
+  // The core compares the hashes of tags. Unlike remoting clients, these do not look again.
+  if (!asked.tags.empty() &&
+      !asked.tags.contains(
+          protocol::find_property(record.properties, protocol::property::kTags).value_or(""))) {
+    pops.finish({{of, {receipt.delivery}}}, left_out.add());
+    return false;
+  }
+  // Whoever reads dead letters gets them, however often they have failed.
+  if (record.reconsume_times <= asked.retries_max || protocol::is_dlq_topic(of.topic)) return true;
+  pops.give_up(of, receipt.delivery, receipt.position, left_out.add());
+  return false;
+}
+
+// Returns how many messages it has appended.
+std::size_t append_messages(BrokerContext& context, const Asked& asked, const PopBatch& batch,
+                            std::string& frames, LeftOut& left_out) {
+  std::size_t count = 0;
+  bool is_full = false;
+  std::string_view records = batch.records;
+  google::protobuf::Arena arena;
+  for (const PoppedQueue& queue : batch.queues) {
+    const auto lite = protocol::split_lite_queue(queue.of.topic);
+    for (const PoppedMessage& popped : queue.messages) {
+      const protocol::RecordView record =
+          protocol::decode_record(records).value();  // as the core did
+      records.remove_prefix(popped.bytes);
+      const Receipt receipt{context.config.broker_name,          queue.topic,
+                            std::string(lite ? lite->lite : ""), queue.of.queue_id,
+                            {popped.offset, batch.popped_ms},    record.position};
+      if (!is_for_consumer(*context.pops, asked, queue.of, receipt, record, left_out)) continue;
+      if (is_full) {
+        context.pops->hide(queue.of, receipt.delivery, 0, true, [](const auto&) {});
+        continue;
+      }
+      auto& response = *google::protobuf::Arena::CreateMessage<wire::ReceiveResponse>(&arena);
+      wire::Message& message = *response.mutable_message();
+      fill(message, record, asked.topic);
+      message.mutable_topic()->set_name_space(asked.name_space);
+      wire::SystemProperties& system = *message.mutable_system();
+      system.set_queue_id(queue.of.queue_id);
+      system.set_queue_offset(popped.offset.v);
+      system.set_receipt(receipt.text());
+      set(*system.mutable_invisible(), asked.invisible_ms);
+      append_frame(frames, response);
+      ++count;
+      // A body that could not be unpacked is small, but the attempt may have taken long.
+      is_full = frames.size() > kAnswerBytes || system.encoding() != wire::IDENTITY;
+    }
+  }
+  return count;
+}
+
+void answer(Service& service, const CallPtr& call, Asked asked, const PopAnswer& popped) {
+  if (popped.code != ResponseCode::kSuccess)
+    return service.fail(call, {popped.code, Cause::kUnavailable, popped.remark});
+  if (auto data = protocol::build_subscription(asked.topic, asked.expression, {}))
+    asked.tags = std::move(data->tags_set);
+  wire::ReceiveResponse response;
+  response.mutable_status()->set_code(wire::OK);
+  std::string frames = frame_of(response);
+  LeftOut left_out;
+  if (append_messages(service.context, asked, *popped.batch, frames, left_out) == 0) {
+    return left_out.when_finished(
+        service.guard([&service, call](const std::optional<Refusal>& refusal) {
+          if (refusal && service.context.storage.accepting()) return service.fail(call, *refusal);
+          service.relay.again(call, nothing_there());
+        }));
+  }
+  set(*response.mutable_delivered(), service.context.clock.wall_ms());
+  append_frame(frames, response);
+  call->answer(wire::OK, std::move(frames));
+}
+
+// What is left of it: the call may have waited elsewhere.
+std::int64_t poll_ms_of(const Call& call, const wire::ReceiveRequest& request,
+                        std::int64_t now_us) {
+  const std::int64_t wanted_ms =
+      request.has_poll() ? std::min(to_ms(request.poll()), kPollMaxMs) : kPollMaxMs;
+  const std::int64_t until_ms =
+      std::min(call.began_us / 1000 + wanted_ms, call.deadline_us / 1000 - kAnswerMs);
+  return std::max<std::int64_t>(until_ms - now_us / 1000, 0);
+}
+
+std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
+                                 const wire::ReceiveRequest& request, std::int64_t invisible_ms) {
+  BrokerContext& context = service.context;
+  const std::string& topic = request.queue().topic().name();
+  const auto* const group = find_or_create_group(context, request.group().name());
+  if (group == nullptr) {
+    return std::unexpected(
+        no_group(context, request.group().name(),
+                 fmt::format("there is no group {0}; `gantry group create {0}` creates it",
+                             request.group().name())));
+  }
+  const bool of_lites = !lite_topic_of(*group).empty();
+  const bool in_order = of_lites || group->consume_message_orderly;
+  // A simple consumer names one queue after the other, and would wait at each empty one.
+  const bool has_its_queue = in_order && !of_lites && request.auto_renew();
+  PopRequest wanted{
+      .group = request.group().name(),
+      .topic = topic,
+      .queue_id = has_its_queue ? request.queue().id() : -1,
+      .messages_max =
+          static_cast<std::uint32_t>(std::clamp(request.batch_size(), 1, kBatchSizeMax)),
+      .invisible_ms = invisible_ms,
+      .poll_ms = poll_ms_of(*call, request, context.clock.steady_us()),
+      .begins_at_end = !of_lites,
+      .in_order = in_order,
+      .attempt = in_order ? as_utf8(request.attempt_id().substr(0, kAttemptBytesMax)) : "",
+      .session = call->via,
+      .is_cancelled = [call] { return call->is_cancelled(); }};
+  if (of_lites) {
+    if (const auto bound = find_lite_group(context, wanted.group, topic); !bound)
+      return std::unexpected(bound.error());
+    context.lites->subscribing.note_alive({wanted.group, call->caller.client_id});
+    wanted.lite_consumer = has_all_lites(*group) ? kEveryLite : call->caller.client_id;
+  }
+  const wire::Filter& filter = of_lites ? wire::Filter::default_instance() : request.filter();
+  Asked asked{topic,
+              request.queue().topic().name_space(),
+              {},
+              invisible_ms,
+              std::max(group->retry_max_times, 0)};
+  if (filter.type() != wire::SQL) asked.expression = filter.expression();
+  auto take = service.guard([&service, call, asked = std::move(asked)](const PopAnswer& popped) {
+    answer(service, call, asked, popped);
+  });
+  return context.pops->pop(std::move(wanted), type_of(filter), filter.expression(),
+                           [call, take = std::move(take)](const PopAnswer& popped) mutable {
+                             if (call->is_cancelled()) return false;
+                             take(popped);
+                             return true;  // Leases gives back what does not arrive
+                           });
+}
+
+}  // namespace
+
+void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& request) {
+  const std::int64_t invisible_ms = request.auto_renew()
+                                        ? service.context.config.default_invisible_time_ms
+                                        : to_ms(request.invisible());
+  if (const auto problem = check_invisible(invisible_ms, kInvisibleMinMs))
+    return call->refuse(*problem);
+  if (request.filter().expression().size() > kExpressionBytesMax) {
+    return call->refuse({wire::ILLEGAL_FILTER_EXPRESSION,
+                         fmt::format("the filter has more than {} bytes", kExpressionBytesMax)});
+  }
+  const std::string& topic = request.queue().topic().name();
+  std::string set = call->chosen_set;
+  if (set.empty()) {
+    const Route* const route = service.relay.route_for(call, topic);
+    if (route == nullptr) return;
+    // Some consumers of lite topics make a name up.
+    const Route::Set* const named = route->find(request.queue().broker().name());
+    set = named != nullptr ? named->name : service.any_set(*route);
+  }
+  service.clients.note_consumes(*call, request);
+  service.leases.watch(*call, request);
+  if (!service.relay.stays_here(call, topic, set)) return;
+  if (const auto accepted = pop(service, call, request, invisible_ms); !accepted)
+    call->refuse(problem_of(accepted.error()));
+}
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/grpc/relay.h"
+
+#include <fmt/core.h>
+
+#include "broker/frontend/grpc/methods.h"
+#include "broker/frontend/grpc/relay_headers.h"
+#include "broker/frontend/grpc/service.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/frontend/remoting/leader_gate.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+using protocol::Command;
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+constexpr std::chrono::milliseconds kPause{20};
+// A call is refused this long before its deadline, so that the client learns why.
+constexpr std::int64_t kMarginUs = 100'000;
+constexpr std::size_t kPassedBytesMax = 32U << 20;  // half of what may wait in a connection
+constexpr std::int64_t kAvoidedForUs = 3'000'000;
+
+std::int32_t ms_of(std::int64_t us) {
+  return static_cast<std::int32_t>(std::max<std::int64_t>(us / 1000, 1));
+}
+
+}  // namespace
+
+Relay::Relay(Service& service, runtime::Shard& shard, std::function<std::string()> leader_address)
+    : service_(service),
+      leader_address_(std::move(leader_address)),
+      client_(shard, this, service.context.member_security) {}
+
+const Route* Relay::route_for(const CallPtr& call, const std::string& topic) {
+  const Route* const route = service_.routes.find(topic);
+  if (route == nullptr) {
+    service_.routes.when_known(topic, [this, call] { service_.serve(call); });
+  } else if (!route->sets.empty()) {
+    return route;
+  } else if (route->trouble.empty()) {
+    call->refuse(no_topic(topic));
+  } else {
+    call->refuse({wire::INTERNAL_SERVER_ERROR, route->trouble, Cause::kUnreachable});
+  }
+  return nullptr;
+}
+
+bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std::string& set,
+                       std::int32_t queue_id) {
+  const BrokerContext& context = service_.context;
+  if (!call->order.empty() && waiting_orders_.contains(call->order)) {
+    again(call,
+          {wire::INTERNAL_SERVER_ERROR,
+           fmt::format("an earlier message of the group still waits for the broker set {}", set),
+           Cause::kNoLeader});
+    return false;
+  }
+  const bool is_own = set == context.config.broker_name;
+  if (is_own && context.storage.accepting()) return true;
+  // Its client may have sent it again elsewhere, and newer messages after it.
+  if (call->method.name == "SendMessage" &&
+      (context.gate->is_after_stall() || context.clock.steady_us() >= call->deadline_us)) {
+    call->refuse({wire::INTERNAL_SERVER_ERROR, std::string(kAfterStallRemark), Cause::kNoLeader});
+    return false;
+  }
+  Route::Set to{set};
+  if (!is_own) {
+    const Route* const route = route_for(call, topic);
+    if (route == nullptr) return false;
+    if (const Route::Set* const found = route->find(set)) {
+      to = *found;
+    } else {
+      service_.routes.doubt(topic);
+    }
+  } else if (!context.storage.replica().core().leading()) {
+    to.address = leader_address_();
+    if (!to.address.empty()) own_leaders_.insert(to.address);
+  }
+  if (to.address.empty() || call->hops >= kHopsMax) {
+    if (is_own) avoid(set);
+    again(call,
+          {wire::INTERNAL_SERVER_ERROR,
+           fmt::format("the broker set {} has no leader at the moment", set), Cause::kNoLeader});
+  } else if (passed_bytes_[set] >= kPassedBytesMax) {
+    again(call, {wire::TOO_MANY_REQUESTS,
+                 fmt::format("too many calls are on their way to the broker set {}", set)});
+  } else {
+    pass_on(call, topic, to, queue_id);
+  }
+  return false;
+}
+
+void Relay::again(const CallPtr& call, const Problem& problem) {
+  if (service_.context.clock.steady_us() + kMarginUs >= call->deadline_us)
+    return call->refuse(problem);
+  waiting_.push_back(call);
+  if (!call->order.empty()) waiting_orders_.insert(call->order);
+  if (waiting_.size() > 1) return;
+  waiting_timer_ = service_.context.loop.after(kPause, [this] {
+    waiting_orders_.clear();
+    for (const CallPtr& waited : std::exchange(waiting_, {})) service_.serve(waited);
+  });
+}
+
+// A leader whose host is lost closes no connection, and a long poll would wait for its timeout.
+// One that has transferred its leadership answers the short calls well within the delay.
+void Relay::on_leader_changed() {
+  constexpr std::chrono::milliseconds kDelay{500};
+  former_leaders_timer_ = service_.context.loop.after(kDelay, [this] {
+    const std::string leader = leader_address_();
+    for (const std::string& address : std::exchange(own_leaders_, {})) {
+      if (address != leader) client_.close(address, "another member leads");
+    }
+    if (!leader.empty()) own_leaders_.insert(leader);
+  });
+}
+
+void Relay::avoid(const std::string& set) {
+  avoided_until_us_[set] = service_.context.clock.steady_us() + kAvoidedForUs;
+}
+
+bool Relay::answers(const Route::Set& set) const {
+  const auto found = avoided_until_us_.find(set.name);
+  return set.missing_since_us == 0 &&
+         (found == avoided_until_us_.end() || found->second < service_.context.clock.steady_us());
+}
+
+bool Relay::own_leader_answers() const {
+  return !leader_address_().empty() && answers({service_.context.config.broker_name});
+}
+
+void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::Set& to,
+                    std::int32_t queue_id) {
+  const Caller& caller = call->caller;
+  const std::string address = caller.address.text();
+  const std::int64_t now_us = service_.context.clock.steady_us();
+  const std::int32_t left_ms = ms_of(call->deadline_us - now_us);
+  Command request = make_request(
+      RequestCode::kGrpcCall,
+      CallHeader{call->method.name, caller.client_id, caller.authorization, caller.date, address,
+                 to.name, queue_id, call->hops + 1, ms_of(now_us - call->began_us), left_ms});
+  request.body = call->request;
+  passed_bytes_[to.name] += call->request.size();
+  const auto take = [this, call, topic, to](Result<Command> answer) {
+    passed_bytes_[to.name] -= call->request.size();
+    wire::Code status = wire::INTERNAL_SERVER_ERROR;
+    const bool is_served =
+        answer && answer->code == 0 &&
+        wire::Code_Parse(std::string(answer->find("status").value_or("")), &status);
+    if (status == wire::INTERNAL_SERVER_ERROR || status == wire::TOPIC_NOT_FOUND) {
+      avoid(to.name);
+      service_.routes.doubt(topic);
+    }
+    if (is_served) return call->answer(status, std::move(answer->body));
+    again(call, {wire::INTERNAL_SERVER_ERROR,
+                 fmt::format("the broker set {} does not answer at {}: {}", to.name, to.address,
+                             answer ? answer->remark.value_or("") : answer.error().message)});
+  };
+  // A timeout closes a connection that all clients share, so no client may make it short.
+  constexpr std::int32_t kTimeoutMinMs = 3000;
+  client_.call(to.address, std::move(request),
+               std::chrono::milliseconds(std::max(left_ms, kTimeoutMinMs)), lifetime_.guard(take));
+}
+
+void Relay::on_call(Exchange& exchange) {
+  const auto header = protocol::read_fields<CallHeader>(exchange.request());
+  if (!header) return exchange.reply(rpc::error_response(header.error()));
+  auto address = net::parse_host_port(header->address);
+  if (!address) return exchange.reply(rpc::error_response(address.error()));
+  const Method* const method = find_method(header->method);
+  if (method == nullptr || method->kind == Method::Kind::kManyRequests) {
+    return exchange.reply(ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
+                          fmt::format("the method {} is not passed on", header->method));
+  }
+  const CallPtr call =
+      service_.make_call(*method,
+                         {std::string(header->client_id), std::string(header->authorization),
+                          std::string(header->date), *std::move(address)},
+                         std::string(exchange.request().body), header->left_ms);
+  call->began_us -= std::int64_t{std::max(header->age_ms, 0)} * 1000;
+  call->via = exchange.connection().id();
+  call->connections = &service_.context.connections;
+  call->hops = std::clamp(header->hops, 1, kHopsMax);
+  call->chosen_set = header->set;
+  call->chosen_queue = header->queue_id;
+  call->on_answer = [late = exchange.late()](Call&, wire::Code status, std::string frames) {
+    late.reply(body_response(std::move(frames)).with("status", wire::Code_Name(status)));
+  };
+  service_.start(call);
+}
+
+void Relay::on_request(net::Connection& connection, protocol::CommandView& request) {
+  const auto header = protocol::read_fields<CommandHeader>(request);
+  wire::Telemetry command;
+  const bool is_command = request.code == protocol::to_int(RequestCode::kGrpcCommand) && header &&
+                          header->hops >= 0 && header->hops < kHopsMax &&
+                          parse(request.body, command);
+  const auto session = is_command ? service_.clients.find(header->client) : nullptr;
+  if (request.is_oneway()) {
+    if (session != nullptr) session->tell(command, header->hops + 1);
+    return;
+  }
+  dialled_[connection.id()] = &connection;
+  auto reply = lifetime_.guard(
+      [this, id = connection.id(), opaque = request.opaque](const Result<wire::Telemetry>& answer) {
+        Command response = answer ? body_response(answer->SerializeAsString())
+                                  : rpc::error_response(answer.error());
+        response.opaque = opaque;
+        if (const auto open = dialled_.find(id); open != dialled_.end())
+          open->second->send(response);
+      });
+  if (session == nullptr) return reply(make_error(ErrorCode::kUnavailable, "the client has left"));
+  session->ask(std::move(command), std::move(reply), header->hops + 1);
+}
+
+}  // namespace gantry::broker::grpc

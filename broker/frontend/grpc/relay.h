@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Takes calls to the broker that can serve them: the leader of the broker set that they concern. A
+// client may therefore talk to any broker (docs/adr/0026-grpc.md). Between brokers a call travels
+// inside a remoting request. While there is no leader it waits. Log shard only.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "base/lifetime.h"
+#include "base/string_hash.h"
+#include "broker/frontend/grpc/call.h"
+#include "broker/frontend/grpc/routes.h"
+#include "broker/frontend/remoting/requests.h"
+#include "net/remoting_client.h"
+
+namespace gantry::broker::grpc {
+
+class Service;
+
+class Relay final : private net::ConnectionHandler {
+ public:
+  // `leader_address`: of this broker set, for remoting; empty: it is not known.
+  Relay(Service& service, runtime::Shard& shard, std::function<std::string()> leader_address);
+  ~Relay() override { lifetime_.end(); }
+
+  // The route has at least one set. Null: the call has been refused, or will be served again.
+  const Route* route_for(const CallPtr& call, const std::string& topic);
+  // True: this broker leads `set`, and the handler goes on. False: the call is taken care of.
+  bool stays_here(const CallPtr& call, const std::string& topic, const std::string& set,
+                  std::int32_t queue_id = -1);
+  // Serves the call again in a moment. If that is too late, it is refused with `problem`.
+  void again(const CallPtr& call, const Problem& problem);
+  // For some seconds after a set has failed, messages that may go anywhere go elsewhere.
+  void avoid(const std::string& set);
+  bool answers(const Route::Set& set) const;
+  bool own_leader_answers() const;
+
+  // Calls that still wait at the former leader of this set move to the new one.
+  void on_leader_changed();
+
+  // A call that another broker passes on.
+  void on_call(Exchange& exchange);
+
+ private:
+  void pass_on(const CallPtr& call, const std::string& topic, const Route::Set& to,
+               std::int32_t queue_id);
+  // A command for a client that this broker has announced.
+  void on_request(net::Connection& connection, protocol::CommandView& request) override;
+  void on_close(net::Connection& connection) override { dialled_.erase(connection.id()); }
+
+  Service& service_;
+  const std::function<std::string()> leader_address_;
+  std::vector<CallPtr> waiting_;
+  StringSet waiting_orders_;
+  StringSet own_leaders_;  // the addresses to which calls for this set have gone
+  std::unique_ptr<runtime::Timer> former_leaders_timer_;
+  std::unique_ptr<runtime::Timer> waiting_timer_;
+  StringMap<std::size_t> passed_bytes_;       // of requests without an answer, by set
+  StringMap<std::int64_t> avoided_until_us_;  // by set
+  std::unordered_map<net::ConnectionId, net::Connection*>
+      dialled_;  // those that have asked something
+  Lifetime lifetime_;
+  net::RemotingClient client_;
+};
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/grpc/routes.h"
+
+#include <algorithm>
+
+#include "broker/control/registration/namesrv_registrar.h"
+#include "protocol/name_server_headers.h"
+#include "protocol/request_fields.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+constexpr std::int64_t kGoodForUs = 5'000'000;
+// A topic that was unknown may just be being created, on one set after the other.
+constexpr std::int64_t kDoubtedForUs = 200'000;
+// A NameServer that has restarted knows only some sets at first. Message groups must not move to
+// other queues because of that.
+constexpr std::int64_t kMissingForUs = 30'000'000;
+constexpr std::chrono::minutes kUnusedMax{2};
+
+void set_queues(Route::Set& set, const auto& queues, std::int32_t permission) {
+  set.readable = (permission & protocol::kPermRead) != 0 ? std::max(queues.read_queue_nums, 0) : 0;
+  set.writable =
+      (permission & protocol::kPermWrite) != 0 ? std::max(queues.write_queue_nums, 0) : 0;
+}
+
+Result<Route> route_of(const Result<protocol::Command>& answer) {
+  if (!answer) return std::unexpected(answer.error());
+  if (answer->code == protocol::to_int(protocol::ResponseCode::kTopicNotExist)) return Route();
+  if (answer->code != 0)
+    return make_error(ErrorCode::kUnavailable, answer->remark.value_or("refused"));
+  const auto data = protocol::TopicRouteData::from_json(answer->body);
+  if (!data) return std::unexpected(data.error());
+  Route route;
+  for (const protocol::QueueData& queues : data->queue_datas) {
+    const auto broker = std::ranges::find(data->broker_datas, queues.broker_name,
+                                          &protocol::BrokerData::broker_name);
+    if (broker == data->broker_datas.end() || broker->broker_addrs.empty()) continue;
+    route.sets.push_back({queues.broker_name, broker->broker_addrs.begin()->second});
+    set_queues(route.sets.back(), queues, queues.perm);
+    route.sets.back().is_closed = route.sets.back().writable == 0;
+  }
+  return route;
+}
+
+void keep_missing_sets(const Route& before, Route& now, std::int64_t now_us) {
+  for (Route::Set set : before.sets) {
+    if (now.find(set.name) != nullptr) continue;
+    if (set.missing_since_us == 0) set.missing_since_us = now_us;
+    if (now_us < set.missing_since_us + kMissingForUs) now.sets.push_back(std::move(set));
+  }
+}
+
+}  // namespace
+
+const Route::Set* Route::find(std::string_view name) const {
+  const auto found = std::ranges::find(sets, name, &Set::name);
+  return found == sets.end() ? nullptr : &*found;
+}
+
+Routes::Routes(BrokerContext& context) : context_(context) {
+  sweep_timer_ = context.loop.every(kUnusedMax, [this] {
+    const std::int64_t limit_us =
+        context_.clock.steady_us() - std::chrono::microseconds(kUnusedMax).count();
+    std::erase_if(topics_, [&](const auto& topic) {
+      return !topic.second.is_asking && topic.second.good_until_us < limit_us;
+    });
+  });
+}
+
+const Route* Routes::find(const std::string& topic) {
+  const auto found = topics_.find(topic);
+  if (found == topics_.end() || !found->second.route) return nullptr;
+  Entry& entry = found->second;
+  if (context_.clock.steady_us() >= entry.good_until_us) ask(topic, entry);
+  put_own_set(topic, *entry.route);
+  return &*entry.route;
+}
+
+void Routes::when_known(const std::string& topic, std::move_only_function<void()> then) {
+  if (find(topic) != nullptr) return then();
+  Entry& entry = topics_[topic];
+  entry.waiting.push_back(std::move(then));
+  ask(topic, entry);
+}
+
+void Routes::doubt(const std::string& topic) {
+  const auto found = topics_.find(topic);
+  if (found == topics_.end()) return;
+  std::int64_t& until_us = found->second.good_until_us;
+  until_us = std::min(until_us, context_.clock.steady_us() + kDoubtedForUs);
+}
+
+// In a task of its own, because the answer may come at once.
+void Routes::ask(const std::string& topic, Entry& entry) {
+  if (std::exchange(entry.is_asking, true)) return;
+  context_.loop.post(lifetime_.guard([this, topic] {
+    context_.registrar->ask(make_request(protocol::RequestCode::kGetRouteInfoByTopic,
+                                         protocol::GetRouteHeader{.topic = topic}),
+                            lifetime_.guard([this, topic](const Result<protocol::Command>& answer) {
+                              take(topic, answer);
+                            }));
+  }));
+}
+
+void Routes::take(const std::string& topic, const Result<protocol::Command>& answer) {
+  Entry& entry = topics_.at(topic);
+  const std::int64_t now_us = context_.clock.steady_us();
+  entry.good_until_us = now_us + (entry.route && answer ? kGoodForUs : kDoubtedForUs);
+  if (auto route = context_.config.namesrv_addr.empty() ? Route() : route_of(answer)) {
+    if (entry.route) keep_missing_sets(*entry.route, *route, now_us);
+    std::ranges::sort(route->sets, {}, &Route::Set::name);
+    entry.route = *std::move(route);
+  } else if (!entry.route) {
+    entry.route = Route{{}, "no NameServer says where the topic is: " + route.error().message};
+  }
+  put_own_set(topic, *entry.route);
+  for (auto& then : std::exchange(entry.waiting, {})) then();
+  entry.is_asking = false;
+  if (entry.route->sets.empty()) topics_.erase(topic);
+}
+
+// This broker knows its own topics better than a NameServer does.
+void Routes::put_own_set(const std::string& topic, Route& route) const {
+  const std::string& name = context_.config.broker_name;
+  auto own = std::ranges::lower_bound(route.sets, name, {}, &Route::Set::name);
+  const bool is_listed = own != route.sets.end() && own->name == name;
+  const auto* const config = context_.storage.proposals().find_topic(topic);
+  if (config == nullptr) {
+    // A follower may not have heard of the topic yet.
+    if (is_listed && context_.storage.leading()) route.sets.erase(own);
+    return;
+  }
+  if (!is_listed) own = route.sets.insert(own, {name});
+  own->missing_since_us = 0;
+  set_queues(*own, *config, config->perm & context_.config.broker_permission);
+  if (own->is_closed) own->writable = 0;  // all brokers must choose the same queue for a group
+}
+
+}  // namespace gantry::broker::grpc

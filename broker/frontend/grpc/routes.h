@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which broker sets have a topic. NameServers are asked when a topic is first needed, and again in
+// the background while it is in use. Log shard only.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "base/lifetime.h"
+#include "base/string_hash.h"
+#include "broker/common/context.h"
+#include "protocol/route_data.h"
+
+namespace gantry::broker::grpc {
+
+struct Route {
+  struct Set {
+    std::string name;
+    std::string address{};                    // of its leader, or else of a member; for remoting
+    std::int32_t readable = 0, writable = 0;  // queues
+    bool is_closed = false;                   // the NameServer says that it takes no messages
+    std::int64_t missing_since_us = 0;        // 0: the NameServer has named it
+  };
+  std::vector<Set> sets;  // by name; empty: there is no such topic
+  std::string trouble;    // no NameServer has answered yet, so there may be more sets
+
+  const Set* find(std::string_view name) const;
+};
+
+class Routes {
+ public:
+  explicit Routes(BrokerContext& context);
+
+  // Null: not known yet. Valid until the next call of anything here.
+  const Route* find(const std::string& topic);
+  // Runs `then`, at once or later, at a moment when find() knows the topic.
+  void when_known(const std::string& topic, std::move_only_function<void()> then);
+  // A set did not answer, so its address may be another one now.
+  void doubt(const std::string& topic);
+
+ private:
+  struct Entry {
+    std::optional<Route> route;
+    std::int64_t good_until_us = 0;
+    bool is_asking = false;
+    std::vector<std::move_only_function<void()>> waiting;
+  };
+  void ask(const std::string& topic, Entry& entry);
+  void take(const std::string& topic, const Result<protocol::Command>& answer);
+  void put_own_set(const std::string& topic, Route& route) const;
+
+  BrokerContext& context_;
+  StringMap<Entry> topics_;
+  std::unique_ptr<runtime::Timer> sweep_timer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+// SendMessage, EndTransaction and RecallMessage.
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/frontend/grpc/handles.h"
+#include "broker/frontend/grpc/messages.h"
+#include "broker/frontend/grpc/service.h"
+#include "broker/messaging/schedule/timer_recall.h"
+#include "broker/messaging/send/message_appender.h"
+#include "broker/messaging/send/message_sender.h"
+#include "broker/messaging/transaction/transactions.h"
+#include "protocol/compression.h"
+#include "protocol/recall_handle.h"
+#include "protocol/tags.h"
+
+namespace gantry::broker::grpc {
+namespace {
+
+using protocol::ResponseCode;
+
+constexpr int kMessagesMax = 1024;
+
+// Messages with the same one stay in order. Empty: the order does not matter.
+const std::string& order_key(const wire::Message& message) {
+  const wire::SystemProperties& system = message.system();
+  return system.message_group().empty() ? system.lite() : system.message_group();
+}
+
+// Jump consistent hashing, with which Apache RocketMQ's proxy chooses too: a message group keeps
+// its queue when a store is taken over, and most groups do when queues are added.
+std::int64_t place_of(std::string_view key, std::int64_t places) {
+  auto state = static_cast<std::uint64_t>(std::int64_t{protocol::java_hash(key)});
+  std::int64_t place = 0;
+  for (std::int64_t next = 0; next < places;) {
+    place = next;
+    state = state * 2862933555777941757U + 1;
+    next = ((place + 1) << 31) / static_cast<std::int64_t>((state >> 33U) + 1);
+  }
+  return place;
+}
+
+struct Place {
+  std::string set;
+  std::int32_t queue_id = 0;
+};
+
+// Clients hash in different ways, so the broker chooses. nullopt: no queue may be written.
+std::optional<Place> choose(Service& service, const Route& route, std::string_view key) {
+  std::vector<const Route::Set*> sets, avoided;
+  for (const Route::Set& set : route.sets) {
+    if (set.writable > 0)
+      (!key.empty() || service.relay.answers(set) ? sets : avoided).push_back(&set);
+  }
+  if (sets.empty()) sets.swap(avoided);
+  std::int64_t queues = 0;
+  for (const Route::Set* const set : sets) queues += set->writable;
+  if (queues == 0) return std::nullopt;
+  std::int64_t at =
+      key.empty() ? static_cast<std::int64_t>(service.random()) % queues : place_of(key, queues);
+  auto set = sets.begin();
+  for (; at >= (*set)->writable; ++set) at -= (*set)->writable;
+  return Place{(*set)->name, static_cast<std::int32_t>(at)};
+}
+
+// nullopt: the call is taken care of.
+std::optional<Place> place_for(Service& service, const CallPtr& call, const wire::Message& first) {
+  if (!call->chosen_set.empty()) return Place{call->chosen_set, call->chosen_queue};
+  const Route* const route = service.relay.route_for(call, first.topic().name());
+  if (route == nullptr) return std::nullopt;
+  if (!order_key(first).empty() && !route->trouble.empty()) {
+    service.relay.again(call, {wire::INTERNAL_SERVER_ERROR, route->trouble, Cause::kUnreachable});
+    return std::nullopt;
+  }
+  auto place = choose(service, *route, order_key(first));
+  if (!place)
+    call->refuse({wire::FORBIDDEN, "the topic has no writable queue", Cause::kNotWritable});
+  return place;
+}
+
+std::optional<Problem> check_all(const config::BrokerConfig& config,
+                                 const wire::SendRequest& request) {
+  if (request.messages().empty() || request.messages_size() > kMessagesMax) {
+    return Problem{wire::MESSAGE_CORRUPTED,
+                   fmt::format("the request has {} messages; expected 1 to {}",
+                               request.messages_size(), kMessagesMax)};
+  }
+  const wire::Message& first = request.messages(0);
+  for (const wire::Message& message : request.messages()) {
+    if (message.topic().name() != first.topic().name() || order_key(message) != order_key(first)) {
+      return Problem{
+          wire::MESSAGE_CORRUPTED,
+          "the messages of a request must have the same topic, message group and lite topic"};
+    }
+    if (auto problem = check(message, static_cast<std::size_t>(config.max_message_size)))
+      return problem;
+  }
+  return std::nullopt;
+}
+
+// What only the leader checks. Bodies are unpacked, because remoting clients cannot read gzip.
+std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& request) {
+  const config::BrokerConfig& config = context.config;
+  const std::string& name = request.messages(0).topic().name();
+  const auto* const topic = context.storage.proposals().find_topic(name);
+  if (topic == nullptr) return no_topic(name);
+  auto room = static_cast<std::size_t>(config.max_message_size);
+  for (wire::Message& message : *request.mutable_messages()) {
+    const wire::SystemProperties& system = message.system();
+    const wire::MessageType type = type_of(system);
+    if (config.enable_topic_message_type_check &&
+        std::ranges::count(types_taken_by(*topic), type) == 0) {
+      return Problem{
+          wire::MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+          fmt::format("the message is of the type {}, which the message.type of {} does not take",
+                      wire::MessageType_Name(type), name)};
+    }
+    if (system.has_due() &&
+        (to_ms(system.due()) - context.clock.wall_ms()) / 1000 > config.timer_max_delay_sec) {
+      return Problem{wire::ILLEGAL_DELIVERY_TIME,
+                     fmt::format("the delivery time is more than timerMaxDelaySec ({}) ahead",
+                                 config.timer_max_delay_sec)};
+    }
+    if (system.encoding() != wire::GZIP) continue;
+    auto plain = protocol::decompress(protocol::Compression::kZlib, message.body(), room);
+    if (!plain) return Problem{wire::MESSAGE_CORRUPTED, plain.error().message};
+    room -= plain->size();
+    message.set_body(*std::move(plain));
+  }
+  return std::nullopt;
+}
+
+// Returns the end of the message in the log.
+std::expected<LogPosition, Refusal> store(BrokerContext& context, const wire::Message& message,
+                                          SendRequest send, wire::SendResult& result) {
+  const wire::SystemProperties& system = message.system();
+  const std::string properties = stored_properties(message);
+  send.producer_group = send.topic = message.topic().name();
+  send.born_timestamp_ms = system.has_born() ? to_ms(system.born()) : context.clock.wall_ms();
+  send.properties = properties;
+  send.body = message.body();
+  const auto sent = context.sender->send(send);
+  if (!sent) return std::unexpected(sent.error());
+  result.mutable_status()->set_code(wire::OK);
+  result.set_offset(sent->queue_offset.v);
+  if (!sent->recall_handle.empty()) result.set_recall_handle(std::string(sent->recall_handle));
+  if (system.type() == wire::TRANSACTION) {
+    const LogPosition half = protocol::decode_message_id(sent->message_ids)->position;
+    result.set_transaction_id(
+        TransactionId{context.config.broker_name, half, sent->queue_offset}.text());
+  }
+  return sent->end;
+}
+
+void answer_when_committed(Service& service, const CallPtr& call, LogPosition end,
+                           const wire::SendResponse& response) {
+  using Outcome = MessageAppender::Outcome;
+  service.context.appender->when_committed(
+      end, service.guard([&service, call, status = response.status().code(),
+                          frame = frame_of(response)](Outcome outcome) mutable {
+        if (outcome == Outcome::kCommitted) return call->answer(status, std::move(frame));
+        service.fail(call, {outcome == Outcome::kFlushTimeout ? ResponseCode::kFlushDiskTimeout
+                                                              : ResponseCode::kServiceNotAvailable,
+                            Cause::kMaybeStored, "the message is not known to be stored"});
+      }));
+}
+
+}  // namespace
+
+void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) {
+  BrokerContext& context = service.context;
+  if (const auto problem = check_all(context.config, request)) return call->refuse(*problem);
+  const wire::Message& first = request.messages(0);
+  if (!order_key(first).empty()) call->order = first.topic().name() + ' ' + order_key(first);
+  const auto place = place_for(service, call, first);
+  if (!place) return;
+  if (first.system().type() == wire::TRANSACTION)
+    service.clients.note_publishes(*call, first.topic());
+  if (!service.relay.stays_here(call, first.topic().name(), place->set, place->queue_id)) return;
+  if (const auto problem = prepare(context, request)) return call->refuse(*problem);
+
+  SendRequest send;
+  send.queue_id = place->queue_id;
+  const auto& [host, port] = call->caller.address;
+  send.born_host = protocol::RecordHost::parse(host, port).value_or(protocol::RecordHost{});
+  wire::SendResponse response;
+  std::optional<LogPosition> end;
+  std::optional<Refusal> refusal;  // nothing is stored after it, so the order stays
+  for (const wire::Message& message : request.messages()) {
+    wire::SendResult& result = *response.add_results();
+    result.set_message_id(message.system().message_id());
+    const auto stored = refusal ? std::unexpected(*refusal) : store(context, message, send, result);
+    if (stored) {
+      end = *stored;
+    } else {
+      refusal = stored.error();
+      set(*result.mutable_status(), problem_of(*refusal));
+    }
+  }
+  sum_up(response);
+  if (end) return answer_when_committed(service, call, *end, response);
+  if (refusal->code == ResponseCode::kServiceNotAvailable) service.relay.avoid(place->set);
+  call->answer(response);
+}
+
+void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest& request) {
+  const auto id = TransactionId::parse(request.transaction_id());
+  if (!id)
+    return call->refuse(
+        {wire::INVALID_TRANSACTION_ID, "expected the transaction id of a send or of a check"});
+  const bool commits = request.resolution() == wire::COMMIT;
+  if (!commits && request.resolution() != wire::ROLLBACK)
+    return call->succeed();  // it will be asked
+  const std::string& topic = request.topic().name();
+  if (!service.relay.stays_here(call, topic, id->set)) return;
+  BrokerContext& context = service.context;
+  // Calls are repeated when their answer was lost. The first outcome counts.
+  if (id->position < context.storage.log().committed() &&
+      context.transactions->ender().find(id->position) == nullptr) {
+    if (!context.storage.state().transactions().all().contains(id->position))
+      return call->succeed();
+    return service.relay.again(
+        call, {wire::INTERNAL_SERVER_ERROR, "the outcome is not known to be stored",
+               Cause::kMaybeStored});
+  }
+  // Not all clients say whether they answer a check, so all outcomes count as such.
+  context.transactions->end(
+      {.producer_group = topic,
+       .message_id = request.message_id(),
+       .half = id->position,
+       .half_offset = id->offset,
+       .how = commits ? TransactionEnd::kCommit : TransactionEnd::kRollback,
+       .from_check = true,
+       .check = [topic](std::string_view real, access::Actions) { return real == topic; }},
+      service.answer_later(call));
+}
+
+void on_recall(Service& service, const CallPtr& call, wire::RecallRequest& request) {
+  const auto handle = protocol::decode_recall_handle(request.handle());
+  if (!handle)
+    return call->refuse({wire::BAD_REQUEST, handle.error().message, Cause::kNotRecalled});
+  const std::string& topic = request.topic().name();
+  if (!service.relay.stays_here(call, topic, handle->broker_name)) return;
+  recall_timer(service.context, topic, request.handle(),
+               service.guard([&service, call](const auto& message_id) {
+                 message_id ? call->succeed(*message_id) : service.fail(call, message_id.error());
+               }));
+}
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// The messaging service of RocketMQ 5: the parts that its handlers work with. The rules of
+// messaging are not here but in the core (broker/messaging/messaging.h). Log shard only.
+#pragma once
+
+#include <random>
+
+#include "broker/frontend/grpc/clients.h"
+#include "broker/frontend/grpc/leases.h"
+#include "broker/frontend/grpc/methods.h"
+#include "broker/frontend/grpc/relay.h"
+#include "broker/frontend/grpc/routes.h"
+#include "room/shortage.h"
+
+namespace gantry::broker::grpc {
+
+class Service {
+ public:
+  Service(BrokerContext& broker, runtime::Shard& shard,
+          std::function<std::string()> leader_address);
+  ~Service() { lifetime_.end(); }
+
+  // A client has begun a call.
+  void on_stream(const std::shared_ptr<http2::GrpcStream>& stream);
+
+  CallPtr make_call(const Method& method, Caller caller, std::string request,
+                    std::int64_t timeout_ms) const;
+  // One that this broker makes to the leader of `set`, on behalf of a client.
+  CallPtr make_own_call(std::string_view method, std::string set, Caller caller,
+                        const google::protobuf::MessageLite& request) const;
+  // Serves a new call, if there is room for it.
+  void start(const CallPtr& call);
+  void serve(const CallPtr& call);
+
+  // The core has refused. If that is because this broker does not lead any more, the next leader
+  // gets the call.
+  void fail(const CallPtr& call, const Refusal& refusal);
+  // For the core: answers the call with a status.
+  WhenDone answer_later(const CallPtr& call);
+  // For what the core runs later: it outlives the service.
+  auto guard(auto function) const { return lifetime_.guard(std::move(function)); }
+
+  // For a stop. Calls of clients that do not wait for messages are not answered yet.
+  bool has_short_calls() const { return short_calls_.use_count() > 1; }
+  // Ends the long polls without an error, after which clients would pause.
+  void end_receives();
+
+  std::string any_set(const Route& route) { return route.sets[random() % route.sets.size()].name; }
+
+  BrokerContext& context;
+  Routes routes{context};
+  Clients clients{*this};
+  Leases leases{*this};
+  Relay relay;
+  std::minstd_rand random{std::random_device()()};
+
+ private:
+  void on_request(const Method& method, const std::shared_ptr<http2::GrpcStream>& stream,
+                  std::string_view request);
+  void note_waiting(const CallPtr& call);
+
+  const std::shared_ptr<bool> short_calls_ = std::make_shared<bool>();  // each holds a copy
+  std::vector<std::weak_ptr<Call>> receives_;
+  const std::size_t call_bytes_max_;
+  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  const CallBytes call_bytes_ = std::make_shared<std::size_t>(0);
+  // Protobuf would write a line for each malformed request.
+  const google::protobuf::LogSilencer silencer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker::grpc

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// A gRPC client that is online. Commands reach it through its Telemetry stream, which ends at this
+// broker or at one that has announced the client. Log shard only.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "broker/common/context.h"
+#include "broker/frontend/grpc/call.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/messaging/client/client_session.h"
+
+namespace gantry::broker::grpc {
+
+class Session final : public ClientSession {
+ public:
+  Session(BrokerContext& context, SessionId number, Caller who)
+      : id(number), caller(std::move(who)), context_(context), since_ms_(context.clock.wall_ms()) {}
+
+  // Clients keeps these up to date.
+  const SessionId id;
+  const Caller caller;
+  wire::Settings settings;
+  std::shared_ptr<http2::GrpcStream> stream;
+  net::ConnectionId via = 0;    // from the broker that has the stream
+  std::int64_t changed_ms = 0;  // of its settings
+  std::int64_t heard_us = 0, next_heartbeat_us = 0;
+  std::size_t memory = 0;
+
+  void tell(const wire::Telemetry& command, std::int32_t hops = 0) const;
+  using WhenReplied = std::move_only_function<void(const Result<wire::Telemetry>&)>;
+  void ask(wire::Telemetry question, WhenReplied done, std::int32_t hops = 0);
+  void take_reply(const wire::Telemetry& reply);
+  void fail_questions();
+
+  bool is_open() const override { return has_stream() || relay() != nullptr; }
+  // The stream stays: some clients would take minutes to open another one.
+  void close(std::string_view /*why*/) override {}
+  // These clients own no queues and keep no offsets.
+  void tell_members_changed(std::string_view /*group*/) override {}
+  void tell_offsets_reset(const OffsetReset& /*reset*/) override {}
+  void tell_lite_taken(const std::string& group, const std::string& client_id,
+                       const std::string& lite) override;
+  void ask_outcome(const protocol::RecordView& half, std::int32_t checks) override;
+  void hand_reply(const SendRequest& reply, std::string_view properties,
+                  std::move_only_function<void(Result<void>)> done) override;
+  void ask_report(const std::string& group, const std::string& client_id,
+                  WhenReported done) override;
+  void ask_for_tool(protocol::Command question, WhenAnswered done) override;
+
+ private:
+  struct Asked {
+    WhenReplied done;
+    std::unique_ptr<runtime::Timer> timeout;
+  };
+  bool has_stream() const { return stream != nullptr && stream->is_open(); }
+  net::Connection* relay() const { return via == 0 ? nullptr : context_.connections.find(via); }
+  protocol::Command relayed(const wire::Telemetry& command, std::int32_t hops) const;
+  void settle(const std::string& nonce, const Result<wire::Telemetry>& reply);
+  void ask_to_consume(std::string_view record, WhenAnswered done);
+
+  BrokerContext& context_;
+  const std::int64_t since_ms_;
+  std::uint64_t nonces_ = 0;
+  std::map<std::string, Asked> asked_;  // by nonce
+};
+
+}  // namespace gantry::broker::grpc

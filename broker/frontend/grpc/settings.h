@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a client says about itself, and what the broker adds. Pure functions.
+#pragma once
+
+#include <vector>
+
+#include "broker/frontend/grpc/values.h"
+#include "config/broker_config.h"
+#include "protocol/command.h"
+#include "protocol/subscription_data.h"
+#include "protocol/subscription_group_config.h"
+
+namespace gantry::broker::grpc {
+
+inline constexpr std::int32_t kBatchSizeMax = 32;
+inline constexpr std::int64_t kPollMaxMs = 20'000;
+
+void complete_for_producer(wire::Settings& settings, const config::BrokerConfig& config);
+void complete_for_consumer(wire::Settings& settings,
+                           const protocol::SubscriptionGroupConfig& group);
+// After the failure of a message that has come back `returns` times before.
+std::int64_t retry_delay_ms(const protocol::SubscriptionGroupConfig& group, std::int32_t returns);
+
+std::string_view type_of(const wire::Filter& filter);
+// Without those that are malformed: the client hears of them when it receives.
+std::vector<protocol::SubscriptionData> subscriptions_of(const wire::Settings& settings,
+                                                         std::int64_t version);
+// That it publishes to or consumes.
+std::vector<std::string> topics_of(const wire::Settings& settings);
+protocol::Language language_of(const wire::Settings& settings);
+
+}  // namespace gantry::broker::grpc

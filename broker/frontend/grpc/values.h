@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Statuses, times and texts as the gRPC protocol has them. Pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/common/refusal.h"
+#include "wire.pb.h"
+
+namespace gantry::broker::grpc {
+
+// Why a call is refused.
+struct Problem {
+  wire::Code code;
+  std::string why;
+  std::optional<Cause> cause{};  // only needed if the code does not tell it
+};
+Problem problem_of(const Refusal& refusal);
+Problem no_topic(std::string_view name);
+void set(wire::Status& status, const Problem& problem);
+
+// Absurd times become long ones, with which nothing overflows.
+std::int64_t to_ms(const wire::Time& time);
+void set(wire::Time& time, std::int64_t ms);
+
+std::optional<Problem> check_invisible(std::int64_t ms, std::int64_t ms_min);
+
+// Bytes that are not UTF-8 become '?'. Clients would reject the whole answer because of them.
+std::string as_utf8(std::string_view text);
+
+bool parse(std::string_view bytes, google::protobuf::MessageLite& message);
+void append_frame(std::string& frames, const google::protobuf::MessageLite& message);
+std::string frame_of(const google::protobuf::MessageLite& message);
+
+// The status of a request with several parts: the one that they share, if they do.
+template <class Response>
+void sum_up(Response& response) {
+  wire::Status& all = *response.mutable_status() = response.results(0).status();
+  for (const auto& result : response.results()) {
+    if (result.status().code() != all.code())
+      return set(all, {wire::MULTIPLE_RESULTS, "see the status of each entry"});
+  }
+}
+
+}  // namespace gantry::broker::grpc

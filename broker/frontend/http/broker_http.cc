@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/http/broker_http.h"
+
+#include <fmt/core.h>
+
+#include <optional>
+#include <utility>
+
+#include "broker/common/context.h"
+#include "broker/control/registration/namesrv_registrar.h"
+#include "broker/control/security/security.h"
+#include "broker/frontend/http/answers.h"
+#include "broker/frontend/http/broker_metrics.h"
+#include "broker/frontend/http/exporter_metrics.h"
+#include "broker/frontend/http/external_address_http.h"
+#include "broker/frontend/http/group_http.h"
+#include "broker/frontend/http/group_status.h"
+#include "broker/frontend/http/lag_http.h"
+#include "broker/frontend/http/leadership_http.h"
+#include "broker/frontend/http/metrics_path.h"
+#include "broker/frontend/http/node_status.h"
+#include "http/health.h"
+#include "http/http_server.h"
+#include "http/metrics_endpoint.h"
+
+namespace gantry::broker {
+namespace {
+
+// Scrapes, and tools that ask for the state. Probes take none of them.
+constexpr std::size_t kHttpThreads = 2;
+
+constexpr std::chrono::milliseconds kTickPeriod{1000};
+constexpr std::int64_t kTickMissingUs =
+    30'000'000;  // the loop has not turned for so long: it hangs
+
+}  // namespace
+
+class BrokerHttp::Impl {
+ public:
+  Impl(const config::BrokerConfig& config, runtime::Shard& shard,
+       const std::atomic<BrokerPhase>& phase, const Security& security)
+      : config_(config),
+        shard_(shard),
+        phase_(phase),
+        metrics_("/metrics", kBrokerMetrics,
+                 {{"cluster", config.broker_cluster_name},
+                  {"node_type", "broker"},
+                  {"node_id", config.broker_name}},
+                 series_max(config), shard, sources_),
+        exporter_("/metrics/exporter", kExporterMetrics, {}, series_max(config), shard, sources_),
+        server_({.threads = kHttpThreads + LeadershipHttp::kWaitingMax,
+                 .tokens = security.http_tokens,
+                 .tls = security.server_tls}) {
+    add_health();
+    health_.mount(server_);
+    http::mount_metrics(server_, metrics_.registry());
+    http::mount_registry(server_, exporter_.path(), exporter_.registry());
+    server_.get("/v1/node", [this](const http::Request&) { return node(); });
+  }
+
+  static std::size_t series_max(const config::BrokerConfig& config) {
+    return static_cast<std::size_t>(config.metrics_series_max);
+  }
+
+  void add_health() {
+    // Alive as long as the event loop turns; opening the store may take its time.
+    health_.add(http::Probe::kLive, "loop", [this]() -> http::CheckResult {
+      const std::int64_t tick = last_tick_us_.load();
+      if (phase_ != BrokerPhase::kRunning || tick == 0) return std::nullopt;
+      const std::int64_t silent_us = system_clock().steady_us() - tick;
+      if (silent_us < kTickMissingUs) return std::nullopt;
+      return NotReady{
+          .text = fmt::format("the event loop has not turned for {} s", silent_us / 1'000'000),
+          .reason = reason::kEventLoopHangs};
+    });
+    const auto running = [this]() -> http::CheckResult {
+      switch (phase_.load()) {
+        case BrokerPhase::kStarting:
+          return NotReady{.text = "the store is being opened", .reason = reason::kStarting};
+        case BrokerPhase::kRunning:
+          return std::nullopt;
+        case BrokerPhase::kStopping:
+          return NotReady{.text = "the broker is stopping", .reason = reason::kStopping};
+      }
+      return NotReady{.text = "unknown phase"};
+    };
+    health_.add(http::Probe::kStartup, "store", running);
+    health_.add(http::Probe::kReady, "broker", running);
+    health_.add(http::Probe::kReady, "group", [this]() -> http::CheckResult {
+      if (phase_ != BrokerPhase::kRunning) return std::nullopt;  // "broker" says so
+      auto why = std::make_shared<http::CheckResult>(
+          NotReady{.text = "the event loop does not answer", .reason = reason::kEventLoopHangs});
+      shard_.call(
+          [this, why] {
+            const auto& group = group_.sources();
+            *why = group ? group_obstacle(group->context, group->peers, group->maintenance)
+                         : std::nullopt;
+          },
+          kShardTimeout);
+      return *why;
+    });
+    // One that has never been registered is known to nobody. NameServers that go away later leave
+    // clients with the routes they have: that makes no broker unready.
+    health_.add(http::Probe::kReady, "namesrv", [this]() -> http::CheckResult {
+      if (phase_ != BrokerPhase::kRunning) return std::nullopt;
+      auto why = std::make_shared<http::CheckResult>();
+      shard_.call(
+          [this, why] {
+            if (sources_) *why = sources_->context.registrar->obstacle();
+          },
+          kShardTimeout);
+      return *why;
+    });
+  }
+
+  http::Response node() {
+    auto body = std::make_shared<std::optional<std::string>>();
+    const bool ran = shard_.call(
+        [this, body] {
+          if (sources_) *body = node_status_.json(sources_->context, GANTRY_VERSION);
+        },
+        kShardTimeout);
+    if (!ran || !*body) return not_serving();
+    return {200, "application/json", **body};
+  }
+
+  const config::BrokerConfig& config_;
+  runtime::Shard& shard_;
+  const std::atomic<BrokerPhase>& phase_;
+  std::atomic<std::int64_t> last_tick_us_{0};
+  std::optional<MetricSources> sources_;  // shard only
+  std::unique_ptr<runtime::Timer> tick_;  // shard only
+  NodeStatus node_status_;                // shard only
+  http::HealthChecks health_;
+  MetricsPath metrics_, exporter_;
+  http::HttpServer server_;
+  GroupHttp group_{shard_, server_};
+  LeadershipHttp leadership_{shard_, server_};
+  ExternalAddressHttp external_address_{shard_, server_};
+  LagHttp lag_{shard_, server_, sources_};
+  std::uint16_t port_ = 0;
+};
+
+BrokerHttp::BrokerHttp(const config::BrokerConfig& config, runtime::Shard& shard,
+                       const std::atomic<BrokerPhase>& phase, const Security& security)
+    : impl_(std::make_unique<Impl>(config, shard, phase, security)) {}
+
+BrokerHttp::~BrokerHttp() {
+  impl_->leadership_.close();
+  impl_->server_.stop();
+}
+
+Result<void> BrokerHttp::listen() {
+  const auto port = impl_->server_.listen(impl_->config_.http_address, impl_->config_.http_port);
+  if (!port) return std::unexpected(port.error());
+  impl_->port_ = static_cast<std::uint16_t>(*port);
+  return {};
+}
+
+std::uint16_t BrokerHttp::port() const { return impl_->port_; }
+
+void BrokerHttp::attach(const MetricSources& sources, const GroupSources& group) {
+  impl_->sources_.emplace(sources);
+  impl_->group_.attach(group);
+  impl_->leadership_.attach(sources.context.storage);
+  impl_->external_address_.attach(sources.context);
+  const auto tick = [this] { impl_->last_tick_us_ = system_clock().steady_us(); };
+  tick();
+  impl_->tick_ = impl_->shard_.every(kTickPeriod, tick);
+}
+
+void BrokerHttp::detach() {
+  impl_->sources_.reset();
+  impl_->group_.detach();
+  impl_->leadership_.detach();
+  impl_->external_address_.detach();
+  impl_->tick_.reset();
+}
+
+}  // namespace gantry::broker

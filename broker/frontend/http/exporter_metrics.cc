@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/http/exporter_metrics.h"
+
+#include <algorithm>
+
+#include "broker/common/stats.h"
+#include "broker/control/replication/group_peers.h"
+#include "broker/frontend/http/consumer_lag.h"
+#include "broker/frontend/http/samples.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/consumer_reports.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+using metrics::Labels;
+using metrics::MetricSpec;
+
+// The exporter joins the addresses of all clients in one label; a large group would make a series
+// of many kilobytes.
+constexpr std::size_t kJoinedMax = 1000;
+
+// cluster and broker: also where the exporter has none, as each broker shows its own part.
+Labels with_broker(const ScrapeTurn& turn, Labels labels) {
+  labels.emplace_back("cluster", turn.sources.context.config.broker_cluster_name);
+  labels.emplace_back("broker", turn.sources.context.config.broker_name);
+  return labels;
+}
+
+// Events a second over the last minute; nothing where nothing was counted.
+void sample_rate(const ScrapeTurn& turn, const MetricSpec& spec, StatName name,
+                 const std::string& key, const Labels& labels) {
+  const BrokerStats& stats = turn.sources.context.stats;
+  if (stats.has_item(name, key)) turn.sink.sample(spec, labels, stats.item(name, key).minute().tps);
+}
+
+void collect_followers(const ScrapeTurn& turn) {
+  static constexpr MetricSpec kDiff{.name = "rocketmq_broker_commitlog_diff",
+                                    .help = "Bytes that a follower is behind the leader"};
+  const raft::Core& core = turn.sources.context.storage.replica().core();
+  for (const auto& [id, progress] : core.progress()) {
+    const auto hello = turn.sources.peers.hello_of(id);
+    if (!hello || hello->client_address.empty()) continue;
+    turn.sink.sample(kDiff, with_broker(turn, {{"brokerIP", hello->client_address}}),
+                     number(core.end() - progress.written()));
+  }
+}
+
+void export_broker(const ScrapeTurn& turn) {
+  static constexpr MetricSpec kPuts{.name = "rocketmq_broker_tps",
+                                    .help = "Messages stored a second"};
+  static constexpr MetricSpec kGets{.name = "rocketmq_broker_qps",
+                                    .help = "Messages delivered a second"};
+  const BrokerContext& context = turn.sources.context;
+  if (!context.storage.leading()) return;
+  turn.sources.reports.refresh();  // for the next scrape
+  const Labels labels = with_broker(turn, {{"brokerIP", context.address}});
+  const std::string& cluster = context.config.broker_cluster_name;
+  sample_rate(turn, kPuts, StatName::kBrokerPutNums, cluster, labels);
+  sample_rate(turn, kGets, StatName::kBrokerGetNums, cluster, labels);
+  collect_followers(turn);
+  collect_exporter_runtime(turn);
+}
+
+void append(std::string& list, std::string_view item) {
+  if (list.size() + item.size() > kJoinedMax) return;
+  if (!list.empty()) list += ',';
+  list += item;
+}
+
+void collect_reports(const ScrapeTurn& turn, const std::string& group, const ClientChannel& client,
+                     const ConsumerReports::Topics& topics) {
+  static constexpr MetricSpec kFailed{.name = "rocketmq_client_consume_fail_msg_count",
+                                      .help = "Messages that a consumer failed on in an hour"};
+  static constexpr MetricSpec kFailedRate{.name = "rocketmq_client_consume_fail_msg_tps",
+                                          .help = "Messages that a consumer fails on a second"};
+  static constexpr MetricSpec kRate{.name = "rocketmq_client_consume_ok_msg_tps",
+                                    .help = "Messages that a consumer is done with a second"};
+  static constexpr MetricSpec kTime{.name = "rocketmq_client_consume_rt",
+                                    .help = "Time for a message in milliseconds"};
+  static constexpr MetricSpec kPullTime{.name = "rocketmq_client_consumer_pull_rt",
+                                        .help = "Time for a pull in milliseconds"};
+  static constexpr MetricSpec kPullRate{.name = "rocketmq_client_consumer_pull_tps",
+                                        .help = "Messages that a consumer pulls a second"};
+  for (const auto& [topic, status] : topics) {
+    const Labels labels = {{"clientAddr", client.address},
+                           {"clientId", client.client_id},
+                           {"group", group},
+                           {"topic", topic}};
+    turn.sink.sample(kFailed, labels, number(status.consume_failed_messages));
+    turn.sink.sample(kFailedRate, labels, status.consume_failed_tps);
+    turn.sink.sample(kRate, labels, status.consume_ok_tps);
+    turn.sink.sample(kTime, labels, status.consume_rt);
+    turn.sink.sample(kPullTime, labels, status.pull_rt);
+    turn.sink.sample(kPullRate, labels, status.pull_tps);
+  }
+}
+
+void export_group(const ScrapeTurn& turn, const std::string& name) {
+  static constexpr MetricSpec kProducers{.name = "rocketmq_producer_count",
+                                         .help = "Connected producers of a group"};
+  static constexpr MetricSpec kConsumers{.name = "rocketmq_group_count",
+                                         .help = "Connected consumers of a group"};
+  const MetricSources& sources = turn.sources;
+  if (!sources.context.storage.leading()) return;
+  if (const ProducerGroup* group = sources.clients.producers(name)) {
+    turn.sink.sample(kProducers, with_broker(turn, {{"group", name}}),
+                     number(group->channels.size()));
+  }
+  const ConsumerGroup* group = sources.clients.consumers(name);
+  if (group == nullptr) return;
+  std::string addresses, client_ids;
+  for (const auto& [id, client] : group->channels) {
+    append(addresses, client.address);
+    append(client_ids, client.client_id);
+    if (const auto* topics = sources.reports.find(name, id)) {
+      collect_reports(turn, name, client, *topics);
+    }
+  }
+  turn.sink.sample(
+      kConsumers,
+      with_broker(turn, {{"caddr", addresses}, {"localaddr", client_ids}, {"group", name}}),
+      number(group->channels.size()));
+}
+
+void export_deliveries(const ScrapeTurn& turn, const std::string& group, const std::string& topic,
+                       const Labels& labels) {
+  static constexpr MetricSpec kMessages{.name = "rocketmq_consumer_tps",
+                                        .help = "Messages delivered to a group a second"};
+  static constexpr MetricSpec kSameMessages{.name = "rocketmq_group_consume_tps",
+                                            .help = kMessages.help};
+  static constexpr MetricSpec kBytes{.name = "rocketmq_consumer_message_size",
+                                     .help = "Bytes delivered to a group a second"};
+  static constexpr MetricSpec kSentBack{
+      .name = "rocketmq_send_back_nums",
+      .help = "Messages that a group has sent back in the last minute"};
+  const BrokerStats& stats = turn.sources.context.stats;
+  const std::string key = BrokerStats::group_topic_key(topic, group);
+  sample_rate(turn, kMessages, StatName::kGroupGetNums, key, labels);
+  sample_rate(turn, kSameMessages, StatName::kGroupGetNums, key, labels);
+  sample_rate(turn, kBytes, StatName::kGroupGetSize, key, labels);
+  if (stats.has_item(StatName::kSendBackPutNums, key)) {
+    turn.sink.sample(kSentBack, labels,
+                     number(stats.item(StatName::kSendBackPutNums, key).minute().sum));
+  }
+}
+
+Labels labels_of_diff(const ScrapeTurn& turn, const std::string& group, const std::string& topic) {
+  const ConsumerGroup* online = turn.sources.clients.consumers(group);
+  Labels labels = with_broker(turn, {{"topic", topic}, {"group", group}});
+  labels.emplace_back("countOfOnlineConsumers",
+                      std::to_string(online != nullptr ? online->channels.size() : 0));
+  labels.emplace_back("msgModel",
+                      std::to_string(static_cast<int>(protocol::MessageModel::kClustering)));
+  return labels;
+}
+
+// Where consumers keep their offsets themselves, nothing is known of their lag.
+void export_group_topic(const ScrapeTurn& turn, const std::string& group,
+                        const std::string& topic) {
+  static constexpr MetricSpec kOffset{.name = "rocketmq_consumer_offset",
+                                      .help = "Offsets of a group, added up over the queues"};
+  static constexpr MetricSpec kSameOffset{.name = "rocketmq_group_consume_total_offset",
+                                          .help = kOffset.help};
+  static constexpr MetricSpec kAge{
+      .name = "rocketmq_group_get_latency_by_storetime",
+      .help = "Age of the oldest message not yet consumed in milliseconds"};
+  static constexpr MetricSpec kDiff{.name = "rocketmq_group_diff",
+                                    .help = "Messages that a group has not consumed"};
+  static constexpr MetricSpec kRetryDiff{
+      .name = "rocketmq_group_retrydiff",
+      .help = "Messages to be consumed again that a group has not consumed"};
+  const MetricSources& sources = turn.sources;
+  if (!sources.context.storage.leading() || state::is_dlq_topic(topic)) return;
+  const Labels labels = with_broker(turn, {{"topic", topic}, {"group", group}});
+  const bool retry = state::is_retry_topic(topic);
+  if (!retry) export_deliveries(turn, group, topic, labels);
+  if (!has_lag(sources, group)) return;
+  const auto lag = consumer_lag(turn, group, topic);
+  if (!lag) return;
+  turn.sink.sample(kOffset, labels, number(lag->committed));
+  turn.sink.sample(kSameOffset, labels, number(lag->committed));
+  turn.sink.sample(kAge, labels, number(lag->oldest_unacknowledged_ms));
+  turn.sink.sample(retry ? kRetryDiff : kDiff, labels_of_diff(turn, group, topic),
+                   number(lag->behind));
+}
+
+void export_topic(const ScrapeTurn& turn, const std::string& topic) {
+  static constexpr MetricSpec kOffset{.name = "rocketmq_producer_offset",
+                                      .help = "Ends of a topic's queues, added up"};
+  static constexpr MetricSpec kRetryOffset{
+      .name = "rocketmq_topic_retry_offset",
+      .help = "Ends of the queues of messages to be consumed again, added up"};
+  static constexpr MetricSpec kDlqOffset{.name = "rocketmq_topic_dlq_offset",
+                                         .help = "Ends of a group's dead-letter queues, added up"};
+  static constexpr MetricSpec kDlqDiff{.name = "rocketmq_group_dlqdiff",
+                                       .help = "Dead letters that their group has not consumed"};
+  static constexpr MetricSpec kMessages{.name = "rocketmq_producer_tps",
+                                        .help = "Messages stored a second"};
+  static constexpr MetricSpec kBytes{.name = "rocketmq_producer_message_size",
+                                     .help = "Bytes stored a second"};
+  BrokerContext& context = turn.sources.context;
+  const auto* config = context.storage.state().topics().find(topic);
+  if (!context.storage.leading() || config == nullptr) return;
+  std::int64_t end = 0;
+  for (std::int32_t id = 0; id < std::max(config->read_queue_nums, config->write_queue_nums);
+       ++id) {
+    if (const auto* queue = context.storage.queues().find(topic, id)) end += queue->max().v;
+  }
+  if (state::is_dlq_topic(topic)) {
+    const std::string group = topic.substr(state::kDlqTopicPrefix.size());
+    turn.sink.sample(kDlqDiff, labels_of_diff(turn, group, topic),
+                     number(messages_behind(context, group, topic)));
+    return turn.sink.sample(kDlqOffset, with_broker(turn, {{"group", group}}), number(end));
+  }
+  const Labels labels = with_broker(turn, {{"topic", topic}});
+  if (state::is_retry_topic(topic)) return turn.sink.sample(kRetryOffset, labels, number(end));
+  turn.sink.sample(kOffset, labels, number(end));
+  sample_rate(turn, kMessages, StatName::kTopicPutNums, topic, labels);
+  sample_rate(turn, kBytes, StatName::kTopicPutSize, topic, labels);
+}
+
+}  // namespace
+
+const MetricSet kExporterMetrics = {.broker = export_broker,
+                                    .group = export_group,
+                                    .group_topic = export_group_topic,
+                                    .topic = export_topic};
+
+}  // namespace gantry::broker

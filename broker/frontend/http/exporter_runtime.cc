@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <array>
+#include <optional>
+
+#include "broker/common/stats.h"
+#include "broker/frontend/http/exporter_metrics.h"
+#include "broker/frontend/http/samples.h"
+#include "protocol/version.h"
+
+namespace gantry::broker {
+namespace {
+
+using metrics::Labels;
+using metrics::MetricSpec;
+
+// In the order of BrokerStats::put_latency.
+constexpr std::string_view kPutTimeHelp = "Messages stored, by the time that it took";
+constexpr std::array<MetricSpec, 13> kPutTimes = {{
+    {.name = "rocketmq_brokeruntime_pmdt_0ms", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_0to10ms", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_10to50ms", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_50to100ms", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_100to200ms", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_200to500ms", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_500to1s", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_1to2s", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_2to3s", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_3to4s", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_4to5s", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_5to10s", .help = kPutTimeHelp},
+    {.name = "rocketmq_brokeruntime_pmdt_10stomore", .help = kPutTimeHelp},
+}};
+
+struct Counted {
+  MetricSpec spec;
+  double (*value)(const BrokerStats& stats);
+};
+constexpr auto kCounted = std::to_array<Counted>({
+    {{.name = "rocketmq_brokeruntime_msg_put_total_today_now",
+      .help = "Messages stored since the broker started"},
+     [](const BrokerStats& s) { return number(s.put_messages); }},
+    {{.name = "rocketmq_brokeruntime_msg_gettotal_today_now",
+      .help = "Messages delivered since the broker started"},
+     [](const BrokerStats& s) { return number(s.get_messages); }},
+    {{.name = "rocketmq_brokeruntime_msg_puttotal_todaymorning",
+      .help = "Messages stored until midnight"},
+     [](const BrokerStats& s) { return number(s.day().put_today_morning); }},
+    {{.name = "rocketmq_brokeruntime_msg_gettotal_todaymorning",
+      .help = "Messages delivered until midnight"},
+     [](const BrokerStats& s) { return number(s.day().get_today_morning); }},
+    {{.name = "rocketmq_brokeruntime_msg_puttotal_yesterdaymorning",
+      .help = "Messages stored until the midnight before"},
+     [](const BrokerStats& s) { return number(s.day().put_yesterday_morning); }},
+    {{.name = "rocketmq_brokeruntime_msg_gettotal_yesterdaymorning",
+      .help = "Messages delivered until the midnight before"},
+     [](const BrokerStats& s) { return number(s.day().get_yesterday_morning); }},
+    {{.name = "rocketmq_brokeruntime_putmessage_times_total",
+      .help = "Messages stored since the broker started"},
+     [](const BrokerStats& s) { return number(s.put_messages); }},
+    {{.name = "rocketmq_brokeruntime_put_message_size_total", .help = "Their bytes"},
+     [](const BrokerStats& s) { return number(s.put_bytes); }},
+    {{.name = "rocketmq_brokeruntime_put_message_average_size", .help = "Their mean size in bytes"},
+     [](const BrokerStats& s) {
+       return s.put_messages == 0 ? 0 : number(s.put_bytes) / number(s.put_messages);
+     }},
+    {{.name = "rocketmq_brokeruntime_putmessage_entire_time_max",
+      .help = "Longest time to store a message in milliseconds"},
+     [](const BrokerStats& s) { return number(s.put_entire_time_max_ms); }},
+    {{.name = "rocketmq_brokeruntime_getmessage_entire_time_max",
+      .help = "Longest time to answer a pull in milliseconds"},
+     [](const BrokerStats& s) { return number(s.get_entire_time_max_ms); }},
+    {{.name = "rocketmq_brokeruntime_put_latency_99",
+      .help = "99 % of messages were stored within it, in milliseconds; from rough buckets"},
+     [](const BrokerStats& s) { return number(s.put_latency_ms(0.99)); }},
+    {{.name = "rocketmq_brokeruntime_put_latency_999",
+      .help = "99.9 % of messages were stored within it, in milliseconds; from rough buckets"},
+     [](const BrokerStats& s) { return number(s.put_latency_ms(0.999)); }},
+});
+
+// Over the last 10, 60 and 600 seconds.
+struct Rates {
+  std::array<MetricSpec, 3> specs;
+  double (*value)(const BrokerStats& stats, std::int64_t seconds);
+};
+constexpr std::string_view kPutHelp = "Messages stored a second";
+constexpr std::string_view kFoundHelp = "Pulls that found messages a second";
+constexpr std::string_view kMissHelp = "Pulls that found none a second";
+constexpr std::string_view kTotalHelp = "Pulls a second";
+constexpr std::string_view kTransferredHelp = "Messages delivered a second";
+constexpr auto kRates = std::to_array<Rates>({
+    {{{{.name = "rocketmq_brokeruntime_put_tps10", .help = kPutHelp},
+       {.name = "rocketmq_brokeruntime_put_tps60", .help = kPutHelp},
+       {.name = "rocketmq_brokeruntime_put_tps600", .help = kPutHelp}}},
+     [](const BrokerStats& s, std::int64_t seconds) { return s.puts().rate(seconds); }},
+    {{{{.name = "rocketmq_brokeruntime_getfound_tps10", .help = kFoundHelp},
+       {.name = "rocketmq_brokeruntime_getfound_tps60", .help = kFoundHelp},
+       {.name = "rocketmq_brokeruntime_getfound_tps600", .help = kFoundHelp}}},
+     [](const BrokerStats& s, std::int64_t seconds) { return s.found().rate(seconds); }},
+    {{{{.name = "rocketmq_brokeruntime_getmiss_tps10", .help = kMissHelp},
+       {.name = "rocketmq_brokeruntime_getmiss_tps60", .help = kMissHelp},
+       {.name = "rocketmq_brokeruntime_getmiss_tps600", .help = kMissHelp}}},
+     [](const BrokerStats& s, std::int64_t seconds) { return s.missed().rate(seconds); }},
+    {{{{.name = "rocketmq_brokeruntime_gettotal_tps10", .help = kTotalHelp},
+       {.name = "rocketmq_brokeruntime_gettotal_tps60", .help = kTotalHelp},
+       {.name = "rocketmq_brokeruntime_gettotal_tps600", .help = kTotalHelp}}},
+     [](const BrokerStats& s, std::int64_t seconds) {
+       return s.found().rate(seconds) + s.missed().rate(seconds);
+     }},
+    {{{{.name = "rocketmq_brokeruntime_gettransfered_tps10", .help = kTransferredHelp},
+       {.name = "rocketmq_brokeruntime_gettransfered_tps60", .help = kTransferredHelp},
+       {.name = "rocketmq_brokeruntime_gettransfered_tps600", .help = kTransferredHelp}}},
+     [](const BrokerStats& s, std::int64_t seconds) { return s.transferred().rate(seconds); }},
+});
+constexpr std::array<std::int64_t, 3> kRateSeconds = {10, 60, 600};
+
+// Requests are handled in the order in which they come, whatever they ask for: what a scrape waited
+// for the shard, they wait as well.
+constexpr std::string_view kWaitHelp =
+    "How long a request waits that comes now, in milliseconds; the same for all kinds";
+constexpr std::array<MetricSpec, 3> kWaits = {{
+    {.name = "rocketmq_brokeruntime_send_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
+    {.name = "rocketmq_brokeruntime_pull_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
+    {.name = "rocketmq_brokeruntime_query_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
+}};
+
+// Requests are handled as they come, and the log is written without a lock or a pool of buffers.
+constexpr std::string_view kNoneHelp = "Always 0: Gantry has no such queue, buffer or lock";
+constexpr auto kAlwaysZero = std::to_array<MetricSpec>({
+    {.name = "rocketmq_brokeruntime_send_threadpoolqueue_capacity", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_pull_threadpoolqueue_capacity", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_query_threadpool_queue_capacity", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_send_threadpool_queue_size", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_pull_threadpoolqueue_size", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_query_threadpoolqueue_size", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_remain_transientstore_buffer_numbs", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_dispatch_maxbuffer", .help = kNoneHelp},
+    {.name = "rocketmq_brokeruntime_pagecache_lock_time_mills", .help = kNoneHelp},
+});
+
+void export_log(const ScrapeTurn& turn, const Labels& labels) {
+  static constexpr MetricSpec kMax{.name = "rocketmq_brokeruntime_commitlog_maxoffset",
+                                   .help = "Commit position of the log"};
+  static constexpr MetricSpec kMin{.name = "rocketmq_brokeruntime_commitlog_minoffset",
+                                   .help = "Where the log begins"};
+  static constexpr MetricSpec kToFlush{.name = "rocketmq_brokeruntime_remain_howmanydata_toflush",
+                                       .help = "Bytes written and not yet synced"};
+  static constexpr MetricSpec kBehind{.name = "rocketmq_brokeruntime_dispatch_behind_bytes",
+                                      .help = "Bytes of the log not yet in the consume queues"};
+  static constexpr MetricSpec kEarliest{
+      .name = "rocketmq_brokeruntime_earliest_message_timestamp",
+      .help = "When the oldest message was stored, in Unix time in milliseconds"};
+  static constexpr MetricSpec kAccepts{
+      .name = "rocketmq_brokeruntime_start_accept_sendrequest_time",
+      .help = "When messages are accepted from on, in Unix time in milliseconds"};
+  const BrokerContext& context = turn.sources.context;
+  const replog::Log& log = context.storage.log();
+  turn.sink.sample(kMax, labels, number(log.committed().v));
+  turn.sink.sample(kMin, labels, number(log.begin().v));
+  turn.sink.sample(kToFlush, labels, number(log.written() - log.durable()));
+  turn.sink.sample(kBehind, labels, number(log.committed() - context.storage.state().applied()));
+  turn.sink.sample(kAccepts, labels, number(context.config.start_accept_send_request_time_stamp));
+  if (const auto earliest = turn.lookup.store_time_ms(log.begin())) {
+    turn.sink.sample(kEarliest, labels, number(*earliest));
+  }
+}
+
+void collect_disks(const ScrapeTurn& turn, const Labels& labels) {
+  static constexpr MetricSpec kTotal{.name = "rocketmq_brokeruntime_commitlogdir_capacity_total",
+                                     .help = "Size of the file system of the log in bytes"};
+  static constexpr MetricSpec kFree{.name = "rocketmq_brokeruntime_commitlogdir_capacity_free",
+                                    .help = "What of it can still be written"};
+  static constexpr MetricSpec kLogRatio{.name = "rocketmq_brokeruntime_commitlog_disk_ratio",
+                                        .help = "Used part of it, 0 to 1"};
+  static constexpr MetricSpec kQueueRatio{
+      .name = "rocketmq_brokeruntime_consumequeue_disk_ratio",
+      .help = "Used part of the file system of the consume queues, 0 to 1"};
+  const BrokerContext& context = turn.sources.context;
+  const auto used = [](const io::DiskSpace& space) {
+    return space.total_bytes <= 0 ? 0
+                                  : 1 - number(space.available_bytes) / number(space.total_bytes);
+  };
+  if (const auto space = context.files.space(context.config.store_path_commit_log)) {
+    turn.sink.sample(kTotal, labels, number(space->total_bytes));
+    turn.sink.sample(kFree, labels, number(space->available_bytes));
+    turn.sink.sample(kLogRatio, labels, used(*space));
+  }
+  if (const auto space = context.files.space(context.config.store_path_root_dir)) {
+    turn.sink.sample(kQueueRatio, labels, used(*space));
+  }
+}
+
+}  // namespace
+
+void collect_exporter_runtime(const ScrapeTurn& turn) {
+  const BrokerContext& context = turn.sources.context;
+  const BrokerStats& stats = context.stats;
+  const Labels labels = {{"cluster", context.config.broker_cluster_name},
+                         {"brokerIP", context.address},
+                         {"brokerHost", ""},
+                         {"des", protocol::version_name(protocol::kVersion)},
+                         {"boottime", std::to_string(context.started_ms)},
+                         {"broker_version", std::to_string(protocol::kVersion)}};
+  for (std::size_t i = 0; i < kPutTimes.size(); ++i) {
+    turn.sink.sample(kPutTimes[i], labels, number(stats.put_latency[i]));
+  }
+  for (const Counted& counted : kCounted) {
+    turn.sink.sample(counted.spec, labels, counted.value(stats));
+  }
+  for (const Rates& rates : kRates) {
+    for (std::size_t i = 0; i < kRateSeconds.size(); ++i) {
+      turn.sink.sample(rates.specs[i], labels, rates.value(stats, kRateSeconds[i]));
+    }
+  }
+  for (const MetricSpec& wait : kWaits) {
+    turn.sink.sample(wait, labels, number(turn.waited_us) / 1000);
+  }
+  for (const MetricSpec& none : kAlwaysZero) turn.sink.sample(none, labels, 0);
+  export_log(turn, labels);
+  collect_disks(turn, labels);
+}
+
+}  // namespace gantry::broker

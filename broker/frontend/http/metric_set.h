@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts of a scrape: functions for the broker itself, each consumer group, each topic of a
+// group and each topic, so that a large scrape can be done in steps. There is one set for each path
+// with metrics; Scrape calls its functions.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "broker/common/context.h"
+#include "broker/common/log_lookup.h"
+#include "metrics/metrics.h"
+
+namespace gantry::net {
+class RemotingServer;
+}
+
+namespace gantry::broker {
+
+class ClientManager;
+class ConsumerReports;
+class GroupPeers;
+class LeaderGate;
+class PullService;
+class StateComparison;
+class TransactionEnder;
+
+struct MetricSources {
+  BrokerContext& context;
+  const net::RemotingServer& server;
+  const PullService& pulls;
+  const ClientManager& clients;
+  ConsumerReports& reports;
+  const GroupPeers& peers;
+  const LeaderGate& gate;
+  const StateComparison& comparison;
+  const TransactionEnder& transactions;
+};
+
+// One turn of the shard for a scrape. A pass of look_up(): what `sink` got means nothing until
+// `lookup` is complete.
+struct ScrapeTurn {
+  const MetricSources& sources;
+  LogLookup& lookup;
+  metrics::Sink& sink;
+  std::int64_t waited_us;  // from asking for the turn until it came
+};
+
+// All run on the shard. `topic` may be null: topics are left out.
+struct MetricSet {
+  void (*broker)(const ScrapeTurn& turn);
+  // Of producers or consumers; it need not exist any more.
+  void (*group)(const ScrapeTurn& turn, const std::string& group);
+  void (*group_topic)(const ScrapeTurn& turn, const std::string& group, const std::string& topic);
+  void (*topic)(const ScrapeTurn& turn, const std::string& topic);
+};
+
+}  // namespace gantry::broker

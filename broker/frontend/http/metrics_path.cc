@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/http/metrics_path.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/frontend/http/scrape.h"
+#include "log/log.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("metrics");
+
+constexpr std::string_view kSeriesMaxKey = "metricsOtelCardinalityLimit";
+constexpr metrics::MetricSpec kLeftOut{
+    .name = "gantry_metrics_left_out",
+    .help = "Groups and topics that this page does not show, or not with all of their series"};
+
+}  // namespace
+
+MetricsPath::MetricsPath(std::string path, const MetricSet& set, metrics::Labels common,
+                         std::size_t series_max, runtime::Shard& shard,
+                         const std::optional<MetricSources>& sources)
+    : path_(std::move(path)),
+      set_(set),
+      series_max_(series_max),
+      shard_(shard),
+      sources_(sources),
+      registry_(std::move(common)),
+      collector_(registry_.add_collector([this](metrics::Sink& sink) { collect(sink); })) {}
+
+void MetricsPath::collect(metrics::Sink& sink) {
+  SeriesLimit limit(sink, series_max_);
+  const ScrapeResult result = Scrape(shard_, sources_, set_, limit).run();
+  sink.sample(kLeftOut, {{"path", path_}, {"of", "groups"}},
+              static_cast<double>(result.groups_left_out));
+  sink.sample(kLeftOut, {{"path", path_}, {"of", "topics"}},
+              static_cast<double>(result.topics_left_out));
+  if (result.groups_left_out + result.topics_left_out == 0) return news_.settled(path_);
+  if (limit.reached()) {
+    tell(result, fmt::format("there are more series than {}={}", kSeriesMaxKey, series_max_));
+  } else if (result.too_slow) {
+    tell(result, fmt::format("a scrape ends after {} s", Scrape::kTimeMax.count() / 1000));
+  }
+}
+
+void MetricsPath::tell(const ScrapeResult& result, const std::string& why) {
+  if (!news_.is_new(path_, why)) return;
+  kLog.warn("{} does not show everything of {} groups and {} topics, the last ones by name: {}",
+            path_, result.groups_left_out, result.topics_left_out, why);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// A path with metrics of the broker: a scrape of it runs on an HTTP thread and asks the shard. When
+// there are more series than the broker may show, it says so in a metric and in the log.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "broker/frontend/http/metric_set.h"
+#include "log/news.h"
+#include "metrics/metrics.h"
+#include "runtime/shard.h"
+
+namespace gantry::broker {
+
+struct ScrapeResult;
+
+class MetricsPath {
+ public:
+  // All references must outlive it; `sources` belong to the shard.
+  MetricsPath(std::string path, const MetricSet& set, metrics::Labels common,
+              std::size_t series_max, runtime::Shard& shard,
+              const std::optional<MetricSources>& sources);
+
+  const std::string& path() const { return path_; }
+  metrics::Registry& registry() { return registry_; }
+
+ private:
+  void collect(metrics::Sink& sink);
+  void tell(const ScrapeResult& result, const std::string& why);
+
+  const std::string path_;
+  const MetricSet& set_;
+  const std::size_t series_max_;
+  runtime::Shard& shard_;
+  const std::optional<MetricSources>& sources_;
+  metrics::Registry registry_;
+  News news_;                        // of the scrape that runs: there is one at a time
+  std::shared_ptr<void> collector_;  // goes first
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/http/scrape.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <mutex>
+#include <set>
+#include <utility>
+
+#include "base/clock.h"
+#include "broker/common/stats.h"
+#include "broker/messaging/client/client_manager.h"
+
+namespace gantry::broker {
+namespace {
+
+// Those that it has offsets for, subscribes to, or was counted with.
+std::vector<std::string> topics_of(const MetricSources& sources, const std::string& group,
+                                   std::vector<std::string> counted) {
+  std::set<std::string> topics(std::move_iterator(counted.begin()),
+                               std::move_iterator(counted.end()));
+  for (std::string& topic : sources.context.storage.offsets().topics_of(group)) {
+    topics.insert(std::move(topic));
+  }
+  if (const ConsumerGroup* online = sources.clients.consumers(group)) {
+    for (const auto& [topic, subscription] : online->subscriptions) topics.insert(topic);
+  }
+  return {topics.begin(), topics.end()};
+}
+
+// What one turn of the shard may do for a scrape: at least one item.
+class TurnBudget {
+ public:
+  void spend() { ++items_; }
+  bool used_up() const {
+    return items_ >= Scrape::kItemsPerTurn || (items_ > 0 && system_clock().steady_us() >= end_us_);
+  }
+
+ private:
+  std::size_t items_ = 0;
+  const std::int64_t end_us_ = system_clock().steady_us() + Scrape::kTurnUs;
+};
+
+}  // namespace
+
+// From the shard to the thread that scrapes, which may have given up by then.
+class Scrape::Delivery {
+ public:
+  // The first one counts.
+  void put(std::optional<Harvest> harvest) {
+    const std::lock_guard lock(mutex_);
+    if (is_there_) return;
+    harvest_ = std::move(harvest);
+    is_there_ = true;
+    ready_.notify_one();
+  }
+  // False: nothing came until then.
+  bool wait_until(std::int64_t end_us, std::optional<Harvest>& harvest) {
+    const std::chrono::microseconds left(end_us - system_clock().steady_us());
+    std::unique_lock lock(mutex_);
+    if (!ready_.wait_for(lock, left, [this] { return is_there_; })) return false;
+    harvest = std::move(harvest_);
+    return true;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::condition_variable ready_;
+  std::optional<Harvest> harvest_;
+  bool is_there_ = false;
+};
+
+Scrape::Scrape(runtime::Shard& shard, const std::optional<MetricSources>& sources,
+               const MetricSet& set, SeriesLimit& sink)
+    : shard_(shard),
+      sources_(sources),
+      set_(set),
+      sink_(sink),
+      end_us_(system_clock().steady_us() + std::chrono::microseconds(kTimeMax).count()) {}
+
+std::optional<Scrape::Harvest> Scrape::ask(Pass pass) {
+  const auto delivery = std::make_shared<Delivery>();
+  // Passes are dropped when the log closes: then nothing comes any more.
+  std::shared_ptr<Delivery> promise(delivery.get(),
+                                    [delivery](Delivery* d) { d->put(std::nullopt); });
+  shard_.post([&sources = sources_, promise = std::move(promise), pass = std::move(pass),
+               asked_us = system_clock().steady_us()]() mutable {
+    if (!sources) return;
+    const std::int64_t waited_us = system_clock().steady_us() - asked_us;
+    look_up(sources->context.storage.log(), [&sources, promise = std::move(promise),
+                                             pass = std::move(pass), waited_us](LogLookup& lookup) {
+      if (!sources) return;
+      Harvest harvest;
+      Samples& samples = harvest.samples.emplace_back();
+      pass({*sources, lookup, samples, waited_us}, harvest);
+      if (lookup.complete()) promise->put(std::move(harvest));
+    });
+  });
+  std::optional<Harvest> harvest;
+  too_slow_ = too_slow_ || !delivery->wait_until(end_us_, harvest);
+  return harvest;
+}
+
+void Scrape::list(const MetricSources& sources, Harvest& harvest) {
+  const state::StateMachine& state = sources.context.storage.state();
+  for (const auto* group : state.groups().all()) harvest.groups.push_back(group->group_name);
+  for (const auto& [name, group] : sources.clients.all_consumers()) harvest.groups.push_back(name);
+  for (const auto& [name, group] : sources.clients.all_producers()) harvest.groups.push_back(name);
+  for (const auto& [key, stats] : sources.context.stats.groups()) {
+    harvest.group_topics.push_back(key);
+  }
+  for (const auto* topic : state.topics().all()) harvest.topics.push_back(topic->topic_name);
+}
+
+ScrapeResult Scrape::run() {
+  ScrapeResult result;
+  auto first = ask([&set = set_](const ScrapeTurn& turn, Harvest& harvest) {
+    set.broker(turn);
+    list(turn.sources, harvest);
+  });
+  if (!first) return result;
+  result.begun = true;
+  first->samples.front().move_to(sink_.without_limit());
+  std::map<std::string, std::vector<std::string>> groups;
+  for (std::string& name : first->groups) groups.try_emplace(std::move(name));
+  for (const std::string& key : first->group_topics) {
+    const std::size_t at = key.rfind('@');
+    groups[key.substr(at + 1)].push_back(key.substr(0, at));
+  }
+  result.groups_left_out = groups_left_out(std::move(groups));
+  result.topics_left_out = topics_left_out(std::move(first->topics));
+  result.too_slow = too_slow_;
+  return result;
+}
+
+std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::string>> groups) {
+  std::size_t left = groups.size();
+  std::vector<Group> work;
+  while (left > 0 && !sink_.reached()) {
+    while (work.size() < kItemsPerTurn && !groups.empty()) {
+      auto next = groups.extract(groups.begin());
+      work.push_back({std::move(next.key()), std::move(next.mapped())});
+    }
+    auto harvest = ask([&set = set_, work](const ScrapeTurn& turn, Harvest& out) {
+      collect(set, turn, work, out);
+    });
+    if (!harvest) break;
+    // The last one that was begun may go on in the next turn.
+    std::size_t complete = work.size() - harvest->rest.size();
+    for (Samples& samples : harvest->samples) {
+      samples.move_to(sink_);
+      if (sink_.reached()) break;
+      if (complete > 0) {
+        --complete;
+        --left;
+      }
+    }
+    work = std::move(harvest->rest);
+  }
+  return left;
+}
+
+void Scrape::collect(const MetricSet& set, const ScrapeTurn& turn, std::vector<Group> groups,
+                     Harvest& harvest) {
+  harvest.samples.clear();
+  TurnBudget budget;
+  for (Group& group : groups) {
+    if (budget.used_up()) {
+      harvest.rest.push_back(std::move(group));
+      continue;
+    }
+    const ScrapeTurn own{turn.sources, turn.lookup, harvest.samples.emplace_back(), turn.waited_us};
+    if (!std::exchange(group.begun, true)) {
+      set.group(own, group.name);
+      group.topics = topics_of(turn.sources, group.name, std::move(group.topics));
+      budget.spend();
+    }
+    auto topic = group.topics.begin();
+    for (; topic != group.topics.end() && !budget.used_up(); ++topic) {
+      set.group_topic(own, group.name, *topic);
+      budget.spend();
+    }
+    group.topics.erase(group.topics.begin(), topic);
+    if (!group.topics.empty()) harvest.rest.push_back(std::move(group));
+  }
+}
+
+void Scrape::collect(const MetricSet& set, const ScrapeTurn& turn,
+                     const std::vector<std::string>& topics, Harvest& harvest) {
+  harvest.samples.clear();
+  TurnBudget budget;
+  for (const std::string& topic : topics) {
+    if (budget.used_up()) return;
+    set.topic({turn.sources, turn.lookup, harvest.samples.emplace_back(), turn.waited_us}, topic);
+    budget.spend();
+  }
+}
+
+std::size_t Scrape::topics_left_out(std::vector<std::string> topics) {
+  if (set_.topic == nullptr) return 0;
+  std::size_t done = 0;
+  while (done < topics.size() && !sink_.reached()) {
+    const auto begin = topics.begin() + static_cast<std::ptrdiff_t>(done);
+    const std::size_t count = std::min(topics.size() - done, kItemsPerTurn);
+    const std::vector<std::string> part(begin, begin + static_cast<std::ptrdiff_t>(count));
+    auto harvest = ask([&set = set_, part](const ScrapeTurn& turn, Harvest& out) {
+      collect(set, turn, part, out);
+    });
+    if (!harvest) break;
+    for (Samples& samples : harvest->samples) {
+      samples.move_to(sink_);
+      if (sink_.reached()) break;
+      ++done;
+    }
+  }
+  return topics.size() - done;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Backups (codes 290003 and 290004).
+#include <array>
+
+#include "broker/control/admin/backup_source.h"
+#include "broker/frontend/remoting/requests.h"
+#include "protocol/backup_headers.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::Command;
+using protocol::RequestCode;
+
+void on_read_log(BrokerContext& context, Exchange& exchange,
+                 const protocol::ReadLogHeader& header) {
+  const auto answer = [&context, late = exchange.late()](Result<std::string> bytes) {
+    if (!bytes) return late.reply(rpc::error_response(bytes.error()));
+    const replog::Log& log = context.storage.log();
+    late.reply(body_response(*std::move(bytes))
+                   .with("begin", context.backups->begin().v)
+                   .with("end", log.committed().v)
+                   .with("fileBytes", log.file_bytes())
+                   .with("ownFrom", context.backups->own_from().v)
+                   .with("brokerName", context.config.broker_name)
+                   .with("membership", context.storage.replica().core().membership().encode()));
+  };
+  if (header.bytes == 0) return answer(std::string());
+  context.backups->read_log(LogPosition(header.position), header.bytes, answer);
+}
+
+Result<Command> on_read_state(BrokerContext& context, Exchange& /*exchange*/,
+                              const protocol::ReadStateHeader& header) {
+  const auto found = header.end < 0 ? context.backups->take_snapshot()
+                                    : context.backups->find_snapshot(LogPosition(header.end));
+  if (!found) return std::unexpected(found.error());
+  const auto& [begin, end, term, membership, body] = **found;
+  if (header.offset < 0 || header.offset > body.size())
+    return make_error(ErrorCode::kInvalidArgument, "the offset is outside the snapshot");
+  auto piece = body.read(header.offset, protocol::kBackupPieceBytes);
+  if (!piece) return std::unexpected(std::move(piece).error());
+  return body_response(*std::move(piece))
+      .with("begin", begin.v)
+      .with("end", end.v)
+      .with("bytes", body.size())
+      .with("checksum", std::int64_t{body.checksum()})
+      .with("term", term.v)
+      .with("membership", membership);
+}
+
+// Both contain passwords. The audit log has the snapshot, but not each piece of the log.
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kReadLog,
+     typed<on_read_log>,
+     {.frequent = true, .needs = needs::only_super_users}},
+    {RequestCode::kReadState, typed<on_read_state>, anybody_serves(needs::only_super_users)},
+});
+
+}  // namespace
+
+std::span<const Row> backup_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+// The broker itself: its configuration (codes 25 and 26), figures (28), rates (315), replication
+// (907), expired files (329).
+#include <fmt/core.h>
+
+#include <array>
+
+#include "broker/common/stats.h"
+#include "broker/control/admin/config_admin.h"
+#include "broker/control/admin/ha_status.h"
+#include "broker/control/admin/runtime_info.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/retention/retention.h"
+#include "protocol/broker_stats_data.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+void on_update_config(BrokerContext& context, Exchange& exchange) {
+  auto entries = config::parse_properties(exchange.request().body);
+  if (!entries)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          entries.error().message);
+  update_config(context, *std::move(entries), [late = exchange.late()](auto updated) {
+    if (updated) return late.reply(rpc::success_with_remark(*std::move(updated)));
+    late.reply(response_of(std::move(updated.error())));
+  });
+}
+
+void on_get_config(BrokerContext& context, Exchange& exchange) {
+  protocol::Command answer = body_response(config::to_properties_text(context.config));
+  answer.with("version", context.storage.state().topics().data_version().to_json());
+  exchange.reply(std::move(answer));
+}
+
+void on_stats(BrokerContext& context, Exchange& exchange, const protocol::StatsHeader& header) {
+  const auto& [name_text, key] = header;
+  const auto name = stat_name(name_text);
+  if (!name || !context.stats.has_item(*name, key)) {
+    return exchange.reply(ResponseCode::kSystemError, Cause::kNotFound,
+                          fmt::format("The stats <{}> <{}> not exist", name_text, key));
+  }
+  const StatsItem& item = context.stats.item(*name, key);
+  const auto convert = [](const StatsWindow& w) {
+    return protocol::BrokerStatsItem{w.sum, w.tps, w.avgpt};
+  };
+  const protocol::BrokerStatsData body{convert(item.minute()), convert(item.hour()),
+                                       convert(item.day())};
+  exchange.reply(body_response(body.to_json()));
+}
+
+void on_ha_status(BrokerContext& context, Exchange& exchange) {
+  exchange.reply(body_response(ha_status(context).to_json()));
+}
+
+void on_runtime_info(BrokerContext& context, Exchange& exchange) {
+  answer_from_log(context, exchange, [&context](LogLookup& lookup) {
+    return body_response(runtime_info(context, lookup).to_json());
+  });
+}
+
+void on_delete_expired(BrokerContext& context, Exchange& exchange) {
+  context.retention->run(true);
+  exchange.reply(ResponseCode::kSuccess);
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kUpdateBrokerConfig, on_update_config,
+     anybody_serves(needs::cluster<access::kUpdate>)},
+    {RequestCode::kGetBrokerConfig, on_get_config, anybody_serves(needs::cluster<access::kGet>)},
+    {RequestCode::kViewBrokerStatsData, typed<on_stats>,
+     anybody_serves(needs::cluster<access::kGet>)},
+    {RequestCode::kGetBrokerHaStatus, on_ha_status, anybody_serves(needs::cluster<access::kGet>)},
+    {RequestCode::kGetBrokerRuntimeInfo, on_runtime_info,
+     anybody_serves(needs::cluster<access::kGet>)},
+    {RequestCode::kDeleteExpiredCommitLog, on_delete_expired,
+     leader_serves(needs::cluster<access::kUpdate>)},
+});
+
+}  // namespace
+
+std::span<const Row> broker_requests() { return kRows; }
+
+}  // namespace gantry::broker

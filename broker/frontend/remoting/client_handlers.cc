@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Clients come and go (codes 34 and 35), ask who else consumes (38), and whether a subscription can
+// be served (46).
+#include <fmt/core.h>
+
+#include <array>
+#include <memory>
+#include <utility>
+
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/remoting_session.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/pull/pull_rules.h"
+#include "protocol/consumer_list.h"
+#include "protocol/group_bodies.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+void on_heartbeat(BrokerContext& context, Exchange& exchange) {
+  const protocol::CommandView& request = exchange.request();
+  auto data = protocol::HeartbeatData::from_json(request.body);
+  if (!data)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          data.error().message);
+  const net::Connection& connection = exchange.connection();
+  ClientChannel client{
+      .session = std::make_shared<RemotingSession>(context, connection.id(), request.language),
+      .id = connection.id(),
+      .client_id = data->client_id,
+      .language = request.language,
+      .version = request.version,
+      .address = connection.peer().text(),
+      .may = context.access->topic_check(exchange)};
+  auto refusal = context.clients->take_heartbeat(
+      std::move(client), *std::move(data), [late = exchange.late()](bool subscription_changed) {
+        late.reply(protocol::Command::response(0)
+                       .with("IS_SUPPORT_HEART_BEAT_V2", "true")
+                       .with("IS_SUB_CHANGE", subscription_changed ? "true" : "false"));
+      });
+  if (refusal) reply(exchange, *std::move(refusal));
+}
+
+void on_unregister(BrokerContext& context, Exchange& exchange,
+                   const protocol::UnregisterClientHeader& header) {
+  context.clients->unregister(exchange.connection().id(), std::string(header.producer_group),
+                              std::string(header.consumer_group));
+  exchange.reply(ResponseCode::kSuccess);
+}
+
+void on_consumer_list(BrokerContext& context, Exchange& exchange,
+                      const protocol::ConsumerGroupHeader& header) {
+  const ConsumerGroup* group = context.clients->consumers(header.group);
+  if (group == nullptr || group->channels.empty()) {
+    return exchange.reply(ResponseCode::kSystemError, Cause::kClientOffline,
+                          fmt::format("no consumer for this group, {}", header.group));
+  }
+  protocol::ConsumerList list;
+  list.consumer_ids = group->client_ids();
+  exchange.reply(body_response(list.to_json()));
+}
+
+void on_check_config(BrokerContext& context, Exchange& exchange) {
+  const auto body = protocol::CheckClientRequest::from_json(exchange.request().body);
+  if (!body)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          body.error().message);
+  const auto& data = body->subscription_data;
+  if (!data) {
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          "the body has no subscriptionData");
+  }
+  if (data->is_tag_type()) return exchange.reply(ResponseCode::kSuccess);
+  const auto expression = parse_sql(context, *data);
+  if (!expression) return reply(exchange, expression.error());
+  exchange.reply(ResponseCode::kSuccess);
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kHeartBeat, on_heartbeat, anybody_serves(needs::heartbeat)},
+    {RequestCode::kUnregisterClient, typed<on_unregister>,
+     anybody_serves(needs::group<"consumerGroup", access::kSub>)},
+    {RequestCode::kGetConsumerListByGroup, typed<on_consumer_list>,
+     anybody_serves(needs::group<"consumerGroup", access::kSub | access::kGet>)},
+    {RequestCode::kCheckClientConfig, on_check_config, anybody_serves(needs::check_subscription)},
+});
+
+}  // namespace
+
+std::span<const Row> client_requests() { return kRows; }
+
+}  // namespace gantry::broker

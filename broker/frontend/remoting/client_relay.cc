@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// Questions of administrators that only a client can answer: relayed to it, its answer relayed back
+// byte for byte.
+#include <fmt/core.h>
+
+#include <array>
+
+#include "access/signature.h"
+#include "broker/common/log_lookup.h"
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/client/client_manager.h"
+#include "protocol/message_id.h"
+#include "protocol/reset_offset.h"
+#include "rpc/size_limits.h"
+#include "storage/record_step.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::Command;
+using protocol::CommandView;
+using protocol::RequestCode;
+using protocol::ResponseCode;
+constexpr std::int32_t kVersionRelay = 62;   // V3_1_8: answers 307 and 309
+constexpr std::int32_t kVersionStatus = 28;  // V3_0_7: answers 221
+constexpr std::chrono::seconds kStatusTimeout{5};
+
+// To the client that the request's consumerGroup and clientId name.
+void relay(BrokerContext& context, const LateReply& late, Command forward) {
+  const std::string group_name(forward.find("consumerGroup").value_or(""));
+  const std::string client_id(forward.find("clientId").value_or(""));
+  const ConsumerGroup* group = context.clients->consumers(group_name);
+  const ClientChannel* channel = group != nullptr ? group->channel_of(client_id) : nullptr;
+  if (channel == nullptr) {
+    return late.reply(ResponseCode::kSystemError, Cause::kClientOffline,
+                      fmt::format("The Consumer <{}> <{}> not online", group_name, client_id));
+  }
+  if (channel->version < kVersionRelay) {
+    return late.reply(
+        ResponseCode::kSystemError, Cause::kClientDoesNotAnswer,
+        fmt::format("The Consumer <{}> Version <{}> too low to finish, please upgrade "
+                    "it to V3_1_8_SNAPSHOT",
+                    client_id, channel->version));
+  }
+  channel->session->ask_for_tool(
+      std::move(forward),
+      [late, who = fmt::format("<{}> <{}>", group_name, client_id)](Result<Command> answer) {
+        if (answer) return late.reply(std::move(*answer));
+        const bool timed_out = answer.error().code == ErrorCode::kTimeout;
+        late.reply(timed_out ? ResponseCode::kConsumeMsgTimeout : ResponseCode::kSystemError,
+                   Cause::kClientDoesNotAnswer,
+                   fmt::format("consumer {} {}: {}", who, timed_out ? "timeout" : "failed",
+                               answer.error().message));
+      });
+}
+
+// Without the proof of who asks: with it, the client could ask in that user's name.
+Command forwarded(const CommandView& request) {
+  Command forward = Command::request(request.code);
+  for (const protocol::ExtField& field : request.ext.all()) {
+    if (field.key == access::kUser || field.key == access::kSignature) continue;
+    forward.with(std::string(field.key), std::string(field.value));
+  }
+  return forward;
+}
+
+void on_running_info(BrokerContext& context, Exchange& exchange) {
+  relay(context, exchange.late(), forwarded(exchange.request()));
+}
+
+void on_consume_directly(BrokerContext& context, Exchange& exchange,
+                         const protocol::ConsumeDirectlyHeader& header) {
+  Command forward = forwarded(exchange.request());
+  if (header.broker_name.empty()) forward.with("brokerName", context.config.broker_name);
+  const auto* topic = context.storage.proposals().find_topic(header.topic);
+  const auto* group = context.storage.proposals().find_group(header.group);
+  if (topic != nullptr) forward.with("topicSysFlag", topic->topic_sys_flag);
+  if (group != nullptr) forward.with("groupSysFlag", group->group_sys_flag);
+  const auto id = protocol::decode_message_id(header.message_id);
+  if (!id)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, id.error().message);
+  look_up(context.storage.log(), [&context, position = id->position, forward = std::move(forward),
+                                  check = context.access->topic_check(exchange),
+                                  late = exchange.late()](LogLookup& lookup) {
+    const auto stored = lookup.record(position);
+    if (!lookup.complete()) return;
+    const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
+    if (!record)
+      return late.reply(ResponseCode::kSystemError, Cause::kNoMessage, record.error().message);
+    if (check && !check(record->topic, access::kSub)) {
+      return late.reply(ResponseCode::kNoPermission, Cause::kNotAllowed,
+                        "the message is of a topic that this user may not consume");
+    }
+    Command with_message = forward;
+    storage::append_served(with_message.body, *record);
+    relay(context, late, std::move(with_message));
+  });
+}
+
+// 223: every client of the group is asked; the answer goes out when all have answered or timed out.
+struct StatusRound {
+  LateReply late;
+  protocol::GetConsumerStatusBody body;
+  std::size_t waiting = 0;
+};
+
+void on_consumer_status(BrokerContext& context, Exchange& exchange,
+                        const protocol::ConsumerStatusHeader& header) {
+  const std::string topic(header.topic);
+  const std::string group_name(header.group);
+  const std::string_view wanted = header.client_id;
+  const ConsumerGroup* group = context.clients->consumers(group_name);
+  if (group == nullptr) {
+    return exchange.reply(
+        ResponseCode::kSystemError, Cause::kClientOffline,
+        fmt::format("No Any Consumer online in the consumer group: [{}]", group_name));
+  }
+  auto round = std::make_shared<StatusRound>(StatusRound{exchange.late(), {}, 0});
+  std::vector<std::pair<net::Connection*, std::string>> clients;
+  for (const auto& [id, channel] : group->channels) {
+    if (channel.version < kVersionStatus) {
+      return exchange.reply(
+          ResponseCode::kSystemError, Cause::kClientDoesNotAnswer,
+          fmt::format("the client does not support this feature. version={}", channel.version));
+    }
+    if (!wanted.empty() && wanted != channel.client_id) continue;
+    if (net::Connection* client = context.connections.find(id))
+      clients.emplace_back(client, channel.client_id);
+  }
+  round->waiting = clients.size();
+  const auto finish = [](StatusRound& r) {
+    Command response = Command::response(0);
+    response.body = r.body.to_json();
+    r.late.reply(std::move(response));
+  };
+  if (clients.empty()) return finish(*round);
+  for (const auto& [client, client_id] : clients) {
+    client->call(
+        Command::request(static_cast<std::int32_t>(RequestCode::kGetConsumerStatusFromClient))
+            .with("topic", topic)
+            .with("group", group_name),
+        kStatusTimeout, [round, finish, client_id](Result<Command> answer) {
+          if (answer && answer->code == 0 && rpc::check_body_size(answer->body)) {
+            if (const auto body = protocol::GetConsumerStatusBody::from_json(answer->body)) {
+              round->body.consumer_table[client_id] = body->message_queue_table;
+            }
+          }
+          if (--round->waiting == 0) finish(*round);
+        });
+  }
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kGetConsumerRunningInfo, on_running_info,
+     anybody_serves(needs::group<"consumerGroup", access::kGet>)},
+    {RequestCode::kConsumeMessageDirectly, typed<on_consume_directly>,
+     anybody_serves(needs::consumes)},
+    {RequestCode::kInvokeBrokerToGetConsumerStatus, typed<on_consumer_status>,
+     anybody_serves(
+         needs::all_of<needs::topic<"topic", access::kGet>, needs::group<"group", access::kGet>>)},
+});
+
+}  // namespace
+
+std::span<const Row> relayed_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells the core when a remoting client does not keep up with its answers.
+#pragma once
+
+#include <cstddef>
+
+#include "broker/common/backlog.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/frontend/remoting/requests.h"
+
+namespace gantry::broker {
+
+// This much output keeps a socket busy until the next answer is there.
+inline constexpr std::size_t kOutputForPulls = 128U << 10;
+// Pops expire, so the pulls of the same connection must not keep them waiting.
+inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;
+
+template <std::size_t kOutputMax>
+Congested congestion_of(BrokerContext& context, const Exchange& exchange) {
+  return [&context, id = exchange.connection().id()] {
+    const net::Connection* const connection = context.connections.find(id);
+    return connection != nullptr && connection->output_pending() > kOutputMax;
+  };
+}
+
+}  // namespace gantry::broker

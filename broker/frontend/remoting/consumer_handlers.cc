@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+// Consumers and producers: who is connected (codes 203, 204, 328), how far groups are (208, 303,
+// 317), moving their offsets (222, 308, 314, 43, 45).
+#include <fmt/core.h>
+
+#include <array>
+#include <utility>
+
+#include "broker/control/admin/consumer_progress.h"
+#include "broker/control/admin/group_admin.h"
+#include "broker/control/admin/move_offsets.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/client/client_manager.h"
+#include "config/option.h"
+#include "protocol/group_bodies.h"
+#include "state/apache_config.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+std::vector<protocol::ClientConnection> connections_of(const auto& group) {
+  std::vector<protocol::ClientConnection> connections;
+  for (const auto& [id, c] : group.channels) {
+    connections.push_back({c.client_id, c.address, c.language, c.version});
+  }
+  return connections;
+}
+
+void on_consumer_connections(BrokerContext& context, Exchange& exchange,
+                             const protocol::ConsumerGroupHeader& header) {
+  const ConsumerGroup* group = context.clients->consumers(header.group);
+  if (group == nullptr) {
+    return exchange.reply(ResponseCode::kConsumerNotOnline, Cause::kClientOffline,
+                          fmt::format("the consumer group[{}] not online", header.group));
+  }
+  protocol::ConsumerConnection body;
+  body.consume_type = group->consume_type;
+  body.message_model = group->message_model;
+  body.consume_from_where = group->consume_from_where;
+  for (const auto& [topic, subscription] : group->subscriptions) {
+    body.subscription_table.emplace(topic, subscription.data);
+  }
+  body.connection_set = connections_of(*group);
+  exchange.reply(body_response(body.to_json()));
+}
+
+void on_producer_connections(BrokerContext& context, Exchange& exchange,
+                             const protocol::ProducerGroupHeader& header) {
+  const ProducerGroup* group = context.clients->producers(header.group);
+  if (group == nullptr) {
+    return exchange.reply(ResponseCode::kSystemError, Cause::kClientOffline,
+                          fmt::format("the producer group[{}] not exist", header.group));
+  }
+  protocol::ProducerConnection body;
+  body.connection_set = connections_of(*group);
+  exchange.reply(body_response(body.to_json()));
+}
+
+void on_all_producers(BrokerContext& context, Exchange& exchange) {
+  protocol::ProducerTableInfo body;
+  for (const auto& [name, group] : context.clients->all_producers()) {
+    for (const auto& [id, c] : group.channels) {
+      body.data[name].push_back(
+          {c.client_id, "/" + c.address, c.language, c.version, c.last_heartbeat_ms});
+    }
+  }
+  exchange.reply(body_response(body.to_json()));
+}
+
+void on_consume_stats(BrokerContext& context, Exchange& exchange,
+                      const protocol::ConsumeStatsHeader& header) {
+  const std::string group(header.group);
+  std::vector<std::string> topics;
+  if (!header.topic.empty()) {
+    topics.emplace_back(header.topic);
+  } else {
+    topics =
+        header.topics.empty() ? topics_consumed(context, group) : config::split_list(header.topics);
+    std::ranges::sort(topics);
+    topics.erase(std::ranges::unique(topics).begin(), topics.end());
+  }
+  answer_from_log(context, exchange, [&context, group, topics](LogLookup& lookup) {
+    return body_response(progress(context, lookup, group, topics).to_json());
+  });
+}
+
+void on_broker_consume_stats(BrokerContext& context, Exchange& exchange,
+                             const protocol::BrokerConsumeStatsHeader& header) {
+  answer_from_log(context, exchange, [&context, ordered = header.ordered](LogLookup& lookup) {
+    return body_response(progress_of_all(context, lookup, ordered).to_json());
+  });
+}
+
+void on_time_span(BrokerContext& context, Exchange& exchange,
+                  const protocol::GroupTopicHeader& header) {
+  answer_from_log(context, exchange,
+                  [&context, group = std::string(header.group),
+                   topic = std::string(header.topic)](LogLookup& lookup) {
+                    return json_or_refusal(time_spans(context, lookup, group, topic));
+                  });
+}
+
+void on_reset_offset(BrokerContext& context, Exchange& exchange,
+                     const protocol::ResetOffsetHeader& header) {
+  move_offsets(context,
+               {.topic = std::string(header.topic),
+                .group = std::string(header.group),
+                .queue_id = header.queue_id,
+                .timestamp_ms = header.timestamp_ms,
+                .offset = header.offset,
+                .force = header.force},
+               [late = exchange.late()](const auto& moved) { late.reply(json_or_refusal(moved)); });
+}
+
+void on_clone_offsets(BrokerContext& context, Exchange& exchange,
+                      const protocol::CloneOffsetsHeader& header) {
+  clone_offsets(context, header.from, header.to, header.topic, reply_later(exchange));
+}
+
+void on_correction_offset(BrokerContext& context, Exchange& exchange,
+                          const protocol::CorrectionOffsetHeader& header) {
+  const protocol::QueryCorrectionOffsetBody body{
+      lowest_offsets(context, header.topic, header.compare_group, header.filter_groups)};
+  exchange.reply(body_response(body.to_json()));
+}
+
+void on_all_consumer_offsets(BrokerContext& context, Exchange& exchange) {
+  exchange.reply(body_response(state::consumer_offset_json(context.storage.state())));
+}
+
+void on_all_delay_offsets(BrokerContext& context, Exchange& exchange) {
+  exchange.reply(body_response(state::delay_offset_json(context.storage.state())));
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kGetConsumerConnectionList, typed<on_consumer_connections>,
+     anybody_serves(needs::group<"consumerGroup", access::kGet>)},
+    {RequestCode::kGetProducerConnectionList, typed<on_producer_connections>,
+     anybody_serves(needs::cluster<access::kGet>)},
+    a_list({RequestCode::kGetAllProducerInfo, on_all_producers,
+            anybody_serves(needs::cluster<access::kGet>)}),
+    a_list({RequestCode::kGetConsumeStats, typed<on_consume_stats>,
+            anybody_serves(needs::all_of<needs::topic<"topic", access::kGet>,
+                                         needs::each_topic<"topicList", ';', access::kGet>,
+                                         needs::group<"consumerGroup", access::kGet>>)}),
+    a_list({RequestCode::kGetBrokerConsumeStats, typed<on_broker_consume_stats>,
+            anybody_serves(needs::cluster<access::kGet>)}),
+    {RequestCode::kQueryConsumeTimeSpan, typed<on_time_span>,
+     anybody_serves(
+         needs::all_of<needs::topic<"topic", access::kGet>, needs::group<"group", access::kGet>>)},
+    {RequestCode::kInvokeBrokerToResetOffset, typed<on_reset_offset>,
+     leader_serves(needs::all_of<needs::topic<"topic", access::kUpdate>,
+                                 needs::group<"group", access::kUpdate>>)},
+    {RequestCode::kCloneGroupOffset, typed<on_clone_offsets>,
+     leader_serves(needs::all_of<needs::group<"destGroup", access::kUpdate>,
+                                 needs::topic<"topic", access::kUpdate>>)},
+    a_list({RequestCode::kQueryCorrectionOffset, typed<on_correction_offset>,
+            anybody_serves(needs::all_of<needs::topic<"topic", access::kGet>,
+                                         needs::group<"compareGroup", access::kGet>,
+                                         needs::each_group<"filterGroups", ',', access::kGet>>)}),
+    a_list({RequestCode::kGetAllConsumerOffset, on_all_consumer_offsets,
+            anybody_serves(needs::cluster<access::kGet>)}),
+    {RequestCode::kGetAllDelayOffset, on_all_delay_offsets,
+     anybody_serves(needs::cluster<access::kGet>)},
+});
+
+}  // namespace
+
+std::span<const Row> consumer_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+// Subscription groups: create and change (codes 200 and 225), delete (207), list (201, 352), forbid
+// (353), and what a group has to do with (343, 345).
+#include <fmt/core.h>
+
+#include <array>
+#include <utility>
+
+#include "broker/common/groups.h"
+#include "broker/control/admin/group_admin.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/remoting/table_page.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/pull/pull_rules.h"
+#include "protocol/group_bodies.h"
+#include "protocol/topic_list.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+void on_put_group(BrokerContext& context, Exchange& exchange) {
+  auto group = protocol::SubscriptionGroupConfig::from_json(exchange.request().body);
+  if (!group)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          group.error().message);
+  put_groups(context, {*std::move(group)}, reply_later(exchange));
+}
+
+void on_put_group_list(BrokerContext& context, Exchange& exchange) {
+  auto list = protocol::SubscriptionGroupList::from_json(exchange.request().body);
+  if (!list)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          list.error().message);
+  put_groups(context, std::move(list->configs), reply_later(exchange));
+}
+
+void on_delete_group(BrokerContext& context, Exchange& exchange,
+                     const protocol::DeleteGroupHeader& header) {
+  delete_group(context, header.group,
+               header.clean_offsets ? state::CleanOffsets::kYes : state::CleanOffsets::kNo,
+               reply_later(exchange));
+}
+
+// Slightly more than it takes in the table of groups. Most groups have no text but their name.
+std::size_t group_json_bytes(const protocol::SubscriptionGroupConfig& group) {
+  constexpr std::size_t kFieldsBytes = 420;
+  const bool is_plain = group.attributes.empty() && !group.subscription_data_set &&
+                        !group.group_retry_policy.customized;
+  return 2 * group.group_name.size() + (is_plain ? kFieldsBytes : group.to_json().size());
+}
+
+std::size_t bans_json_bytes(const state::GroupTable& table, std::string_view group) {
+  constexpr std::size_t kPunctuationBytes = 8;
+  const auto bans = table.all_forbidden().find(group);
+  if (bans == table.all_forbidden().end()) return 0;
+  std::size_t bytes = group.size() + kPunctuationBytes;
+  for (const auto& [topic, bits] : bans->second) bytes += topic.size() + kPunctuationBytes;
+  return bytes;
+}
+
+void on_all_groups(BrokerContext& context, Exchange& exchange,
+                   const protocol::GroupPageHeader& header) {
+  const state::GroupTable& table = context.storage.state().groups();
+  const auto page = table_page(table.all(), header.first, [&](const auto& group) {
+    return group_json_bytes(group) + bans_json_bytes(table, group.group_name);
+  });
+  if (!page) return reply(exchange, page.error());
+  protocol::SubscriptionGroupTable body;
+  body.data_version = table.data_version();
+  for (const auto* group : *page) {
+    body.groups.emplace(group->group_name, *group);
+    const auto bans = table.all_forbidden().find(group->group_name);
+    if (bans != table.all_forbidden().end()) body.forbidden.insert(*bans);
+  }
+  protocol::Command answer = body_response(body.to_json());
+  answer.with("totalGroupNum", std::to_string(table.size()));
+  exchange.reply(std::move(answer));
+}
+
+void on_group_config(BrokerContext& context, Exchange& exchange,
+                     const protocol::GroupHeader& header) {
+  const auto* group = find_or_create_group(context, header.group);
+  if (group == nullptr) {
+    return reply(exchange,
+                 no_group(context, header.group,
+                          fmt::format("No group in this broker. group: {}", header.group)));
+  }
+  exchange.reply(body_response(group->to_json()));
+}
+
+void on_forbidden(BrokerContext& context, Exchange& exchange,
+                  const protocol::ForbiddenHeader& header) {
+  protocol::GroupForbidden body;
+  body.group = header.group;
+  body.topic = header.topic;
+  body.readable = header.readable.value_or(may_read(context, body.group, body.topic));
+  if (!header.readable) return exchange.reply(body_response(body.to_json()));
+  allow_to_read(context, body.group, body.topic, body.readable,
+                reply_later(exchange, body.to_json()));
+}
+
+void on_topics_of_group(BrokerContext& context, Exchange& exchange,
+                        const protocol::GroupHeader& header) {
+  protocol::TopicList list;
+  list.topics = context.storage.offsets().topics_of(header.group);
+  list.broker_addr = context.address;
+  exchange.reply(body_response(list.to_json()));
+}
+
+void on_subscription_of_group(BrokerContext& context, Exchange& exchange,
+                              const protocol::GroupTopicHeader& header) {
+  protocol::QuerySubscriptionResponse body;
+  body.group = header.group;
+  body.topic = header.topic;
+  if (const ConsumerGroup* group = context.clients->consumers(body.group)) {
+    if (const auto* data = group->subscription(body.topic)) body.subscription_data = *data;
+  }
+  exchange.reply(body_response(body.to_json()));
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kUpdateAndCreateSubscriptionGroup, on_put_group,
+     leader_serves(needs::create_group)},
+    {RequestCode::kUpdateAndCreateSubscriptionGroupList, on_put_group_list,
+     leader_serves(needs::create_groups)},
+    {RequestCode::kDeleteSubscriptionGroup, typed<on_delete_group>,
+     leader_serves(needs::group<"groupName", access::kDelete>)},
+    a_list({RequestCode::kGetAllSubscriptionGroupConfig, typed<on_all_groups>,
+            anybody_serves(needs::every_group<access::kList>)}),
+    {RequestCode::kGetSubscriptionGroupConfig, typed<on_group_config>,
+     anybody_serves(needs::group<"group", access::kGet>)},
+    {RequestCode::kUpdateAndGetGroupForbidden, typed<on_forbidden>,
+     leader_serves(needs::all_of<needs::topic<"topic", access::kUpdate>,
+                                 needs::group<"group", access::kUpdate>>)},
+    {RequestCode::kQueryTopicsByConsumer, typed<on_topics_of_group>,
+     anybody_serves(needs::group<"group", access::kGet>)},
+    {RequestCode::kQuerySubscriptionByConsumer, typed<on_subscription_of_group>,
+     anybody_serves(
+         needs::all_of<needs::topic<"topic", access::kGet>, needs::group<"group", access::kGet>>)},
+});
+
+}  // namespace
+
+std::span<const Row> group_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/remoting/leader_gate.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "broker/frontend/auth/access_control.h"
+#include "net/closed_connection.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+constexpr std::int64_t kForwardForUs = 60'000'000;
+constexpr std::chrono::milliseconds kForwardTimeout{3000};
+constexpr std::int64_t kForwardHopsMax = 3;
+constexpr std::size_t kInFlightMax = 4096;
+constexpr std::size_t kWaitingMax = 4096;
+constexpr std::size_t kWaitingBytesMax = 64U << 20;
+constexpr std::int64_t kWaitMaxUs = 2'500'000;
+constexpr std::chrono::milliseconds kWaitingSweepPeriod{100};
+
+std::int64_t hops_of(const protocol::Command& request) {
+  const auto text = request.find(kForwardHops);
+  std::int64_t hops = 0;
+  if (text) std::from_chars(text->data(), text->data() + text->size(), hops);
+  return hops;
+}
+
+// Requests that any member can serve, and that mean the same at each. Those about one member, such
+// as its configuration, must not reach another one.
+bool is_read_of_the_set(protocol::RequestCode code) {
+  using enum protocol::RequestCode;
+  constexpr std::array kCodes = {kPullMessage,
+                                 kLitePullMessage,
+                                 kGetMaxOffset,
+                                 kGetMinOffset,
+                                 kSearchOffsetByTimestamp,
+                                 kGetEarliestMsgStoreTime,
+                                 kGetConsumerListByGroup,
+                                 kCheckClientConfig,
+                                 kQueryAssignment,
+                                 kQueryMessage,
+                                 kViewMessageById,
+                                 kGetTopicConfig,
+                                 kGetTopicStatsInfo};
+  return std::ranges::find(kCodes, code) != kCodes.end();
+}
+
+// For how long the leader may hold a long poll.
+std::chrono::milliseconds poll_time_of(const protocol::Command& request) {
+  constexpr std::int64_t kPollMaxMs = 60'000;
+  const std::string_view text =
+      request.find("suspendTimeoutMillis").value_or(request.find("pollTime").value_or(""));
+  std::int64_t ms = 0;
+  std::from_chars(text.data(), text.data() + text.size(), ms);
+  return std::chrono::milliseconds(std::clamp<std::int64_t>(ms, 0, kPollMaxMs));
+}
+
+std::size_t bytes_of(const protocol::Command& request) {
+  std::size_t bytes = request.body.size() + (request.remark ? request.remark->size() : 0);
+  for (const auto& field : request.ext)
+    bytes += sizeof(field) + field.first.size() + field.second.size();
+  return bytes;
+}
+
+// With the fields that are still added, and if every character of its header has to be escaped.
+bool fits_into_a_frame(const protocol::Command& request) {
+  constexpr std::size_t kAddedBytes = 4096, kEscapeBytes = 6;
+  const std::size_t header = bytes_of(request) - request.body.size();
+  return request.body.size() + kEscapeBytes * header + kAddedBytes <= protocol::kFrameBytesMax;
+}
+
+// A copy that names the client and its user, whoever passed the request on.
+protocol::Command to_pass_on(const Exchange& exchange, const access::LiveCredentials& member) {
+  protocol::Command copy = protocol::to_command(exchange.request());
+  if (!copy.find(kForwardedBornHost)) {
+    copy.with(std::string(kForwardedBornHost), exchange.connection().peer().text());
+  }
+  if (member.empty()) return copy;
+  // It has been checked here; a member's own signature takes the place of the client's.
+  const std::string user(copy.find(access::kUser).value_or(""));
+  if (!user.empty() && !copy.find(kForwardedUser)) copy.with(std::string(kForwardedUser), user);
+  std::erase_if(copy.ext, [](const auto& field) {
+    return field.first == access::kUser || field.first == access::kSignature;
+  });
+  return copy;
+}
+
+}  // namespace
+
+LeaderGate::LeaderGate(BrokerContext& context, runtime::Shard& shard,
+                       std::function<std::string()> leader_address, Serve serve,
+                       std::function<void()> send_consumers_away)
+    : context_(context),
+      leader_address_(std::move(leader_address)),
+      serve_(std::move(serve)),
+      send_consumers_away_(std::move(send_consumers_away)),
+      client_(shard, nullptr, context.member_security) {}
+
+LeaderGate::~LeaderGate() { lifetime_.end(); }
+
+void LeaderGate::on_group_changed() {
+  const raft::MemberId& leader = context_.storage.replica().core().leader();
+  if (context_.storage.leading()) passed_on_.clear();
+  if (!leader.empty() && leader != leader_) {
+    leader_ = leader;
+    forward_until_us_ = context_.clock.steady_us() + kForwardForUs;
+    move_consumers_later();
+  }
+  if (!leader.empty()) {
+    leader_is_gone_ = false;
+  } else if (!leader_.empty() && !std::exchange(leader_is_gone_, true)) {
+    leader_gone_us_ = context_.clock.steady_us();
+  }
+  if (waiting_.empty()) return;
+  // Not from inside the replica, which is telling of the change right now.
+  context_.loop.post(lifetime_.guard([this] { settle_waiting(); }));
+}
+
+// Those who wait for messages ask for little that is passed on, so that their connection may
+// outlive the time after which others are closed.
+void LeaderGate::move_consumers_later() {
+  move_timer_.reset();
+  if (context_.storage.replica().core().leading() || !leader_has_address()) return;
+  const std::int64_t then_us = context_.clock.steady_us() + PassedOn::kServedForUs;
+  move_timer_ = context_.loop.every(kWaitingSweepPeriod, [this, then_us] {
+    if (context_.clock.steady_us() < then_us || leader_address_().empty()) return;
+    send_consumers_away_();
+    move_timer_.reset();
+  });
+}
+
+bool LeaderGate::admit(const Row& row, Exchange& exchange) {
+  const protocol::CommandView& request = exchange.request();
+  if (!waiting_.empty()) settle_waiting();  // what came first goes first
+  if (context_.storage.accepting() || is_served_here(row)) return true;
+  const std::string leader = leader_address_();
+  const bool asks = row.traits.decides == Decides::kLeaderIfThereIsOne;
+  const bool is_for_any = row.traits.decides == Decides::kAnyMember;
+  if (is_for_any && !is_read_of_the_set(row.code)) {
+    exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                   "service not available now: this broker is stopping");
+  } else if (!asks && !is_for_any && is_after_stall()) {
+    refuse_after_stall(exchange.late());
+  } else if (may_wait()) {
+    wait(row, exchange);
+  } else if (may_forward(leader, request.ext.get_int64(kForwardHops).value_or(0)) &&
+             (asks || leader_has_address() || forwards_everything_ ||
+              context_.clock.steady_us() < forward_until_us_)) {
+    forward(leader, to_pass_on(exchange, context_.member), exchange.late());
+  } else if (asks && !forwards_everything_) {
+    return true;
+  } else {
+    ++stats_.refused;
+    exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal(leader));
+  }
+  return false;
+}
+
+// Without a store, only the requests that concern a client's own connection are served, and gRPC
+// calls, which find the leader by themselves.
+bool LeaderGate::is_served_here(const Row& row) const {
+  using enum protocol::RequestCode;
+  if (!forwards_everything_) return row.traits.decides == Decides::kAnyMember;
+  return row.code == kHeartBeat || row.code == kUnregisterClient || row.code == kGrpcCall;
+}
+
+void LeaderGate::refuse_after_stall(const LateReply& late) {
+  ++stats_.refused;
+  late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, std::string(kAfterStallRemark));
+}
+
+// A leader that may decide in a moment or hands over, or a member whose leader has gone just now.
+bool LeaderGate::may_wait() const {
+  if (waiting_.size() >= kWaitingMax || waiting_bytes_ >= kWaitingBytesMax) return false;
+  const raft::Core& core = context_.storage.replica().core();
+  if (core.leading()) return !context_.storage.leading() || !core.transfer_target().empty();
+  return core.leader().empty() && core.membership().voter_count() > 1 &&
+         context_.clock.steady_us() < leader_gone_us_ + kWaitMaxUs;
+}
+
+bool LeaderGate::may_forward(const std::string& leader, std::int64_t hops) const {
+  return !leader.empty() && hops < kForwardHopsMax && in_flight_ < kInFlightMax;
+}
+
+void LeaderGate::wait(const Row& row, Exchange& exchange) {
+  protocol::Command copy = to_pass_on(exchange, context_.member);
+  waiting_bytes_ += bytes_of(copy);
+  waiting_.push_back({std::move(copy), exchange.late(), context_.clock.steady_us() + kWaitMaxUs,
+                      row.traits.decides == Decides::kLeaderIfThereIsOne});
+  if (!sweep_timer_) sweep_timer_ = context_.loop.every(kWaitingSweepPeriod, [this] { sweep(); });
+}
+
+// This member may decide (again), or it is known who does.
+void LeaderGate::settle_waiting() {
+  const std::string leader = leader_address_();
+  if (!context_.storage.accepting() &&
+      (leader.empty() || context_.storage.replica().core().leading())) {
+    return;
+  }
+  std::vector<Waiting> waiting = std::exchange(waiting_, {});
+  waiting_bytes_ = 0;
+  sweep_timer_.reset();
+  for (Waiting& entry : waiting) settle(std::move(entry), leader);
+}
+
+void LeaderGate::settle(Waiting entry, const std::string& leader) {
+  if (!entry.asks && is_after_stall()) return refuse_after_stall(entry.late);
+  if (context_.storage.accepting()) return serve(entry);
+  if (may_forward(leader, hops_of(entry.request))) {
+    return forward(leader, std::move(entry.request), entry.late);
+  }
+  ++stats_.refused;
+  entry.late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal(leader));
+}
+
+void LeaderGate::serve(const Waiting& entry) {
+  net::Connection* connection = entry.late.connection();
+  if (connection != nullptr) return serve_(*connection, protocol::to_view(entry.request));
+  // A client that needs no answer may leave at once, as consumers do after their last commit.
+  if (!entry.late.oneway()) return;
+  net::ClosedConnection closed(context_.loop, entry.late.connection_id());
+  serve_(closed, protocol::to_view(entry.request));
+}
+
+void LeaderGate::sweep() {
+  settle_waiting();
+  const std::int64_t now_us = context_.clock.steady_us();
+  std::erase_if(waiting_, [&](const Waiting& entry) {
+    if (entry.until_us > now_us) return false;
+    waiting_bytes_ -= bytes_of(entry.request);
+    if (entry.asks) {
+      serve(entry);
+    } else {
+      ++stats_.refused;
+      entry.late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal({}));
+    }
+    return true;
+  });
+  if (waiting_.empty()) sweep_timer_.reset();
+}
+
+void LeaderGate::forward(const std::string& address, protocol::Command request,
+                         const LateReply& late) {
+  // The leader would close the connection, over which the requests of all clients go.
+  if (!fits_into_a_frame(request)) {
+    return late.reply(
+        ResponseCode::kMessageIllegal, Cause::kRequestTooLarge,
+        fmt::format("a request with a body of {} bytes is too large to be passed on to the leader",
+                    request.body.size()));
+  }
+  ++stats_.forwarded;
+  request.with(std::string(kForwardHops), hops_of(request) + 1);
+  if (leader_has_address()) {
+    passed_on_.passed(late.connection_id(), late.oneway(), context_.clock.steady_us());
+  }
+  if (late.oneway()) {
+    client_.send_oneway(address, std::move(request));
+    return close_if_passed_on(late);
+  }
+  ++in_flight_;
+  const auto timeout = kForwardTimeout + poll_time_of(request);
+  client_.call(address, std::move(request), timeout,
+               lifetime_.guard([this, late, address](Result<protocol::Command> reply) {
+                 --in_flight_;
+                 passed_on_.answered(late.connection_id());
+                 if (reply) {
+                   late.reply(std::move(*reply));
+                 } else {
+                   late.reply(
+                       ResponseCode::kServiceNotAvailable, Cause::kMaybeStored,
+                       fmt::format("service not available now: the master {} of broker {} "
+                                   "does not answer: {}",
+                                   address, context_.config.broker_name, reply.error().message));
+                 }
+                 close_if_passed_on(late);
+               }));
+}
+
+void LeaderGate::close_if_passed_on(const LateReply& late) {
+  if (!passed_on_.may_close(late.connection_id(), context_.clock.steady_us())) return;
+  passed_on_.forget(late.connection_id());
+  net::Connection* connection = late.connection();
+  if (connection != nullptr) connection->close("another member leads, at the leader's address");
+}
+
+std::string LeaderGate::refusal(const std::string& leader) const {
+  const std::string& name = context_.config.broker_name;
+  return leader.empty()
+             ? fmt::format("service not available now: broker {} has no master at the moment", name)
+             : fmt::format("service not available now: the master of broker {} is {}", name,
+                           leader);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what happens when a request for the leader of the broker set reaches another member.
+// Clients may take 30 s to learn of a new leader; until then they ask the old one. For a
+// minute after a change of leader such requests are forwarded, with the client's address in the
+// header; otherwise they are answered with a code that makes clients try elsewhere. Where the
+// leader has an address of its own, clients have nowhere else to try: they are served until they
+// have dialled that address again (see PassedOn). While a leader hands over, until the next one is
+// known, and until that may decide, they wait, so that a planned change costs a client some
+// milliseconds and no error. After a stall nothing is forwarded for a moment: a request that has
+// waited in its socket may have been sent again, and newer ones after it. Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/lifetime.h"
+#include "broker/frontend/remoting/passed_on.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/remoting/stall_detector.h"
+#include "net/remoting_client.h"
+
+namespace gantry::broker {
+
+// The born host of a forwarded request, "ip:port".
+inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
+// How often it has been forwarded: leadership may have gone on meanwhile, but not for ever.
+inline constexpr std::string_view kForwardHops = "gantryForwardHops";
+inline constexpr std::string_view kAfterStallRemark =
+    "service not available now: this broker was stalled, and does not forward requests that may be "
+    "outdated";
+
+class LeaderGate {
+ public:
+  using Serve = std::function<void(net::Connection&, const protocol::CommandView& request)>;
+
+  // `leader_address`: where clients reach the leader; empty: not known. `serve`: handles a request
+  // that has waited, as if it had just come.
+  // `send_consumers_away`: clients that wait here for messages reach the leader when they dial
+  // again.
+  LeaderGate(BrokerContext& context, runtime::Shard& shard,
+             std::function<std::string()> leader_address, Serve serve,
+             std::function<void()> send_consumers_away);
+  ~LeaderGate();
+
+  // True: serve the request here. False: it has been forwarded or answered.
+  bool admit(const Row& row, Exchange& exchange);
+  // The role, the leader or the readiness to take appends is another one.
+  void on_group_changed();
+  // The store is closed: from now on the leader also serves pulls and other reads.
+  void forward_everything() { forwards_everything_ = true; }
+  bool is_after_stall() const { return stalls_.is_after_stall(); }
+  void on_connection_closed(net::ConnectionId id) { passed_on_.forget(id); }
+
+  struct Stats {
+    std::uint64_t forwarded = 0, refused = 0;
+  };
+  const Stats& stats() const { return stats_; }
+  std::size_t waiting() const { return waiting_.size(); }
+
+ private:
+  struct Waiting {
+    protocol::Command request;
+    LateReply late;
+    std::int64_t until_us;
+    bool asks;  // any member may answer in the end
+  };
+
+  bool is_served_here(const Row& row) const;
+  void refuse_after_stall(const LateReply& late);
+  void move_consumers_later();
+  bool may_wait() const;
+  bool may_forward(const std::string& leader, std::int64_t hops) const;
+  void wait(const Row& row, Exchange& exchange);
+  void settle_waiting();
+  void settle(Waiting entry, const std::string& leader);
+  void serve(const Waiting& entry);
+  void sweep();
+  void forward(const std::string& address, protocol::Command request, const LateReply& late);
+  // One that stays the same when another member leads.
+  bool leader_has_address() const {
+    return !context_.config.leader_advertised_address.empty() ||
+           !context_.config.leader_external_address.empty();
+  }
+  void close_if_passed_on(const LateReply& late);
+  std::string refusal(const std::string& leader) const;
+
+  BrokerContext& context_;
+  const std::function<std::string()> leader_address_;
+  const Serve serve_;
+  const std::function<void()> send_consumers_away_;
+  net::RemotingClient client_;
+  raft::MemberId leader_;  // the last one that was known
+  bool leader_is_gone_ = false;
+  bool forwards_everything_ = false;
+  // A member that has just started will hear of the leader in a moment.
+  std::int64_t leader_gone_us_ = context_.clock.steady_us();
+  StallDetector stalls_{context_.loop, system_clock()};  // timers follow this clock
+  std::int64_t forward_until_us_ = 0;
+  std::size_t in_flight_ = 0;
+  PassedOn passed_on_;
+  std::unique_ptr<runtime::Timer> move_timer_;
+  std::vector<Waiting> waiting_;
+  std::size_t waiting_bytes_ = 0;
+  std::unique_ptr<runtime::Timer> sweep_timer_;
+  Stats stats_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

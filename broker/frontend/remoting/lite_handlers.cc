@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lite topics (codes 200070 to 200079). Messages of theirs are acknowledged as others are, see
+// pop_handlers.cc.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <memory>
+#include <utility>
+
+#include "base/saturating.h"
+#include "broker/common/stats.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/congestion.h"
+#include "broker/frontend/remoting/pop_limits.h"
+#include "broker/frontend/remoting/pop_records.h"
+#include "broker/frontend/remoting/remoting_session.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/lite/lite_info.h"
+#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/lite/lites.h"
+#include "broker/messaging/pop/pop_service.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+constexpr std::int32_t kListedMax = 10'000;
+
+// How often each message has come before, in their order.
+std::string returns_of(const PopBatch& batch) {
+  std::string text;
+  for (const PoppedQueue& queue : batch.queues) {
+    for (const PoppedMessage& message : queue.messages) {
+      if (!text.empty()) text += ';';
+      text += '0';
+      if (message.returns == 0) continue;
+      fmt::format_to(std::back_inserter(text), " qo0%{} {}", message.offset.v, message.returns);
+    }
+  }
+  return text;
+}
+
+bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopAnswer& answer) {
+  net::Connection* const connection = late.oneway() ? nullptr : late.connection();
+  if (connection == nullptr) return false;
+  static const PopBatch kNothing;
+  const PopBatch& batch = answer.batch != nullptr ? *answer.batch : kNothing;
+  std::string& out = connection->output();
+  protocol::ResponseWriter writer(out, protocol::to_int(answer.code), late.opaque());
+  writer.ext("popTime", batch.popped_ms);
+  writer.ext("invisibleTime", invisible_ms);
+  writer.ext("reviveQid", kReviveQueueInOrder);
+  writer.ext("orderCountInfo", returns_of(batch));
+  writer.remark(answer.code == ResponseCode::kSuccess ? "FOUND" : answer.remark);
+  writer.finish(batch.records.size());
+  if (answer.batch != nullptr) move_records(*answer.batch, *connection);
+  connection->touch();
+  return true;
+}
+
+std::optional<Refusal> refuses_pop(const BrokerContext& context,
+                                   const protocol::PopLiteHeader& header) {
+  if (context.clock.wall_ms() - kPopLateMs > saturating_add(header.born_ms, header.poll_ms)) {
+    return Refusal{ResponseCode::kPollingTimeout, Cause::kBusy,
+                   "the client has given up waiting for this"};
+  }
+  if (header.messages_max < 1 || header.messages_max > kPopMessagesMax) {
+    return Refusal{
+        ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+        fmt::format("maxMsgNum {}: 1 to {} is expected", header.messages_max, kPopMessagesMax)};
+  }
+  if (const auto topic = find_lite_parent(context, header.topic); !topic) return topic.error();
+  if (const auto group = find_lite_group(context, header.group, header.topic); !group) {
+    return group.error();
+  }
+  return std::nullopt;
+}
+
+void on_lite_pop(BrokerContext& context, Exchange& exchange,
+                 const protocol::PopLiteHeader& header) {
+  if (auto refusal = refuses_pop(context, header)) return reply(exchange, *std::move(refusal));
+  const auto* const group = context.storage.proposals().find_group(header.group);
+  context.lites->subscribing.note_alive({std::string(header.group), std::string(header.client_id)});
+  PopRequest request{
+      .group = std::string(header.group),
+      .topic = std::string(header.topic),
+      .messages_max = static_cast<std::uint32_t>(header.messages_max),
+      .invisible_ms = std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs),
+      .poll_ms = header.poll_ms,
+      .in_order = true,
+      .attempt = std::string(header.attempt),
+      .session = exchange.connection().id(),
+      .lite_consumer = std::string(has_all_lites(*group) ? kEveryLite : header.client_id),
+      .congested = congestion_of<kOutputForPops>(context, exchange)};
+  const auto popped = [&context, late = exchange.late(), invisible_ms = header.invisible_ms,
+                       began_us = context.clock.steady_us()](const PopAnswer& answer) {
+    context.stats.rpc.record(
+        {protocol::to_int(RequestCode::kPopLiteMessage), protocol::to_int(answer.code),
+         answer.was_held, RpcLatency::Result::kSuccess},
+        context.clock.steady_us() - began_us);
+    return write_lite_pop(late, invisible_ms, answer);
+  };
+  const auto accepted = context.pops->pop(std::move(request), {}, {}, popped);
+  if (!accepted) reply(exchange, accepted.error());
+}
+
+void on_subscribe(BrokerContext& context, Exchange& exchange) {
+  if (exchange.request().body.empty()) {
+    return exchange.reply(ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
+                          "the request has no subscriptionSet");
+  }
+  const auto body = protocol::LiteSubscriptionRequest::from_json(exchange.request().body);
+  if (!body)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          body.error().message);
+  const auto session = std::make_shared<RemotingSession>(context, exchange.connection().id(),
+                                                         exchange.request().language);
+  context.lites->subscribing.change(body->subscriptions, session, reply_later(exchange));
+}
+
+// --- for tools -----------------------------------------------------------------------------------
+
+void on_broker_info(BrokerContext& context, Exchange& exchange) {
+  exchange.reply(body_response(broker_lite_info(context).to_json()));
+}
+
+protocol::Command on_parent_info(BrokerContext& context, Exchange& /*exchange*/,
+                                 const protocol::TopicHeader& header) {
+  return json_or_refusal(parent_topic_info(context, header.topic));
+}
+
+protocol::Command on_lite_info(BrokerContext& context, Exchange& /*exchange*/,
+                               const protocol::LiteTopicHeader& header) {
+  return json_or_refusal(lite_topic_info(context, header.topic, header.lite));
+}
+
+protocol::Command on_client_info(BrokerContext& context, Exchange& /*exchange*/,
+                                 const protocol::LiteClientHeader& header) {
+  const auto max = static_cast<std::size_t>(std::clamp(header.count_max, 1, kListedMax));
+  return json_or_refusal(
+      lite_client_info(context, header.topic, header.group, header.client_id, max));
+}
+
+void on_group_info(BrokerContext& context, Exchange& exchange,
+                   const protocol::LiteGroupHeader& header) {
+  if (!header.lite.empty()) {
+    return exchange.reply(json_or_refusal(lite_group_info(context, header.group, header.lite)));
+  }
+  const auto max = static_cast<std::size_t>(std::clamp(header.count_max, 0, kListedMax));
+  context.lites->lags.count(header.group, max, [late = exchange.late()](const auto& info) {
+    late.reply(json_or_refusal(info));
+  });
+}
+
+// Clients look at all of their lite topics once more.
+void on_dispatch(BrokerContext& context, Exchange& exchange,
+                 const protocol::LiteDispatchHeader& header) {
+  const auto group = find_lite_group(context, header.group, {});
+  if (!group) return reply(exchange, group.error());
+  const auto look = [&](const std::string& client) {
+    const LiteConsumer consumer{std::string(header.group), client};
+    context.lites->news.look_everywhere(consumer);
+    context.pops->wake(consumer);
+  };
+  if (has_all_lites(**group)) {
+    look(std::string(kEveryLite));
+  } else if (!header.client_id.empty()) {
+    look(std::string(header.client_id));
+  } else if (const auto* const clients =
+                 context.storage.state().lite_subscriptions().of(header.group)) {
+    for (const auto& [client, subscribed] : *clients) look(client);
+  }
+  exchange.reply(ResponseCode::kSuccess);
+}
+
+constexpr RequestTraits kTakesLite{
+    .decides = Decides::kLeader, .at_fast_port = false, .frequent = true, .needs = needs::consumes};
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kPopLiteMessage, typed<on_lite_pop>, kTakesLite, true},
+    {RequestCode::kLiteSubscriptionCtl, on_subscribe, leader_serves(needs::subscribe_lites)},
+    a_list({RequestCode::kGetBrokerLiteInfo, on_broker_info,
+            leader_serves(needs::cluster<access::kGet>)}),
+    a_list({RequestCode::kGetParentTopicInfo, typed<on_parent_info>,
+            anybody_serves(needs::topic<"topic", access::kGet>)}),
+    {RequestCode::kGetLiteTopicInfo, typed<on_lite_info>,
+     anybody_serves(needs::topic<"parentTopic", access::kGet>)},
+    {RequestCode::kGetLiteClientInfo, typed<on_client_info>,
+     leader_serves(needs::all_of<needs::topic<"parentTopic", access::kGet>,
+                                 needs::group<"group", access::kGet>>)},
+    a_list({RequestCode::kGetLiteGroupInfo, typed<on_group_info>,
+            anybody_serves(needs::group<"group", access::kGet>)}),
+    {RequestCode::kTriggerLiteDispatch, typed<on_dispatch>,
+     leader_serves(needs::group<"group", access::kUpdate>)},
+});
+
+}  // namespace
+
+std::span<const Row> lite_requests() { return kRows; }
+
+}  // namespace gantry::broker

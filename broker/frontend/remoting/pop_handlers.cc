@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+// POP (codes 200050 to 200056 and 200151): from requests to PopService and back.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <utility>
+
+#include "base/saturating.h"
+#include "broker/common/queue_bounds.h"
+#include "broker/common/stats.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/congestion.h"
+#include "broker/frontend/remoting/pop_limits.h"
+#include "broker/frontend/remoting/pop_records.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/pop/pop_service.h"
+#include "protocol/lite.h"
+#include "protocol/pop_receipt.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+constexpr std::size_t kAcksMax = 10'000;
+
+// --- taking --------------------------------------------------------------------------------------
+
+PopRequest pop_request(const protocol::GroupQueueHeader& of, const Exchange& exchange) {
+  return {.group = std::string(of.group),
+          .topic = std::string(of.queue.topic),
+          .queue_id = of.queue.queue_id,
+          .messages_max = 1,
+          .session = exchange.connection().id()};
+}
+
+PopRequest pop_request(const protocol::NotificationHeader& wanted, const Exchange& exchange) {
+  PopRequest request = pop_request(wanted.of, exchange);
+  request.poll_ms = wanted.poll_ms;
+  request.in_order = wanted.in_order;
+  if (wanted.in_order) request.attempt = wanted.attempt.substr(0, kAttemptBytesMax);
+  return request;
+}
+
+// "topic queue value" of each queue.
+template <class Value>
+std::string by_queue(const PopBatch& batch, Value&& value) {
+  std::string text;
+  for (const PoppedQueue& queue : batch.queues) {
+    fmt::format_to(std::back_inserter(text), "{}{} {} {}", text.empty() ? "" : ";",
+                   static_cast<int>(queue.topic), queue.of.queue_id, value(queue));
+  }
+  return text;
+}
+
+std::string offsets_of(const PoppedQueue& queue) {
+  std::string text;
+  for (const PoppedMessage& message : queue.messages) {
+    fmt::format_to(std::back_inserter(text), "{}{}", text.empty() ? "" : ",", message.offset.v);
+  }
+  return text;
+}
+
+// Consumers in order learn from it how often each message has come.
+std::string returns_in_order(const PopBatch& batch) {
+  std::string text = by_queue(batch, [](const PoppedQueue& queue) {
+    return std::ranges::min(queue.messages, {}, &PoppedMessage::returns).returns;
+  });
+  for (const PoppedQueue& queue : batch.queues) {
+    for (const PoppedMessage& message : queue.messages) {
+      fmt::format_to(std::back_inserter(text), ";{} qo{}%{} {}", static_cast<int>(queue.topic),
+                     queue.of.queue_id, message.offset.v, message.returns);
+    }
+  }
+  return text;
+}
+
+struct Asked {
+  std::int64_t invisible_ms = 0;
+  bool in_order = false;
+};
+
+// The fields are there in every answer: without them, clients fail.
+bool write_pop(const LateReply& late, const Asked& asked, const PopAnswer& answer) {
+  net::Connection* const connection = late.oneway() ? nullptr : late.connection();
+  if (connection == nullptr) return false;
+  static const PopBatch kNothing;
+  const PopBatch& batch = answer.batch != nullptr ? *answer.batch : kNothing;
+  std::string& out = connection->output();
+  protocol::ResponseWriter writer(out, protocol::to_int(answer.code), late.opaque());
+  writer.ext("popTime", batch.popped_ms);
+  writer.ext("invisibleTime", asked.invisible_ms);
+  writer.ext("reviveQid", asked.in_order ? kReviveQueueInOrder : kReviveQueue);
+  writer.ext("restNum", batch.left);
+  writer.ext("startOffsetInfo", by_queue(batch, [](const PoppedQueue& queue) {
+               return queue.messages.front().offset.v;
+             }));
+  writer.ext("msgOffsetInfo", by_queue(batch, offsets_of));
+  if (asked.in_order) writer.ext("orderCountInfo", returns_in_order(batch));
+  writer.remark(answer.code == ResponseCode::kSuccess ? "FOUND" : answer.remark);
+  writer.finish(batch.records.size());
+  if (answer.batch != nullptr) move_records(*answer.batch, *connection);
+  connection->touch();
+  return true;
+}
+
+// The client has given up waiting for it.
+bool too_late(const BrokerContext& context, const protocol::NotificationHeader& wanted) {
+  return context.clock.wall_ms() - kPopLateMs > saturating_add(wanted.born_ms, wanted.poll_ms);
+}
+
+void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeader& header) {
+  const std::string& address = context.config.broker_ip1;
+  const protocol::NotificationHeader& wanted = header.wanted;
+  if (too_late(context, wanted)) {
+    return exchange.reply(ResponseCode::kPollingTimeout, Cause::kBusy,
+                          fmt::format("the broker[{}] pop message is timeout too much", address));
+  }
+  if (header.messages_max > kPopMessagesMax || header.messages_max < 1) {
+    return exchange.reply(
+        ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+        header.messages_max < 1
+            ? fmt::format("maxMsgNums {}: at least 1 is expected", header.messages_max)
+            : fmt::format("the broker[{}] pop message's num is greater than {}", address,
+                          kPopMessagesMax));
+  }
+  PopRequest request = pop_request(wanted, exchange);
+  request.messages_max = static_cast<std::uint32_t>(header.messages_max);
+  request.invisible_ms = std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs);
+  request.begins_at_end = header.init_mode == 1;
+  request.congested = congestion_of<kOutputForPops>(context, exchange);
+  const auto popped = [&context, late = exchange.late(), code = exchange.request().code,
+                       asked = Asked{header.invisible_ms, wanted.in_order},
+                       began_us = context.clock.steady_us()](const PopAnswer& answer) {
+    context.stats.rpc.record(
+        {code, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
+        context.clock.steady_us() - began_us);
+    return write_pop(late, asked, answer);
+  };
+  const auto accepted =
+      context.pops->pop(std::move(request), wanted.expression_type, wanted.expression, popped);
+  if (!accepted) reply(exchange, accepted.error());
+}
+
+void on_notification(BrokerContext& context, Exchange& exchange,
+                     const protocol::NotificationHeader& header) {
+  PopRequest request = pop_request(header, exchange);
+  if (too_late(context, header)) request.poll_ms = 0;
+  request.only_asks = true;
+  const auto accepted = context.pops->pop(
+      std::move(request), header.expression_type, header.expression,
+      [late = exchange.late()](const PopAnswer& answer) {
+        late.reply(
+            body_response({})
+                .with("hasMsg", answer.code == ResponseCode::kSuccess ? "true" : "false")
+                .with("pollingFull", answer.code == ResponseCode::kPollingFull ? "true" : "false"));
+        return true;
+      });
+  if (!accepted) reply(exchange, accepted.error());
+}
+
+void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHeader& header) {
+  PopRequest request = pop_request(header.of, exchange);
+  request.messages_max =
+      static_cast<std::uint32_t>(std::clamp(header.messages_max, 1, kPopMessagesMax));
+  request.only_asks = true;
+  const auto accepted = context.pops->pop(
+      std::move(request), {}, {}, [late = exchange.late()](const PopAnswer& answer) {
+        if (answer.batch != nullptr && answer.batch->messages > 0)
+          return write_pop(late, {}, answer);
+        late.reply(ResponseCode::kPullNotFound, Cause::kNoMessage,
+                   "there is no message to look at");
+        return true;
+      });
+  if (!accepted) reply(exchange, accepted.error());
+}
+
+void on_polling_info(BrokerContext& context, Exchange& exchange,
+                     const protocol::GroupQueueHeader& header) {
+  const std::size_t held =
+      context.pops->held(header.group, header.queue.topic, header.queue.queue_id);
+  exchange.reply(body_response({}).with("pollingNum", static_cast<std::int64_t>(held)));
+}
+
+// --- acknowledging -------------------------------------------------------------------------------
+
+std::optional<Refusal> check_queue(const BrokerContext& context, const state::QueueKey& of,
+                                   QueueOffset offset) {
+  const auto lite = protocol::split_lite_queue(of.topic);
+  const std::string_view name = lite ? lite->topic : of.topic;
+  const auto* topic = context.storage.proposals().find_topic(name);
+  if (topic == nullptr) {
+    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                   fmt::format("topic[{}] not exist, apply first please!", name)};
+  }
+  const auto queue = queue_bounds(context, of.topic, of.queue_id);
+  const std::int32_t queues = lite ? 1 : topic->read_queue_nums;
+  if (of.queue_id < 0 || (of.queue_id >= queues && !queue)) {
+    return Refusal{ResponseCode::kMessageIllegal, Cause::kNoQueue,
+                   fmt::format("queueId[{}] is illegal, topic:[{}] topicConfig.readQueueNums:[{}]",
+                               of.queue_id, of.topic, queues)};
+  }
+  const auto [min, max] = queue.value_or(QueueBounds{});
+  if (offset >= min && offset < max) return std::nullopt;
+  return Refusal{ResponseCode::kNoMessage, Cause::kBadOffset,
+                 fmt::format("offset is illegal, key:{}@{}, commit:{}, store:{}~{}", of.topic,
+                             of.queue_id, offset.v, min.v, max.v)};
+}
+
+state::QueueKey queue_of(const protocol::AckHeader& header) {
+  const auto& [topic, queue_id] = header.of.queue;
+  if (!header.lite.empty()) {
+    return {std::string(header.of.group), protocol::lite_queue(topic, header.lite), queue_id};
+  }
+  return {std::string(header.of.group), std::string(topic), queue_id};
+}
+
+void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeader& header) {
+  const auto receipt = protocol::PopReceipt::parse(header.receipt);
+  if (!receipt)
+    return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadReceipt,
+                          receipt.error().message);
+  state::QueueKey of = queue_of(header);
+  const QueueOffset offset(header.offset);
+  if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
+  std::vector<PopService::Finished> one;  // a list in braces would be copied
+  one.push_back({std::move(of), {{offset, receipt->popped_ms}}});
+  context.pops->finish(std::move(one), reply_later(exchange));
+}
+
+void on_batch_ack(BrokerContext& context, Exchange& exchange) {
+  if (exchange.request().body.empty()) {
+    return exchange.reply(ResponseCode::kNoMessage, Cause::kMalformedRequest,
+                          "the request names no messages");
+  }
+  const auto body = protocol::BatchAckRequest::from_json(exchange.request().body);
+  if (!body)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          body.error().message);
+  std::vector<PopService::Finished> all;
+  std::size_t messages = 0;
+  for (const protocol::BatchAck& ack : body->acks) {
+    const auto offsets = ack.offsets();
+    if (!offsets)
+      return exchange.reply(ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+                            offsets.error().message);
+    std::string topic = ack.retry == "1" ? state::pop_retry_topic(ack.consumer_group, ack.topic)
+                        : ack.retry == "2"
+                            ? state::pop_retry_topic_v2(ack.consumer_group, ack.topic)
+                            : ack.topic;
+    PopService::Finished finished{{ack.consumer_group, std::move(topic), ack.queue_id}, {}};
+    for (const std::int64_t offset : *offsets) {
+      finished.deliveries.push_back({QueueOffset(offset), ack.popped_ms});
+    }
+    messages += offsets->size();
+    if (messages > kAcksMax) {
+      return exchange.reply(
+          ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
+          fmt::format("at most {} messages are acknowledged at a time", kAcksMax));
+    }
+    all.push_back(std::move(finished));
+  }
+  context.pops->finish(std::move(all), reply_later(exchange));
+}
+
+void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
+                              const protocol::ChangeInvisibleTimeHeader& header) {
+  const auto receipt = protocol::PopReceipt::parse(header.ack.receipt);
+  if (!receipt)
+    return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadReceipt,
+                          receipt.error().message);
+  const state::QueueKey of = queue_of(header.ack);
+  const QueueOffset offset(header.ack.offset);
+  if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
+  const std::int64_t invisible_ms =
+      std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs);
+  context.pops->hide(
+      of, {offset, receipt->popped_ms}, invisible_ms, header.suspend,
+      [late = exchange.late(), invisible_ms,
+       revive_queue = receipt->revive_queue_id](std::expected<std::int64_t, Refusal> popped_ms) {
+        if (!popped_ms) return late.reply(response_of(popped_ms.error()));
+        late.reply(body_response({})
+                       .with("popTime", *popped_ms)
+                       .with("invisibleTime", invisible_ms)
+                       .with("reviveQid", std::int64_t{revive_queue}));
+      });
+}
+
+// Apache RocketMQ moves its state from one of its stores to the other.
+void on_rollback(BrokerContext& /*context*/, Exchange& exchange) {
+  exchange.reply(ResponseCode::kSuccess);
+}
+
+constexpr RequestTraits kTakes{
+    .decides = Decides::kLeader, .at_fast_port = false, .frequent = true, .needs = needs::consumes};
+constexpr RequestTraits kAcknowledgesMany{
+    .decides = Decides::kLeader, .frequent = true, .needs = needs::acknowledge_batch};
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kPopMessage, typed<on_pop>, kTakes, true},
+    {RequestCode::kAckMessage, typed<on_ack>, kAcknowledges},
+    {RequestCode::kBatchAckMessage, on_batch_ack, kAcknowledgesMany},
+    {RequestCode::kPeekMessage, typed<on_peek>, kTakes, true},
+    {RequestCode::kChangeMessageInvisibleTime, typed<on_change_invisible_time>, kAcknowledges},
+    {RequestCode::kNotification, typed<on_notification>, kTakes, true},
+    {RequestCode::kPollingInfo,
+     typed<on_polling_info>,
+     {.decides = Decides::kLeader,
+      .at_fast_port = false,
+      .needs = needs::all_of<needs::topic<"topic", access::kGet>,
+                             needs::group<"consumerGroup", access::kGet>>}},
+    {RequestCode::kPopRollback, on_rollback, anybody_serves(needs::cluster<access::kUpdate>)},
+});
+
+}  // namespace
+
+std::span<const Row> pop_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the body of an answer to a pop, of topics or of lite topics.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "base/shared_bytes.h"
+#include "broker/messaging/pop/pop_request.h"
+#include "net/connection.h"
+
+namespace gantry::broker {
+
+// One commit releases many answers at once, so large ones are not copied.
+inline void move_records(PopBatch& batch, net::Connection& connection) {
+  if (batch.records.size() < kSharedBytesMin) {
+    connection.output().append(batch.records);
+  } else {
+    connection.append_shared(std::make_shared<const std::string>(std::move(batch.records)));
+  }
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pulls (codes 11 and 361): from requests to PullService and back.
+#include <array>
+#include <utility>
+
+#include "broker/common/stats.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/congestion.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/pull/pull_service.h"
+#include "protocol/request_headers.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+// Clients above this version know GO_AWAY.
+constexpr std::int32_t kVersionBeforeGoAway = 475;
+
+PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exchange) {
+  const protocol::CommandView& request = exchange.request();
+  return {.group = std::string(header.of.group),
+          .topic = std::string(header.of.queue.topic),
+          .queue_id = header.of.queue.queue_id,
+          .offset = QueueOffset(header.offset),
+          .max_messages = header.messages_max,
+          .sys_flag = header.sys_flag,
+          .commit_offset = QueueOffset(header.commit_offset),
+          .suspend_timeout_ms = header.suspend_timeout_ms,
+          .subscription = std::string(header.subscription),
+          .sub_version = header.sub_version,
+          .expression_type = std::string(header.expression_type),
+          .max_bytes = header.bytes_max,
+          .session = exchange.connection().id(),
+          .lite = request.code == protocol::to_int(RequestCode::kLitePullMessage),
+          .can_go_away = request.version > kVersionBeforeGoAway};
+}
+
+void write_pull(const LateReply& late, const PullAnswer& answer) {
+  net::Connection* const connection = late.oneway() ? nullptr : late.connection();
+  if (connection == nullptr) return;
+  std::string& out = connection->output();
+  protocol::ResponseWriter writer(out, protocol::to_int(answer.code), late.opaque());
+  writer.ext("groupSysFlag", std::int64_t{answer.group_sys_flag});
+  writer.ext("maxOffset", answer.result.max.v);
+  writer.ext("minOffset", answer.result.min.v);
+  writer.ext("nextBeginOffset", answer.result.next_begin.v);
+  writer.ext("suggestWhichBrokerId", answer.next_from);
+  writer.ext("topicSysFlag", std::int64_t{answer.topic_sys_flag});
+  writer.remark(pull_status_name(answer.result.status));
+  writer.finish(answer.result.records.size());
+  if (answer.result.block) {
+    connection->append_shared(answer.result.block);
+  } else {
+    out.append(answer.result.records);
+  }
+  connection->touch();
+}
+
+void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHeader& header) {
+  const auto pulled = [&context, late = exchange.late(), code = exchange.request().code,
+                       began_us = context.clock.steady_us()](const PullAnswer& answer) {
+    context.stats.rpc.record(
+        {code, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
+        context.clock.steady_us() - began_us);
+    if (answer.code == ResponseCode::kGoAway) {
+      return late.reply(answer.code, Cause::kNoLeader,
+                        "another member leads, at the leader's address");
+    }
+    if (answer.code == ResponseCode::kSystemBusy) {
+      return late.reply(answer.code, Cause::kBusy,
+                        "too many pulls wait for the disk or for clients to read their responses, "
+                        "or the disk is failing");
+    }
+    write_pull(late, answer);
+  };
+  const auto accepted = context.pulls->pull(pull_request(header, exchange), pulled,
+                                            congestion_of<kOutputForPulls>(context, exchange));
+  if (accepted) return;
+  const PullRefusal& refusal = accepted.error();
+  protocol::Command response = response_of(refusal);
+  if (refusal.forbidden != Forbidden::kNothing) {
+    response.with("forbiddenType", static_cast<std::int64_t>(refusal.forbidden));
+  }
+  exchange.reply(std::move(response));
+}
+
+constexpr RequestTraits kPull{.at_fast_port = false, .frequent = true, .needs = needs::consumes};
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kPullMessage, typed<on_pull>, kPull, true},
+    {RequestCode::kLitePullMessage, typed<on_pull>, kPull, true},
+});
+
+}  // namespace
+
+std::span<const Row> pull_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+// Messages by key or tag (code 12) and by position (33), and what a queue holds (321).
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "broker/control/admin/queue_contents.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/query/find_messages.h"
+#include "broker/messaging/query/tag_queries.h"
+#include "protocol/query_page.h"
+#include "protocol/record.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+void answer(const rpc::LateReply& late, const FoundMessages& found) {
+  protocol::Command response =
+      found.records.empty() ? rpc::response(ResponseCode::kQueryNotFound, Cause::kNoMessage,
+                                            "can not find message, maybe time range not correct")
+                            : body_response(found.records);
+  late.reply(std::move(response)
+                 .with("indexLastUpdateTimestamp", found.last.store_time_ms)
+                 .with("indexLastUpdatePhyoffset", found.last.position.v));
+}
+
+// RocketMQ's default index gives the first page whatever lastKey says; its other one, which knows
+// pages, refuses as this does.
+void on_query(BrokerContext& context, Exchange& exchange,
+              const protocol::QueryMessageHeader& header) {
+  const std::string_view type = header.unique_key           ? protocol::kIndexUniqueKey
+                                : header.index_type.empty() ? protocol::kIndexKey
+                                                            : header.index_type;
+  LogPosition below = store::kLogPositionMax;
+  if (!header.last_key.empty()) {
+    const auto last = protocol::parse_last_key(header.last_key, {header.topic, type, header.key});
+    if (!last)
+      return exchange.reply(ResponseCode::kQueryNotFound, Cause::kMalformedRequest,
+                            last.error().message);
+    below = *last;
+  }
+  const std::int32_t wanted =
+      header.unique_key ? context.config.default_query_max_num : header.count_max;
+  const auto max =
+      static_cast<std::size_t>(std::clamp(wanted, 0, context.config.max_msgs_num_batch));
+  const auto done = [late = exchange.late()](const FoundMessages& found) { answer(late, found); };
+  auto refusal = type == protocol::kIndexTag
+                     ? context.tags->find({.topic = std::string(header.topic),
+                                           .tag = std::string(header.key),
+                                           .max = max,
+                                           .begin_ms = header.begin_ms,
+                                           .end_ms = header.end_ms,
+                                           .below = below},
+                                          done)
+                     : find_by_key(context,
+                                   {.topic = header.topic,
+                                    .key = header.key,
+                                    .max = max,
+                                    .begin_ms = header.begin_ms,
+                                    .end_ms = header.end_ms,
+                                    .below = below},
+                                   done);
+  if (refusal) reply(exchange, *std::move(refusal));
+}
+
+bool is_of_topic(std::string_view record, std::string_view topic) {
+  const auto message = protocol::decode_record(record);
+  return message && message->topic == topic;
+}
+
+void on_view(BrokerContext& context, Exchange& exchange,
+             const protocol::ViewMessageHeader& header) {
+  const LogPosition position(header.position);
+  // Whoever may read one topic must not read another by naming the first.
+  const bool only_topic = context.config.authorization_enabled && !header.topic.empty();
+  find_at(
+      context, position,
+      [late = exchange.late(), position,
+       topic = std::string(only_topic ? header.topic : std::string_view())](const auto& record) {
+        if (record && (topic.empty() || is_of_topic(*record, topic))) {
+          return late.reply(body_response(*record));
+        }
+        late.reply(ResponseCode::kSystemError, Cause::kNoMessage,
+                   fmt::format("can not find message by the offset, {}", position.v));
+      });
+}
+
+void on_query_queue(BrokerContext& context, Exchange& exchange,
+                    const protocol::QueryQueueHeader& header) {
+  const auto& [topic, queue_id, index, count, group] = header;
+  auto contents = queue_contents(context, topic, queue_id, QueueOffset(index), count, group);
+  if (!contents) return reply(exchange, std::move(contents).error());
+  if (contents->queue_data.empty()) {
+    return exchange.reply(rpc::success_with_remark(
+        fmt::format("Index {} of {}@{} is not exist!", index, queue_id, topic)));
+  }
+  exchange.reply(body_response(contents->to_json()));
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kQueryMessage, typed<on_query>,
+     anybody_serves(needs::topic<"topic", access::kSub | access::kGet>)},
+    {RequestCode::kViewMessageById, typed<on_view>,
+     anybody_serves(needs::topic_or_cluster<"topic", access::kGet>)},
+    {RequestCode::kQueryConsumeQueue, typed<on_query_queue>,
+     anybody_serves(needs::all_of<needs::topic<"topic", access::kGet>,
+                                  needs::group<"consumerGroup", access::kGet>>)},
+});
+
+}  // namespace
+
+std::span<const Row> query_requests() { return kRows; }
+
+}  // namespace gantry::broker

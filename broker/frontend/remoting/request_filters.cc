@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/remoting/request_filters.h"
+
+#include <fmt/core.h>
+
+#include <array>
+
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/leader_gate.h"
+#include "rpc/size_limits.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+bool served_at_this_port(BrokerContext& /*context*/, const Row& row, Exchange& exchange) {
+  if (!exchange.side_port() || row.traits.at_fast_port) return true;
+  exchange.reply(ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
+                 fmt::format(" request type {} not supported", exchange.request().code));
+  return false;
+}
+
+bool small_enough(BrokerContext& /*context*/, const Row& row, Exchange& exchange) {
+  return rpc::admit_size(exchange, row.traits.carries_messages);
+}
+
+bool may_access(BrokerContext& context, const Row& row, Exchange& exchange) {
+  return context.access->admit(row, exchange);
+}
+
+bool may_decide(BrokerContext& context, const Row& row, Exchange& exchange) {
+  return context.gate->admit(row, exchange);
+}
+
+constexpr std::array<RequestTable::Filter, 4> kFilters = {served_at_this_port, small_enough,
+                                                          may_access, may_decide};
+
+}  // namespace
+
+std::span<const RequestTable::Filter> request_filters() { return kFilters; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/remoting/send_answers.h"
+
+#include <chrono>
+#include <utility>
+
+#include "broker/common/stats.h"
+#include "broker/frontend/remoting/connection_directory.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+constexpr std::chrono::milliseconds kSweepPeriod{100};
+constexpr std::size_t kLengthBytes = 4;             // before a frame
+constexpr std::size_t kWrittenBytesMax = 1U << 20;  // before what waits
+
+}  // namespace
+
+SendAnswers::SendAnswers(BrokerContext& context) : context_(context) {
+  context_.storage.add_observer(*this);
+  timer_ = context_.loop.every(kSweepPeriod, [this] { sweep_timeouts(); });
+}
+
+SendAnswers::~SendAnswers() { context_.storage.remove_observer(*this); }
+
+void SendAnswers::add(Exchange& exchange, const Sent& sent) {
+  const protocol::CommandView& request = exchange.request();
+  const std::size_t begin = staged_.size();
+  writer_.set_broker(context_.config.region_id, context_.config.trace_on);
+  writer_.write({request.opaque, sent.message_ids, sent.queue_id, sent.queue_offset, sent.uniq_key,
+                 sent.recall_handle},
+                staged_);
+  // WAIT=false (waitStoreMsgOK): the sender waits for the write here, neither for the disk nor for
+  // other members.
+  if (!sent.wait && (context_.storage.log().flush_mode() == replog::FlushMode::kSync ||
+                     context_.storage.replica().core().membership().voter_count() > 1)) {
+    exchange.connection().output().append(staged_, begin);
+    exchange.connection().touch();
+    staged_.resize(begin);
+    return;
+  }
+  waiting_.add(sent.end, {.since_us = context_.clock.steady_us(),
+                          .connection = exchange.connection().id(),
+                          .opaque = request.opaque,
+                          .code = request.code,
+                          .staged_bytes = static_cast<std::uint32_t>(staged_.size() - begin)});
+}
+
+void SendAnswers::on_committed(LogPosition position) {
+  if (!waiting_.ready(position)) return;
+  const std::int64_t now_us = context_.clock.steady_us();
+  while (waiting_.ready(position)) {
+    // Neighbours of one connection go as one piece: a connection's requests come in batches.
+    const net::ConnectionId id = waiting_.front().connection;
+    const bool wanted = !waiting_.front().flush_timeout_sent;
+    std::size_t bytes = 0;
+    do {
+      const Waiting answer = waiting_.take();
+      context_.stats.count_put_latency((now_us - answer.since_us) / 1000);
+      context_.stats.rpc.record({answer.code, 0, false, RpcLatency::Result::kSuccess},
+                                now_us - answer.since_us);
+      bytes += answer.staged_bytes;
+    } while (waiting_.ready(position) && waiting_.front().connection == id &&
+             waiting_.front().flush_timeout_sent != wanted);
+    net::Connection* const connection = wanted ? context_.connections.find(id) : nullptr;
+    if (connection != nullptr) {
+      connection->output().append(staged_, staged_begin_, bytes);
+      connection->touch();
+    }
+    staged_begin_ += bytes;
+  }
+  forget_written();
+}
+
+void SendAnswers::forget_written() {
+  if (staged_begin_ == staged_.size()) {
+    staged_.clear();
+    staged_begin_ = 0;
+  } else if (staged_begin_ > kWrittenBytesMax) {
+    staged_.erase(0, staged_begin_);
+    staged_begin_ = 0;
+  }
+}
+
+void SendAnswers::sweep_timeouts() {
+  const std::int64_t limit =
+      context_.clock.steady_us() - context_.config.sync_flush_timeout_ms * 1000;
+  std::size_t at = staged_begin_;
+  waiting_.each([&](Waiting& answer) {
+    if (answer.since_us >= limit) return false;
+    if (!answer.flush_timeout_sent) {
+      answer.flush_timeout_sent = true;
+      // The same full header with FLUSH_DISK_TIMEOUT: stored, not known to be on disk.
+      std::string frame(staged_, at + kLengthBytes, answer.staged_bytes - kLengthBytes);
+      protocol::CommandView view;
+      net::Connection* connection = context_.connections.find(answer.connection);
+      if (connection != nullptr && protocol::decode(frame, view)) {
+        protocol::Command late = protocol::to_command(view);
+        late.code = protocol::to_int(ResponseCode::kFlushDiskTimeout);
+        connection->send(late);
+      }
+    }
+    at += answer.staged_bytes;
+    return true;
+  });
+}
+
+void SendAnswers::refuse_waiting(std::string_view why) {
+  while (!waiting_.empty()) {
+    const Waiting answer = waiting_.take();
+    net::Connection* connection = context_.connections.find(answer.connection);
+    if (connection == nullptr || answer.flush_timeout_sent) continue;
+    protocol::Command response =
+        rpc::response(ResponseCode::kServiceNotAvailable, Cause::kMaybeStored, std::string(why));
+    response.opaque = answer.opaque;
+    connection->send(response);
+  }
+  staged_.clear();
+  staged_begin_ = 0;
+}
+
+}  // namespace gantry::broker

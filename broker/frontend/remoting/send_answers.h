@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Answers to sends, encoded when the message is appended and written when it is committed. There is
+// one for every message, so they lie in one buffer in the order of the log. Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/send/message_sender.h"
+#include "protocol/send_answer.h"
+#include "replog/commit_queue.h"
+
+namespace gantry::broker {
+
+class SendAnswers final : private storage::CommitObserver {
+ public:
+  explicit SendAnswers(BrokerContext& context);
+  ~SendAnswers() override;
+
+  void add(Exchange& exchange, const Sent& sent);
+  // Those that still wait get SERVICE_NOT_AVAILABLE.
+  void refuse_waiting(std::string_view why);
+
+ private:
+  // Its frame is the next one in staged_.
+  struct Waiting {
+    std::int64_t since_us = 0;
+    net::ConnectionId connection = 0;
+    std::int32_t opaque = 0;
+    std::int32_t code = 0;  // of the request
+    std::uint32_t staged_bytes = 0;
+    bool flush_timeout_sent = false;
+  };
+
+  void on_committed(LogPosition position) override;
+  void sweep_timeouts();
+  void forget_written();
+
+  BrokerContext& context_;
+  protocol::SendAnswerWriter writer_;
+  replog::CommitQueue<Waiting> waiting_;
+  std::string staged_;  // their frames, from staged_begin_ on
+  std::size_t staged_begin_ = 0;
+  std::unique_ptr<runtime::Timer> timer_;
+};
+
+}  // namespace gantry::broker

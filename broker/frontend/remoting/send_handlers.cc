@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/remoting/send_handlers.h"
+
+#include <array>
+#include <utility>
+
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/remoting/send_fields.h"
+#include "broker/messaging/send/message_returns.h"
+#include "broker/messaging/send/message_sender.h"
+#include "broker/messaging/send/reply.h"
+#include "protocol/request_headers.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+protocol::RecordHost host_of(const net::HostPort& client) {
+  return protocol::RecordHost::parse(client.host, client.port).value_or(protocol::RecordHost{});
+}
+
+constexpr auto on_send = by<&BrokerContext::sends, &SendHandlers::on_send>;
+constexpr auto on_reply = by<&BrokerContext::sends, &SendHandlers::on_reply>;
+constexpr auto on_send_back = by<&BrokerContext::sends, &SendHandlers::on_send_back>;
+constexpr RequestTraits sends(NeedsOf needs) {
+  return {.decides = Decides::kLeader, .carries_messages = true, .frequent = true, .needs = needs};
+}
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kSendMessage, on_send, sends(needs::sends<"topic">), true},
+    {RequestCode::kSendMessageV2, on_send, sends(needs::sends<"b">), true},
+    {RequestCode::kSendBatchMessage, on_send, sends(needs::sends<"b">), true},
+    {RequestCode::kSendReplyMessage, on_reply, sends(needs::sends<"topic">)},
+    {RequestCode::kSendReplyMessageV2, on_reply, sends(needs::sends<"b">)},
+    {RequestCode::kConsumerSendMsgBack, on_send_back,
+     leader_serves(needs::group<"group", access::kSub>)},
+});
+
+}  // namespace
+
+std::span<const Row> send_requests() { return kRows; }
+
+void SendHandlers::refuse(Exchange& exchange, Refusal refusal) const {
+  exchange.reply(response_of(std::move(refusal))
+                     .with("MSG_REGION", context_.config.region_id)
+                     .with("TRACE_ON", context_.config.trace_on ? "true" : "false"));
+}
+
+const protocol::RecordHost& SendHandlers::born_host(const Exchange& exchange) {
+  // Another member of the set has passed it on: the client is where it says.
+  const auto forwarded = exchange.request().ext.find(kForwardedBornHost);
+  if (forwarded && context_.storage.replica().core().membership().members.size() > 1) {
+    const auto client = net::parse_host_port(*forwarded);
+    born_host_ = client ? host_of(*client) : protocol::RecordHost{};
+    born_host_of_ = 0;
+  } else if (born_host_of_ != exchange.connection().id()) {
+    born_host_ = host_of(exchange.connection().peer());
+    born_host_of_ = exchange.connection().id();
+  }
+  return born_host_;
+}
+
+void SendHandlers::on_send(Exchange& exchange) {
+  auto send = read_send(exchange.request());
+  if (!send)
+    return refuse(exchange,
+                  {ResponseCode::kSystemError, Cause::kMalformedRequest, send.error().message});
+  send->born_host = born_host(exchange);
+  auto sent = context_.sender->send(*send);
+  if (!sent) return refuse(exchange, std::move(sent).error());
+  if (!exchange.request().is_oneway()) answers_.add(exchange, *sent);
+}
+
+void SendHandlers::on_reply(Exchange& exchange) {
+  auto reply = read_send(exchange.request());
+  if (!reply)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          reply.error().message);
+  reply->born_host = born_host(exchange);
+  send_reply(context_, *reply, [late = exchange.late()](ReplySent sent) mutable {
+    protocol::Command answer =
+        sent.undelivered ? response_of(*sent.undelivered) : body_response({});
+    late.reply(std::move(answer)
+                   .with("msgId", sent.message_id)
+                   .with("queueId", sent.queue_id)
+                   .with("queueOffset", sent.queue_offset.v));
+  });
+}
+
+void SendHandlers::on_send_back(Exchange& exchange) {
+  const auto header = protocol::read_fields<protocol::SendBackHeader>(exchange.request());
+  if (!header)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          header.error().message);
+  GivenBack message{.group = std::string(header->group),
+                    .position = LogPosition(header->position),
+                    .delay_level = header->delay_level,
+                    .unit_mode = header->unit_mode,
+                    .check = context_.access->topic_check(exchange)};
+  if (exchange.request().version >= kVersionMaxReconsume) {
+    message.max_reconsume_times = header->max_reconsume_times;
+  }
+  context_.returns->take(std::move(message), reply_later(exchange));
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which entries of the table of topics or groups go into the answer to code 21 or 201. A page is
+// far larger than RocketMQ's, because a tool starts again if the table changes between two pages.
+#pragma once
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <expected>
+#include <iterator>
+#include <optional>
+#include <ranges>
+
+#include "broker/common/refusal.h"
+#include "protocol/command.h"
+
+namespace gantry::broker {
+
+// `first`: the index at which the page begins. Tools that do not ask for pages name none, and get
+// the whole table if it fits into a frame.
+template <class Order>
+std::expected<std::ranges::subrange<typename Order::const_iterator>, Refusal> table_page(
+    const Order& all, std::optional<std::int64_t> first, auto bytes_of) {
+  constexpr std::size_t kPageBytes = 4 << 20;
+  const std::size_t bytes_max = first ? kPageBytes : protocol::kFrameBytesMax;
+  const auto begin =
+      std::next(all.begin(), std::clamp<std::int64_t>(first.value_or(0), 0, std::ssize(all)));
+  auto end = begin;
+  for (std::size_t bytes = 0; end != all.end() && bytes < bytes_max; ++end) {
+    bytes += bytes_of(**end);
+  }
+  // Apache's tools do not ask for a page that would have only the last entry.
+  if (end != all.end() && std::next(end) == all.end()) ++end;
+  if (first || end == all.end()) return std::ranges::subrange(begin, end);
+  return refuse(protocol::ResponseCode::kSystemError, Cause::kRequestTooLarge,
+                fmt::format("the {} entries of this table do not fit into an answer of 16 MiB: ask "
+                            "for pages, as the tools of RocketMQ 5.5 do",
+                            all.size()));
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Messages with a delivery time of their own: how many wait and how far they are (codes 60, 61),
+// and their recall (370).
+#include <array>
+#include <utility>
+
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/schedule/timer_delivery.h"
+#include "broker/messaging/schedule/timer_recall.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+
+void on_checkpoint(BrokerContext& context, Exchange& exchange) {
+  exchange.reply(body_response(context.timers->checkpoint().encode()));
+}
+
+void on_metrics(BrokerContext& context, Exchange& exchange) {
+  context.timers->census().ask([late = exchange.late()](const auto& metrics) {
+    if (metrics) return late.reply(body_response(metrics->to_json()));
+    late.reply(response_of(metrics.error()));
+  });
+}
+
+void on_recall(BrokerContext& context, Exchange& exchange, const protocol::RecallHeader& header) {
+  recall_timer(context, header.topic, header.handle,
+               [late = exchange.late()](std::expected<std::string, Refusal> recalled) mutable {
+                 if (recalled) return late.reply(body_response({}).with("msgId", *recalled));
+                 late.reply(response_of(std::move(recalled.error())));
+               });
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kGetTimerCheckPoint, on_checkpoint, leader_serves(needs::cluster<access::kGet>)},
+    {RequestCode::kGetTimerMetrics, on_metrics, leader_serves(needs::every_topic<access::kList>)},
+    {RequestCode::kRecallMessage, typed<on_recall>,
+     leader_serves(needs::topic<"topic", access::kPub>)},
+});
+
+}  // namespace
+
+std::span<const Row> timer_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// Topics: create and change (codes 17 and 18), delete (215), list (21, 351, 305), statistics (202),
+// who consumes one (300), cleaning (306, 316).
+#include <fmt/core.h>
+
+#include <array>
+#include <utility>
+
+#include "broker/common/topic_slices.h"
+#include "broker/control/admin/topic_admin.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/remoting/table_page.h"
+#include "protocol/topic_list.h"
+#include "state/attribute_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+void on_create_topic(BrokerContext& context, Exchange& exchange,
+                     const protocol::CreateTopicHeader& header) {
+  const auto filter = protocol::topic_filter_type_from_name(header.filter_type);
+  if (!filter)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          filter.error().message);
+  protocol::TopicConfig config;
+  config.topic_name = header.topic;
+  config.read_queue_nums = header.read_queue_nums;
+  config.write_queue_nums = header.write_queue_nums;
+  config.perm = header.perm;
+  config.topic_sys_flag = header.sys_flag;
+  config.order = header.order;
+  config.topic_filter_type = *filter;
+  put_topics(context, {{std::move(config), std::string(header.attributes)}}, reply_later(exchange));
+}
+
+void on_create_topic_list(BrokerContext& context, Exchange& exchange) {
+  auto list = protocol::TopicConfigList::from_json(exchange.request().body);
+  if (!list)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          list.error().message);
+  std::vector<TopicChange> changes;
+  for (protocol::TopicConfig& config : list->configs) {
+    std::string attributes = state::attribute_text(config.attributes);
+    changes.push_back({std::move(config), std::move(attributes)});
+  }
+  put_topics(context, std::move(changes), reply_later(exchange));
+}
+
+void on_delete_topic(BrokerContext& context, Exchange& exchange,
+                     const protocol::TopicHeader& header) {
+  delete_topic(context, std::string(header.topic), reply_later(exchange));
+}
+
+void on_all_topics(BrokerContext& context, Exchange& exchange,
+                   const protocol::TopicPageHeader& header) {
+  const state::TopicTable& table = context.storage.state().topics();
+  const auto page = table_page(table.all(), header.first, json_bytes);
+  if (!page) return reply(exchange, page.error());
+  protocol::TopicConfigTable body;
+  body.data_version = table.data_version();
+  for (const protocol::TopicConfig* topic : *page) body.topics.emplace(topic->topic_name, *topic);
+  protocol::Command answer = body_response(body.to_json());
+  answer.with("totalTopicNum", std::to_string(table.size()));
+  exchange.reply(std::move(answer));
+}
+
+void on_topic_config(BrokerContext& context, Exchange& exchange,
+                     const protocol::TopicHeader& header) {
+  const auto* config = context.storage.proposals().find_topic(header.topic);
+  if (config == nullptr) {
+    return exchange.reply(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                          fmt::format("No topic in this broker. topic: {}", header.topic));
+  }
+  exchange.reply(body_response(config->to_json()));
+}
+
+void on_topic_stats(BrokerContext& context, Exchange& exchange,
+                    const protocol::TopicHeader& header) {
+  answer_from_log(context, exchange,
+                  [&context, topic = std::string(header.topic)](LogLookup& lookup) {
+                    return json_or_refusal(topic_stats(context, lookup, topic));
+                  });
+}
+
+void on_system_topics(BrokerContext& context, Exchange& exchange) {
+  protocol::TopicList list;
+  list.topics = context.storage.system_topics().names();
+  exchange.reply(body_response(list.to_json()));
+}
+
+void on_consumed_by_who(BrokerContext& context, Exchange& exchange,
+                        const protocol::TopicHeader& header) {
+  protocol::GroupList list;
+  list.groups = groups_of_topic(context, header.topic);
+  exchange.reply(body_response(list.to_json()));
+}
+
+void on_success(BrokerContext& /*context*/, Exchange& exchange) {
+  exchange.reply(ResponseCode::kSuccess);
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kUpdateAndCreateTopic, typed<on_create_topic>,
+     leader_serves(needs::topic<"topic", access::kCreate>)},
+    {RequestCode::kUpdateAndCreateTopicList, on_create_topic_list,
+     leader_serves(needs::create_topics)},
+    {RequestCode::kDeleteTopicInBroker, typed<on_delete_topic>,
+     leader_serves(needs::topic<"topic", access::kDelete>)},
+    a_list({RequestCode::kGetAllTopicConfig, typed<on_all_topics>,
+            anybody_serves(needs::every_topic<access::kList>)}),
+    {RequestCode::kGetTopicConfig, typed<on_topic_config>,
+     anybody_serves(needs::topic<"topic", access::kGet>)},
+    {RequestCode::kGetTopicStatsInfo, typed<on_topic_stats>,
+     anybody_serves(needs::topic<"topic", access::kGet>)},
+    {RequestCode::kGetSystemTopicListFromBroker, on_system_topics,
+     anybody_serves(needs::every_topic<access::kList>)},
+    a_list({RequestCode::kQueryTopicConsumeByWho, typed<on_consumed_by_who>,
+            anybody_serves(needs::topic<"topic", access::kGet>)}),
+    // Queues hold nothing below the log's begin: trimming removes it at once, there is nothing to
+    // clean.
+    {RequestCode::kCleanExpiredConsumeQueue, on_success,
+     anybody_serves(needs::cluster<access::kUpdate>)},
+    // Queues of deleted topics go with the topic.
+    {RequestCode::kCleanUnusedTopic, on_success, leader_serves(needs::cluster<access::kUpdate>)},
+});
+
+}  // namespace
+
+std::span<const Row> topic_requests() { return kRows; }
+
+}  // namespace gantry::broker

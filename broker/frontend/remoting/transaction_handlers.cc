@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Transactions that producers end (code 37), and that somebody resumes (323).
+#include <fmt/core.h>
+
+#include <array>
+#include <utility>
+
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/transaction/transactions.h"
+#include "protocol/message_id.h"
+#include "protocol/record.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+void on_end(BrokerContext& context, Exchange& exchange,
+            const protocol::EndTransactionHeader& header) {
+  EndRequest request{.producer_group = std::string(header.producer_group),
+                     .message_id = std::string(header.message_id),
+                     .half = LogPosition(header.half_position),
+                     .half_offset = QueueOffset(header.half_offset),
+                     .from_check = header.from_check,
+                     .check = context.access->topic_check(exchange)};
+  switch (header.how) {
+    case 0:
+      return;  // it does not know yet, and will be asked; RocketMQ does not answer either
+    case protocol::sys_flag::kTransactionCommit:
+      request.how = TransactionEnd::kCommit;
+      break;
+    case protocol::sys_flag::kTransactionRollback:
+      request.how = TransactionEnd::kRollback;
+      break;
+    default:
+      return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                            fmt::format("commitOrRollback field wrong: {}", header.how));
+  }
+  context.transactions->end(std::move(request), reply_later(exchange));
+}
+
+void on_resume(BrokerContext& context, Exchange& exchange,
+               const protocol::ResumeTransactionHeader& header) {
+  const auto id = protocol::decode_message_id(header.message_id);
+  if (!id) {
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          fmt::format("msgId {} is no offset id of a message", header.message_id));
+  }
+  context.transactions->resume(id->position, context.access->topic_check(exchange),
+                               reply_later(exchange));
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kEndTransaction, typed<on_end>,
+     leader_serves(needs::topic<"topic", access::kPub>)},
+    {RequestCode::kResumeCheckHalfMessage, typed<on_resume>,
+     leader_serves(needs::topic_or_cluster<"topic", access::kUpdate>)},
+});
+
+}  // namespace
+
+std::span<const Row> transaction_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// Users (codes 3001 to 3005) and their rules (3006 to 3010).
+#include <array>
+#include <utility>
+
+#include "broker/control/admin/user_admin.h"
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::RequestCode;
+using protocol::ResponseCode;
+
+bool by_super(const BrokerContext& context, const Exchange& exchange) {
+  return context.access->is_super(exchange.request());
+}
+
+using ChangeUser = void (*)(BrokerContext&, const protocol::UserInfo&, bool, WhenDone);
+
+template <ChangeUser Change>
+void on_change_user(BrokerContext& context, Exchange& exchange,
+                    const protocol::UserHeader& header) {
+  auto user = protocol::UserInfo::from_json(exchange.request().body);
+  if (!user)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          user.error().message);
+  user->username = header.name;
+  Change(context, *user, by_super(context, exchange), reply_later(exchange));
+}
+
+void on_delete_user(BrokerContext& context, Exchange& exchange,
+                    const protocol::UserHeader& header) {
+  delete_user(context, header.name, by_super(context, exchange), reply_later(exchange));
+}
+
+void on_get_user(BrokerContext& context, Exchange& exchange, const protocol::UserHeader& header) {
+  if (header.name.empty()) {
+    return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
+                          "the username is blank");
+  }
+  for (const protocol::UserInfo& user : users(context, header.name, by_super(context, exchange))) {
+    if (user.username == header.name) return exchange.reply(body_response(user.to_json()));
+  }
+  exchange.reply(ResponseCode::kSuccess);  // without a body: there is none
+}
+
+void on_list_users(BrokerContext& context, Exchange& exchange,
+                   const protocol::FilterHeader& header) {
+  const auto found = users(context, header.filter, by_super(context, exchange));
+  exchange.reply(body_response(found.empty() ? std::string() : protocol::to_json(found)));
+}
+
+void on_put_rules(BrokerContext& context, Exchange& exchange,
+                  const protocol::SubjectHeader& header) {
+  auto acl = protocol::AclInfo::from_json(exchange.request().body);
+  if (!acl)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          acl.error().message);
+  if (acl->subject.empty()) acl->subject = header.subject;
+  put_rules(context, *acl, reply_later(exchange));
+}
+
+void on_delete_rules(BrokerContext& context, Exchange& exchange,
+                     const protocol::DeleteAclHeader& header) {
+  delete_rules(context, header.subject, header.policy, header.resource, reply_later(exchange));
+}
+
+void on_get_rules(BrokerContext& context, Exchange& exchange,
+                  const protocol::SubjectHeader& header) {
+  const auto acl = rules_of(context, header.subject);
+  if (!acl) return reply(exchange, acl.error());
+  exchange.reply(body_response(acl->policies.empty() ? std::string() : acl->to_json()));
+}
+
+void on_list_rules(BrokerContext& context, Exchange& exchange,
+                   const protocol::ListAclHeader& header) {
+  const auto found = rules(context, header.subject_filter, header.resource_filter);
+  exchange.reply(body_response(found.empty() ? std::string() : protocol::to_json(found)));
+}
+
+constexpr RequestTraits kChanges = leader_serves(needs::cluster<access::kUpdate>);
+constexpr RequestTraits kAsks = anybody_serves(needs::cluster<access::kGet>);
+constexpr auto kRows = std::to_array<Row>({
+    {RequestCode::kAuthCreateUser, typed<on_change_user<create_user>>, kChanges},
+    {RequestCode::kAuthUpdateUser, typed<on_change_user<update_user>>, kChanges},
+    {RequestCode::kAuthDeleteUser, typed<on_delete_user>, kChanges},
+    {RequestCode::kAuthGetUser, typed<on_get_user>, kAsks},
+    a_list({RequestCode::kAuthListUser, typed<on_list_users>, kAsks}),
+    {RequestCode::kAuthCreateAcl, typed<on_put_rules>, kChanges},
+    {RequestCode::kAuthUpdateAcl, typed<on_put_rules>, kChanges},
+    {RequestCode::kAuthDeleteAcl, typed<on_delete_rules>, kChanges},
+    {RequestCode::kAuthGetAcl, typed<on_get_rules>, kAsks},
+    a_list({RequestCode::kAuthListAcl, typed<on_list_rules>, kAsks}),
+});
+
+}  // namespace
+
+std::span<const Row> user_requests() { return kRows; }
+
+}  // namespace gantry::broker

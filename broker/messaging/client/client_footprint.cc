@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/client/client_footprint.h"
+
+#include <set>
+#include <string>
+
+#include "room/estimates.h"
+#include "room/share.h"
+#include "state/footprint.h"
+
+namespace gantry::broker {
+namespace {
+
+// Null: the group is not online.
+template <class Group>
+std::size_t growth_by_member(const Group* online, std::string_view group,
+                             const ClientChannel& client) {
+  const std::size_t after = footprint(group, client);
+  if (online == nullptr) return after;
+  const auto known = online->channels.find(client.id);
+  return room::growth(known == online->channels.end() ? 0 : footprint(group, known->second), after);
+}
+
+}  // namespace
+
+std::size_t footprint(std::string_view group, const ClientChannel& client) {
+  return 2 * room::key_bytes(group) + sizeof(ConsumerGroup) + room::kNodeBytes + sizeof(client) +
+         room::text_bytes(client.client_id) + room::text_bytes(client.address);
+}
+
+std::size_t footprint_of_id(std::string_view client_id) {
+  return 3 * room::key_bytes(client_id) + sizeof(ClientChannel);
+}
+
+std::size_t footprint(const protocol::HeartbeatData& heartbeat) {
+  std::size_t bytes = 2 * room::text_bytes(heartbeat.client_id);
+  for (const std::string& group : heartbeat.producer_groups) bytes += room::key_bytes(group);
+  for (const protocol::ConsumerData& consumer : heartbeat.consumers) {
+    bytes += sizeof(consumer) + room::text_bytes(consumer.group_name);
+    for (const auto& subscription : consumer.subscriptions) bytes += state::footprint(subscription);
+  }
+  return bytes;
+}
+
+std::size_t growth_by(const ClientManager& known, const ClientChannel& client,
+                      const protocol::HeartbeatData& heartbeat) {
+  std::size_t bytes = 0;
+  if (!heartbeat.producer_groups.empty() && !known.is_producer(client)) {
+    bytes += footprint_of_id(client.client_id);
+  }
+  for (const std::string& group : heartbeat.producer_groups) {
+    bytes += growth_by_member(known.producers(group), group, client);
+  }
+  for (const protocol::ConsumerData& consumer : heartbeat.consumers) {
+    const ConsumerGroup* const online = known.consumers(consumer.group_name);
+    bytes += growth_by_member(online, consumer.group_name, client);
+    std::set<std::string_view> topics;  // a repeated one counts as new, which is faster
+    for (const protocol::SubscriptionData& subscription : consumer.subscriptions) {
+      const bool is_repeated = !topics.insert(subscription.topic).second;
+      const auto* const old =
+          online == nullptr || is_repeated ? nullptr : online->subscription(subscription.topic);
+      bytes +=
+          room::growth(old == nullptr ? 0 : state::footprint(*old), state::footprint(subscription));
+    }
+  }
+  return bytes;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,467 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/client/client_manager.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "broker/common/groups.h"
+#include "broker/common/memory_shares.h"
+#include "broker/messaging/client/client_footprint.h"
+#include "broker/messaging/send/topic_resolver.h"
+#include "log/log.h"
+#include "runtime/process_limits.h"
+#include "state/footprint.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+constexpr Logger kLog("clients");
+constexpr std::chrono::milliseconds kExpiryPeriod{10000};
+constexpr std::chrono::milliseconds kKeeperPeriod{500};
+// Of a heartbeat, in subscriptions: a new group costs as much as many of them, because the group
+// and its retry topic are made.
+constexpr std::size_t kWorkPerGroup = 30;
+constexpr std::size_t kWorkPerTurn = 1000;
+
+std::size_t work_of(const protocol::ConsumerData& data) {
+  return kWorkPerGroup + data.subscriptions.size();
+}
+
+// Each entry costs as much as all subscriptions of its group, so only the last one of a group
+// stays.
+void drop_repeated_groups(std::vector<protocol::ConsumerData>& consumers) {
+  std::map<std::string, std::size_t> left;
+  for (const protocol::ConsumerData& data : consumers) ++left[data.group_name];
+  std::erase_if(consumers, [&](const auto& data) { return --left[data.group_name] > 0; });
+}
+
+// Empty: the heartbeat is taken.
+std::string too_much(const protocol::HeartbeatData& data) {
+  const std::size_t groups = data.consumers.size() + data.producer_groups.size();
+  if (groups > kHeartbeatGroupsMax) {
+    return fmt::format("the heartbeat names {} groups, at most {} are taken from one client",
+                       groups, kHeartbeatGroupsMax);
+  }
+  std::size_t subscriptions = 0;
+  for (const protocol::ConsumerData& consumer : data.consumers) {
+    subscriptions += consumer.subscriptions.size();
+  }
+  if (subscriptions <= kHeartbeatSubscriptionsMax) return {};
+  return fmt::format("the heartbeat holds {} subscriptions, at most {} are taken from one client",
+                     subscriptions, kHeartbeatSubscriptionsMax);
+}
+
+// Whether the group's consumers ask the broker where to begin, and mean "with what comes now". Of
+// its retry topic, they always want all.
+bool begins_now(const protocol::ConsumerData& data, std::string_view topic) {
+  return data.consume_from_where == protocol::ConsumeFromWhere::kLastOffset &&
+         data.consume_type != protocol::ConsumeType::kActively &&
+         data.message_model == protocol::MessageModel::kClustering && !state::is_retry_topic(topic);
+}
+
+}  // namespace
+
+const ClientChannel* ConsumerGroup::channel_of(std::string_view client_id) const {
+  for (const auto& [id, channel] : channels) {
+    if (channel.client_id == client_id) return &channel;
+  }
+  return nullptr;
+}
+
+std::vector<std::string> ConsumerGroup::client_ids() const {
+  std::set<std::string> ids;
+  for (const auto& [id, channel] : channels) ids.insert(channel.client_id);
+  return {ids.begin(), ids.end()};
+}
+
+ClientManager::ClientManager(BrokerContext& context)
+    : context_(context),
+      start_ms_(context.clock.wall_ms() - context.clock.steady_us() / 1000),
+      share_("clients and their subscriptions",
+             client_bytes(runtime::process_limits().memory_bytes), room::Holds::kOfConnections),
+      waiting_share_("heartbeats that wait for their turn", share_.bytes_max(),
+                     room::Holds::kOfConnections) {
+  context_.storage.add_role_observer(*this);
+  expiry_timer_ = context_.loop.every(kExpiryPeriod, [this] { expire(); });
+  keeper_timer_ = context_.loop.every(kKeeperPeriod, [this] {
+    keeper().write_due([this](const std::string& name) { return consumers(name); });
+  });
+}
+
+ClientManager::~ClientManager() { context_.storage.remove_role_observer(*this); }
+
+SubscriptionKeeper& ClientManager::keeper() {
+  if (!keeper_) {
+    storage::Storage& storage = context_.storage;
+    keeper_ =
+        std::make_unique<SubscriptionKeeper>(storage.state(), storage.proposals(), context_.clock);
+  }
+  return *keeper_;
+}
+
+// Heartbeats reach followers as well: what this one knows better than its predecessor goes on.
+void ClientManager::on_leading(Term /*term*/) {
+  for (const auto& [name, group] : consumers_) keeper().note(name, group, Heard::kPart);
+}
+
+void ClientManager::on_following() { keeper().forget_all(); }
+
+const ConsumerGroup* ClientManager::consumers(std::string_view group) const {
+  const auto it = consumers_.find(group);
+  return it == consumers_.end() ? nullptr : &it->second;
+}
+
+std::shared_ptr<ClientSession> ClientManager::producer_of(std::string_view client_id) const {
+  const auto it = producer_clients_.find(client_id);
+  return it != producer_clients_.end() && it->second.session->is_open() ? it->second.session
+                                                                        : nullptr;
+}
+
+bool ClientManager::is_producer(const ClientChannel& client) const {
+  const auto it = client_id_of_.find(client.id);
+  return it != client_id_of_.end() && it->second == client.client_id;
+}
+
+const ProducerGroup* ClientManager::producers(std::string_view group) const {
+  const auto it = producers_.find(group);
+  return it == producers_.end() ? nullptr : &it->second;
+}
+
+void ClientManager::begin_anew(std::string_view group) {
+  const auto it = consumers_.find(group);
+  if (it == consumers_.end()) return;
+  for (auto& [topic, subscription] : it->second.subscriptions) {
+    if (subscription.begins_at) subscription.begins_at = context_.storage.log().committed();
+  }
+}
+
+std::vector<std::string> ClientManager::groups_subscribing(std::string_view topic) const {
+  std::vector<std::string> result;
+  for (const auto& [name, group] : consumers_) {
+    if (group.subscription(topic) != nullptr) result.push_back(name);
+  }
+  return result;
+}
+
+std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client,
+                                                     protocol::HeartbeatData data, WhenTaken done) {
+  if (std::string why = too_much(data); !why.empty()) {
+    return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge, std::move(why)};
+  }
+  drop_repeated_groups(data.consumers);
+  client.last_heartbeat_ms = now_ms();
+  Heartbeat heartbeat{
+      .done = std::move(done), .channel = std::move(client), .data = std::move(data)};
+  heartbeat.subscription_changed = heartbeat.data.heartbeat_fingerprint == 0;
+  if (const auto admitted = admit(heartbeat); !admitted) {
+    keep_alive(heartbeat);
+    return refusal_of(admitted.error());
+  }
+  if (take_part(heartbeat)) return std::nullopt;
+  bytes_ += heartbeat.growth;
+  waiting_bytes_ += heartbeat.bytes;
+  long_heartbeats_.push_back(std::move(heartbeat));
+  if (long_heartbeats_.size() == 1) go_on_with_heartbeats();
+  return std::nullopt;
+}
+
+Result<void> ClientManager::admit(Heartbeat& heartbeat) {
+  heartbeat.growth = growth_by(*this, heartbeat.channel, heartbeat.data);
+  GANTRY_TRY(share_.admit(bytes_, heartbeat.growth));
+  std::size_t work = 0;
+  for (const protocol::ConsumerData& data : heartbeat.data.consumers) work += work_of(data);
+  if (work < kWorkPerTurn) return {};  // it does not wait
+  heartbeat.bytes = footprint(heartbeat.data);
+  return waiting_share_.admit(waiting_bytes_, heartbeat.bytes);
+}
+
+// The client stays what it was before its heartbeat was refused.
+void ClientManager::keep_alive(const Heartbeat& refused) {
+  const std::int64_t now_ms = refused.channel.last_heartbeat_ms;
+  const auto refresh = [&](Channels& channels) {
+    const auto known = channels.find(refused.channel.id);
+    if (known != channels.end()) known->second.last_heartbeat_ms = now_ms;
+  };
+  for (const std::string& name : refused.data.producer_groups) {
+    if (const auto group = producers_.find(name); group != producers_.end()) {
+      refresh(group->second.channels);
+    }
+  }
+  for (const protocol::ConsumerData& data : refused.data.consumers) {
+    const auto group = consumers_.find(data.group_name);
+    if (group == consumers_.end()) continue;
+    refresh(group->second.channels);
+    for (const protocol::SubscriptionData& subscription : data.subscriptions) {
+      const auto known = group->second.subscriptions.find(subscription.topic);
+      if (known != group->second.subscriptions.end()) known->second.last_seen_ms = now_ms;
+    }
+  }
+}
+
+void ClientManager::stop_waiting(const Heartbeat& heartbeat) {
+  bytes_ -= heartbeat.growth;
+  waiting_bytes_ -= heartbeat.bytes;
+}
+
+void ClientManager::go_on_with_heartbeats() {
+  heartbeat_timer_ = context_.loop.after(std::chrono::milliseconds(0), [this] {
+    if (long_heartbeats_.empty()) return;
+    if (take_part(long_heartbeats_.front())) {
+      stop_waiting(long_heartbeats_.front());
+      long_heartbeats_.pop_front();
+    }
+    if (!long_heartbeats_.empty()) go_on_with_heartbeats();
+  });
+}
+
+bool ClientManager::take_part(Heartbeat& heartbeat) {
+  const std::vector<protocol::ConsumerData>& consumers = heartbeat.data.consumers;
+  std::size_t work = 0;
+  while (heartbeat.next < consumers.size()) {
+    if (work >= kWorkPerTurn) return false;
+    const protocol::ConsumerData& data = consumers[heartbeat.next++];
+    work += work_of(data);
+    take_consumer(heartbeat, data);
+  }
+  take_producers(heartbeat);
+  heartbeat.done(heartbeat.subscription_changed);
+  return true;
+}
+
+void ClientManager::take_producers(const Heartbeat& heartbeat) {
+  if (heartbeat.data.producer_groups.empty()) return;
+  const ClientChannel& channel = heartbeat.channel;
+  for (const std::string& group : heartbeat.data.producer_groups) {
+    put_channel(group, producers_[group].channels, channel);
+    producer_groups_of_[channel.id].insert(group);
+  }
+  forget_client_id(channel.id);  // the connection may have had another one
+  producer_clients_[channel.client_id] = channel;
+  client_id_of_[channel.id] = channel.client_id;
+  bytes_ += footprint_of_id(channel.client_id);
+}
+
+void ClientManager::forget_client_id(SessionId session) {
+  const auto it = client_id_of_.find(session);
+  if (it == client_id_of_.end()) return;
+  const auto client = producer_clients_.find(it->second);
+  if (client != producer_clients_.end() && client->second.id == session) {
+    producer_clients_.erase(client);
+  }
+  bytes_ -= footprint_of_id(it->second);
+  client_id_of_.erase(it);
+}
+
+void ClientManager::put_channel(std::string_view group, Channels& channels,
+                                const ClientChannel& channel) {
+  const auto [known, added] = channels.try_emplace(channel.id);
+  if (!added) bytes_ -= footprint(group, known->second);
+  known->second = channel;
+  bytes_ += footprint(group, channel);
+}
+
+template <class Gone>
+bool ClientManager::erase_subscriptions(ConsumerGroup& group, Gone&& gone) {
+  const auto erased = std::erase_if(group.subscriptions, [&](const auto& entry) {
+    if (!gone(entry.second)) return false;
+    bytes_ -= state::footprint(entry.second.data);
+    return true;
+  });
+  return erased > 0;
+}
+
+void ClientManager::take_consumer(Heartbeat& heartbeat, const protocol::ConsumerData& data) {
+  const auto* config = find_or_create_group(context_, data.group_name);
+  if (config == nullptr) return;
+  const bool notify = config->notify_consumer_ids_changed_enable;
+  if (context_.storage.leading()) {
+    // Without room for it, the client hears why when it sends a message back.
+    std::ignore = TopicResolver(context_).retry_topic(data.group_name, config->retry_queue_nums,
+                                                      data.unit_mode);
+  }
+  const std::int32_t fingerprint = heartbeat.data.heartbeat_fingerprint;
+  if (fingerprint != 0) {
+    const ConsumerGroup* known = consumers(data.group_name);
+    heartbeat.subscription_changed =
+        heartbeat.subscription_changed || known == nullptr || known->fingerprint != fingerprint;
+  }
+  const bool changed = register_consumer(heartbeat.channel, data, heartbeat.data);
+  keeper().note(data.group_name, consumers_[data.group_name],
+                heartbeat.data.without_sub ? Heard::kPart : Heard::kAll);
+  if (changed && notify && context_.config.real_time_notify_consumer_change &&
+      data.message_model != protocol::MessageModel::kBroadcasting) {
+    notify_group(data.group_name);
+  }
+}
+
+bool ClientManager::register_consumer(const ClientChannel& channel,
+                                      const protocol::ConsumerData& data,
+                                      const protocol::HeartbeatData& heartbeat) {
+  ConsumerGroup& group = consumers_[data.group_name];
+  group.consume_type = data.consume_type;
+  group.message_model = data.message_model;
+  group.consume_from_where = data.consume_from_where;
+  group.fingerprint = heartbeat.heartbeat_fingerprint;
+  const bool new_channel = !group.channels.contains(channel.id);
+  put_channel(data.group_name, group.channels, channel);
+  consumer_groups_of_[channel.id].insert(data.group_name);
+  if (new_channel) {
+    kLog.info("consumer joined group={} client={} address={} language={}", data.group_name,
+              channel.client_id, channel.address, protocol::language_name(channel.language));
+  }
+  bool changed = new_channel;
+  if (!heartbeat.without_sub) {
+    changed = update_subscriptions(group, data, channel.last_heartbeat_ms) || changed;
+  }
+  return changed;
+}
+
+bool ClientManager::update_subscriptions(ConsumerGroup& group, const protocol::ConsumerData& data,
+                                         std::int64_t now_ms) {
+  bool changed = false;
+  std::set<std::string_view> listed;
+  for (const protocol::SubscriptionData& subscription : data.subscriptions) {
+    listed.insert(subscription.topic);
+    const auto it = group.subscriptions.find(subscription.topic);
+    if (it == group.subscriptions.end()) {
+      Subscription added{subscription, now_ms};
+      if (begins_now(data, subscription.topic)) {
+        added.begins_at = context_.storage.log().committed();
+      }
+      bytes_ += state::footprint(subscription);
+      group.subscriptions.emplace(subscription.topic, std::move(added));
+      changed = true;
+      continue;
+    }
+    it->second.last_seen_ms = now_ms;
+    if (subscription.sub_version <= it->second.data.sub_version) continue;
+    bytes_ -= state::footprint(it->second.data);
+    bytes_ += state::footprint(subscription);
+    it->second.data = subscription;
+  }
+  const auto is_not_listed = [&](const Subscription& known) {
+    return !listed.contains(known.data.topic);
+  };
+  return erase_subscriptions(group, is_not_listed) || changed;
+}
+
+void ClientManager::forget_group(Heartbeat& heartbeat, std::string_view producer,
+                                 std::string_view consumer) {
+  std::erase(heartbeat.data.producer_groups, producer);
+  std::vector<protocol::ConsumerData>& consumers = heartbeat.data.consumers;
+  const auto rest = consumers.begin() + static_cast<std::ptrdiff_t>(heartbeat.next);
+  consumers.erase(std::remove_if(rest, consumers.end(),
+                                 [&](const auto& data) { return data.group_name == consumer; }),
+                  consumers.end());
+}
+
+void ClientManager::unregister(SessionId session, const std::string& producer_group,
+                               const std::string& consumer_group) {
+  // What of its heartbeat is still to come may not bring the group back.
+  for (Heartbeat& heartbeat : long_heartbeats_) {
+    if (heartbeat.channel.id == session) forget_group(heartbeat, producer_group, consumer_group);
+  }
+  if (!producer_group.empty()) {
+    remove_producer(producer_group, session);
+    producer_groups_of_[session].erase(producer_group);
+  }
+  if (!consumer_group.empty()) {
+    consumer_groups_of_[session].erase(consumer_group);
+    remove_consumer(consumer_group, session);
+  }
+}
+
+void ClientManager::remove_producer(const std::string& name, SessionId session) {
+  const auto it = producers_.find(name);
+  if (it == producers_.end()) return;
+  if (const auto channel = it->second.channels.extract(session)) {
+    bytes_ -= footprint(name, channel.mapped());
+  }
+  if (it->second.channels.empty()) producers_.erase(it);
+}
+
+void ClientManager::remove_consumer(const std::string& name, SessionId session) {
+  const auto it = consumers_.find(name);
+  if (it == consumers_.end()) return;
+  const auto channel = it->second.channels.find(session);
+  if (channel == it->second.channels.end()) return;
+  kLog.info("consumer left group={} client={}", name, channel->second.client_id);
+  bytes_ -= footprint(name, channel->second);
+  it->second.channels.erase(channel);
+  const bool broadcasting = it->second.message_model == protocol::MessageModel::kBroadcasting;
+  if (it->second.channels.empty()) {
+    erase_subscriptions(it->second, [](const Subscription&) { return true; });
+    consumers_.erase(it);
+    return;
+  }
+  const auto* config = context_.storage.proposals().find_group(name);
+  if (!broadcasting && config != nullptr && config->notify_consumer_ids_changed_enable &&
+      context_.config.real_time_notify_consumer_change) {
+    notify_group_soon(name);
+  }
+}
+
+// Thousands of members may leave in one turn. Those that stay hear of it once.
+void ClientManager::notify_group_soon(const std::string& name) {
+  if (groups_to_notify_.empty()) {
+    notify_timer_ = context_.loop.after(std::chrono::milliseconds(0), [this] {
+      for (const std::string& group : std::exchange(groups_to_notify_, {})) notify_group(group);
+    });
+  }
+  groups_to_notify_.insert(name);
+}
+
+void ClientManager::notify_group(std::string_view name) {
+  const ConsumerGroup* group = consumers(name);
+  if (group == nullptr) return;
+  for (const auto& [id, channel] : group->channels) channel.session->tell_members_changed(name);
+}
+
+void ClientManager::on_session_ended(SessionId session) {
+  const auto is_its = [session](const Heartbeat& waiting) { return waiting.channel.id == session; };
+  for (const Heartbeat& heartbeat : long_heartbeats_) {
+    if (is_its(heartbeat)) stop_waiting(heartbeat);
+  }
+  std::erase_if(long_heartbeats_, is_its);
+  forget_client_id(session);
+  if (const auto it = producer_groups_of_.find(session); it != producer_groups_of_.end()) {
+    for (const std::string& group : it->second) remove_producer(group, session);
+    producer_groups_of_.erase(it);
+  }
+  if (const auto it = consumer_groups_of_.find(session); it != consumer_groups_of_.end()) {
+    const std::set<std::string> groups = std::move(it->second);
+    consumer_groups_of_.erase(it);
+    for (const std::string& group : groups) remove_consumer(group, session);
+  }
+}
+
+void ClientManager::expire() {
+  const std::int64_t now_ms = this->now_ms();
+  const std::int64_t channel_limit = now_ms - context_.config.channel_expired_timeout_ms;
+  std::map<SessionId, std::shared_ptr<ClientSession>> silent;
+  for (const auto& [name, group] : consumers_) {
+    for (const auto& [id, channel] : group.channels) {
+      if (channel.last_heartbeat_ms < channel_limit) silent.emplace(id, channel.session);
+    }
+  }
+  for (const auto& [name, group] : producers_) {
+    for (const auto& [id, channel] : group.channels) {
+      if (channel.last_heartbeat_ms < channel_limit) silent.emplace(id, channel.session);
+    }
+  }
+  for (const auto& [id, session] : silent) {
+    session->close("no heartbeat within channelExpiredTimeout");
+    on_session_ended(id);
+  }
+  const std::int64_t limit = now_ms - context_.config.subscription_expired_timeout_ms;
+  for (auto& [name, group] : consumers_) {
+    erase_subscriptions(group,
+                        [&](const Subscription& known) { return known.last_seen_ms < limit; });
+  }
+}
+
+}  // namespace gantry::broker

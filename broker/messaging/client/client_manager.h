@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who is connected: producers and consumers by group, as their heartbeats say, and what consumers
+// subscribe to. In memory, rebuilt by reconnecting clients; what groups subscribe to is replicated
+// as well (SubscriptionKeeper). Tells a group's consumers to rebalance when it changes. Log shard
+// only.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/string_hash.h"
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "broker/common/topic_check.h"
+#include "broker/messaging/client/client_session.h"
+#include "broker/messaging/client/subscription_keeper.h"
+#include "protocol/client_connection.h"
+#include "protocol/heartbeat.h"
+#include "room/share.h"
+
+namespace gantry::broker {
+
+struct ClientChannel {
+  std::shared_ptr<ClientSession> session;
+  SessionId id = 0;
+  std::string client_id;
+  protocol::Language language = protocol::Language::kUnknown;
+  std::int32_t version = 0;
+  std::string address;  // "ip:port"
+  std::string_view protocol = "remoting";
+  TopicCheck may{};  // anybody can join a group of producers
+  std::int64_t last_heartbeat_ms = 0;
+};
+
+struct Subscription {
+  protocol::SubscriptionData data;
+  std::int64_t last_seen_ms = 0;
+  // The end of the log when it was first heard of, if the group begins with what comes from then on
+  // (CONSUME_FROM_LAST_OFFSET).
+  std::optional<LogPosition> begins_at{};
+};
+
+struct ConsumerGroup {
+  protocol::ConsumeType consume_type = protocol::ConsumeType::kPassively;
+  protocol::MessageModel message_model = protocol::MessageModel::kClustering;
+  protocol::ConsumeFromWhere consume_from_where = protocol::ConsumeFromWhere::kLastOffset;
+  std::map<SessionId, ClientChannel> channels;
+  std::map<std::string, Subscription, std::less<>> subscriptions;  // by topic
+  std::int32_t fingerprint = 0;
+
+  const protocol::SubscriptionData* subscription(std::string_view topic) const {
+    const auto it = subscriptions.find(topic);
+    return it == subscriptions.end() ? nullptr : &it->second.data;
+  }
+  const ClientChannel* channel_of(std::string_view client_id) const;
+  std::vector<std::string> client_ids() const;  // each once, sorted
+};
+
+struct ProducerGroup {
+  std::map<SessionId, ClientChannel> channels;
+};
+
+// What one heartbeat may hold; a client of many groups stays far below.
+inline constexpr std::size_t kHeartbeatGroupsMax = 2000;
+inline constexpr std::size_t kHeartbeatSubscriptionsMax = 10000;
+
+class ClientManager final : private storage::RoleObserver {
+ public:
+  explicit ClientManager(BrokerContext& context);
+  ~ClientManager() override;
+
+  // `done`: whether the broker knew other subscriptions of the client. Runs at once or later,
+  // unless this returns why the heartbeat is not taken.
+  using WhenTaken = std::move_only_function<void(bool subscription_changed)>;
+  std::optional<Refusal> take_heartbeat(ClientChannel client, protocol::HeartbeatData data,
+                                        WhenTaken done);
+  // The client leaves the groups. An empty name is none.
+  void unregister(SessionId session, const std::string& producer_group,
+                  const std::string& consumer_group);
+  void on_session_ended(SessionId session);
+
+  // Null: no such group is online. Valid until the next heartbeat or close.
+  const ConsumerGroup* consumers(std::string_view group) const;
+  const ProducerGroup* producers(std::string_view group) const;
+  // The producer with this client id; null: none is connected.
+  std::shared_ptr<ClientSession> producer_of(std::string_view client_id) const;
+  // Whether its connection is known as that of a producer with its client id.
+  bool is_producer(const ClientChannel& client) const;
+  const std::map<std::string, ConsumerGroup, std::less<>>& all_consumers() const {
+    return consumers_;
+  }
+  const std::map<std::string, ProducerGroup, std::less<>>& all_producers() const {
+    return producers_;
+  }
+  // The offsets of `group` were deleted: where it is online, it begins anew, with what comes now.
+  void begin_anew(std::string_view group);
+  // Groups with a live subscription of `topic`, sorted.
+  std::vector<std::string> groups_subscribing(std::string_view topic) const;
+
+ private:
+  // Made when first asked for: the proposals are there once the storage has started.
+  SubscriptionKeeper& keeper();
+  void on_leading(Term term) override;
+  void on_following() override;
+  // A heartbeat under way. One of many groups is taken a part at a time, so that others are served
+  // in between.
+  struct Heartbeat {
+    WhenTaken done;
+    ClientChannel channel;
+    protocol::HeartbeatData data;
+    std::size_t next = 0;  // of its consumer groups
+    bool subscription_changed = false;
+    std::size_t growth = 0;  // of the tables, which is kept free while it waits
+    std::size_t bytes = 0;   // of itself
+  };
+  Result<void> admit(Heartbeat& heartbeat);
+  void keep_alive(const Heartbeat& refused);
+  bool take_part(Heartbeat& heartbeat);  // true: it was the last one, and done
+  void take_consumer(Heartbeat& heartbeat, const protocol::ConsumerData& data);
+  void take_producers(const Heartbeat& heartbeat);
+  void go_on_with_heartbeats();
+  void stop_waiting(const Heartbeat& heartbeat);
+  static void forget_group(Heartbeat& heartbeat, std::string_view producer,
+                           std::string_view consumer);
+  // True when the group's members or topics changed.
+  bool register_consumer(const ClientChannel& channel, const protocol::ConsumerData& data,
+                         const protocol::HeartbeatData& heartbeat);
+  bool update_subscriptions(ConsumerGroup& group, const protocol::ConsumerData& data,
+                            std::int64_t now_ms);
+  using Channels = std::map<SessionId, ClientChannel>;
+  void put_channel(std::string_view group, Channels& channels, const ClientChannel& channel);
+  template <class Gone>
+  bool erase_subscriptions(ConsumerGroup& group, Gone&& gone);
+  void forget_client_id(SessionId session);
+  void remove_producer(const std::string& group, SessionId session);
+  void remove_consumer(const std::string& group, SessionId session);
+  void notify_group(std::string_view group);
+  void notify_group_soon(const std::string& group);
+  void expire();
+  // The wall clock as it was at the start, and the time since: who sets it makes nobody silent.
+  std::int64_t now_ms() const { return start_ms_ + context_.clock.steady_us() / 1000; }
+
+  BrokerContext& context_;
+  const std::int64_t start_ms_;  // of the monotonic clock
+  std::map<std::string, ConsumerGroup, std::less<>> consumers_;
+  std::map<std::string, ProducerGroup, std::less<>> producers_;
+  std::unordered_map<SessionId, std::set<std::string>> consumer_groups_of_;
+  std::unordered_map<SessionId, std::set<std::string>> producer_groups_of_;
+  StringMap<ClientChannel> producer_clients_;  // by client id, the newest connection of each
+  std::unordered_map<SessionId, std::string> client_id_of_;
+  std::unique_ptr<SubscriptionKeeper> keeper_;
+  std::deque<Heartbeat> long_heartbeats_;  // the first one is under way
+  room::Share share_, waiting_share_;
+  std::size_t bytes_ = 0;          // of the tables, with the growth by long_heartbeats_
+  std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
+  std::set<std::string> groups_to_notify_;
+  std::unique_ptr<runtime::Timer> expiry_timer_, keeper_timer_, heartbeat_timer_, notify_timer_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/client/consumer_reports.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/common/memory_shares.h"
+#include "broker/messaging/client/client_manager.h"
+#include "room/estimates.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker {
+
+ConsumerReports::ConsumerReports(BrokerContext& context)
+    : context_(context),
+      share_("reports of consumers", report_bytes(runtime::process_limits().memory_bytes)) {}
+
+void ConsumerReports::refresh() {
+  const std::int64_t now_us = context_.clock.steady_us();
+  if (round_ || (begun_us_ && now_us - *begun_us_ < kIntervalUs)) return;
+  begun_us_ = now_us;
+  round_ = Round{};
+  for (const auto& [name, group] : context_.clients->all_consumers()) {
+    for (const auto& [id, channel] : group.channels) {
+      round_->questions.push_back({{name, id}, channel.client_id, channel.session});
+    }
+  }
+  go_on();
+}
+
+const ConsumerReports::Topics* ConsumerReports::find(std::string_view group,
+                                                     SessionId session) const {
+  const auto found = reports_.find({std::string(group), session});
+  return found != reports_.end() ? &found->second : nullptr;
+}
+
+void ConsumerReports::go_on() {
+  while (round_->waiting < kAtOnce && !round_->questions.empty()) {
+    const Question question = std::move(round_->questions.front());
+    round_->questions.pop_front();
+    ask(question);
+  }
+  if (round_->waiting > 0) return;
+  reports_ = std::move(round_->answers);
+  round_.reset();
+}
+
+void ConsumerReports::ask(const Question& question) {
+  if (!question.session->is_open()) return;
+  ++round_->waiting;
+  question.session->ask_report(
+      question.key.group, question.client_id,
+      lifetime_.guard([this, key = question.key](Result<protocol::ConsumerRunningInfo> report) {
+        take(key, std::move(report));
+      }));
+}
+
+// A client that is too old to answer has no report.
+void ConsumerReports::take(const Key& key, Result<protocol::ConsumerRunningInfo> report) {
+  if (report) {
+    Topics topics = own_topics(*std::move(report));
+    std::size_t bytes = 0;
+    for (const auto& [topic, status] : topics) bytes += room::key_bytes(topic) + sizeof(status);
+    if (share_.admit(round_->bytes, bytes)) {
+      round_->bytes += bytes;
+      round_->answers.emplace(key, std::move(topics));
+    }
+  }
+  --round_->waiting;
+  go_on();
+}
+
+// Of the brokers whose queues of a topic a consumer holds, the first by name shows the topic, so
+// that a sum over the cluster counts it once.
+ConsumerReports::Topics ConsumerReports::own_topics(protocol::ConsumerRunningInfo info) const {
+  std::map<std::string, std::string> first;  // by topic
+  for (const auto& [queue, held] : info.queues) {
+    const auto [at, is_new] = first.try_emplace(queue.topic, queue.broker_name);
+    if (!is_new) at->second = std::min(at->second, queue.broker_name);
+  }
+  std::erase_if(info.status, [&](const auto& status) {
+    const auto broker = first.find(status.first);
+    return broker != first.end() && broker->second != context_.config.broker_name;
+  });
+  return std::move(info.status);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// What online consumers report about their own work (code 307): rates, times and failures, which
+// only they know. refresh() returns at once and asks all consumers, a few at a time; their answers
+// are kept until the next round is complete. Used by metrics only. Log shard only.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/lifetime.h"
+#include "broker/common/context.h"
+#include "broker/messaging/client/client_session.h"
+#include "protocol/consumer_running_info.h"
+#include "room/share.h"
+
+namespace gantry::broker {
+
+class ConsumerReports {
+ public:
+  using Topics = std::map<std::string, protocol::ConsumeStatus, std::less<>>;
+
+  static constexpr std::int64_t kIntervalUs = 10'000'000;
+  static constexpr std::size_t kAtOnce = 16;
+
+  explicit ConsumerReports(BrokerContext& context);
+
+  // Does nothing while a round is under way, or if the last one began less than kIntervalUs ago.
+  void refresh();
+
+  // By topic, as the client of that session answered for `group`. Null: it has not answered.
+  // Without topics that another broker of the cluster shows: a consumer of several is asked by
+  // each.
+  const Topics* find(std::string_view group, SessionId session) const;
+
+ private:
+  struct Key {
+    std::string group;
+    SessionId session = 0;
+    auto operator<=>(const Key&) const = default;
+  };
+  struct Question {
+    Key key;
+    std::string client_id;
+    std::shared_ptr<ClientSession> session;
+  };
+  struct Round {
+    std::deque<Question> questions;
+    std::size_t waiting = 0;  // for answers
+    std::map<Key, Topics> answers;
+    std::size_t bytes = 0;  // of these
+  };
+
+  void go_on();
+  void ask(const Question& question);
+  void take(const Key& key, Result<protocol::ConsumerRunningInfo> report);
+  Topics own_topics(protocol::ConsumerRunningInfo info) const;
+
+  BrokerContext& context_;
+  room::Share share_;  // for each round
+  std::optional<Round> round_;
+  std::map<Key, Topics> reports_;
+  std::optional<std::int64_t> begun_us_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/lite/lite_expiry.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "broker/messaging/lite/lite_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr std::chrono::seconds kPeriod{1};
+constexpr int kLitesPerLook = 20'000;  // some milliseconds
+constexpr std::size_t kExpiredPerLook = 1000;
+constexpr std::int64_t kMsPerMinute = 60'000;
+
+}  // namespace
+
+LiteExpiry::LiteExpiry(BrokerContext& context)
+    : context_(context), timer_(context.loop.every(kPeriod, [this] { look_on(); })) {}
+
+// A message that comes meanwhile keeps its lite topic alive: it lies behind `before`.
+void LiteExpiry::look_on() {
+  if (!context_.storage.leading()) return;
+  const auto& topics = context_.storage.state().lites().all();
+  auto of_topic = topics.lower_bound(topic_);
+  if (of_topic == topics.end()) of_topic = topics.begin();
+  if (of_topic == topics.end()) return;
+  if (of_topic->first != topic_) lite_.clear();
+  topic_ = of_topic->first;
+  const auto* const topic = context_.storage.proposals().find_topic(topic_);
+  const std::int64_t minutes = topic == nullptr ? -1 : lite_expiration_minutes(*topic);
+  const std::int64_t idle_ms = std::max(minutes * kMsPerMinute, context_.config.min_lite_ttl_ms);
+  const std::int64_t now_ms = context_.storage.log().store_time_ms();
+  const LogPosition before = context_.storage.log().committed();
+  std::vector<std::string> expired;
+  auto lite = of_topic->second.upper_bound(lite_);
+  for (int i = 0; minutes > 0 && i < kLitesPerLook && lite != of_topic->second.end(); ++i, ++lite) {
+    if (expired.size() == kExpiredPerLook) break;
+    lite_ = lite->first;
+    if (now_ms - lite->second.last_ms() > idle_ms) expired.push_back(lite_);
+  }
+  const std::string done = topic_;
+  if (minutes <= 0 || lite == of_topic->second.end()) {  // the next topic has its turn
+    topic_.push_back('\0');
+    lite_.clear();
+  }
+  if (!expired.empty()) context_.storage.proposals().delete_lites(done, expired, before, {});
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Removes lite topics that have had no message for the time that their topic says. Leader only, log
+// shard only.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "broker/common/context.h"
+
+namespace gantry::broker {
+
+class LiteExpiry {
+ public:
+  explicit LiteExpiry(BrokerContext& context);
+
+ private:
+  void look_on();
+
+  BrokerContext& context_;
+  std::string topic_, lite_;  // where the last look has ended
+  std::unique_ptr<runtime::Timer> timer_;
+};
+
+}  // namespace gantry::broker

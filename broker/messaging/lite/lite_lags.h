@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Counts how far a group is behind with all of its lite topics. There may be millions, so a count
+// goes on in parts, and other clients are served in between. Log shard only.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <expected>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "base/lifetime.h"
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "protocol/lite.h"
+
+namespace gantry::broker {
+
+class LiteLags {
+ public:
+  using WhenCounted =
+      std::move_only_function<void(std::expected<protocol::LiteGroupInfo, Refusal>)>;
+
+  static constexpr int kLitesPerPart = 2000;  // less than a millisecond
+  static constexpr std::size_t kCountsMax = 16;
+
+  explicit LiteLags(BrokerContext& context) : context_(context) {}
+
+  // The result names the `listed_max` lite topics that are furthest behind. `done` runs at once if
+  // one part is enough.
+  void count(std::string_view group, std::size_t listed_max, WhenCounted done);
+
+ private:
+  struct Count {
+    protocol::LiteGroupInfo info;  // `most` is a heap, with the smallest lag on top
+    std::size_t listed_max;
+    WhenCounted done;
+    std::string last_lite{};
+  };
+  // True: the count is complete, and `done` has run.
+  bool count_part(Count& count) const;
+  void go_on_later();
+
+  BrokerContext& context_;
+  std::deque<Count> counts_;  // they take turns
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

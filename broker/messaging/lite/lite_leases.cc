@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/lite/lite_leases.h"
+
+#include <algorithm>
+
+#include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/send/message_returns.h"
+
+namespace gantry::broker {
+
+std::vector<LiteLeases::Lease> LiteLeases::maybe_before(LogPosition limit) const {
+  std::vector<Lease> found;
+  const state::StateMachine& state = context_.storage.state();
+  state.pops().tree().for_each([&](const std::string& group, const std::string& queue,
+                                   const auto& windows) {
+    const state::LiteTopic* const lite = state.lites().find_queue(queue);
+    if (lite == nullptr) return;
+    for (const auto& [id, window] : windows) {
+      for (const auto& [offset, lease] : window.leases()) {
+        const auto behind =
+            std::ranges::upper_bound(lite->places(), offset, {}, &state::LiteTopic::Place::offset);
+        LogPosition bound =
+            behind == lite->places().begin() ? LogPosition(0) : std::prev(behind)->position;
+        if (const auto read = positions_.find({queue, offset}); read != positions_.end())
+          bound = read->second;
+        if (bound >= limit) break;
+        found.push_back(
+            {{group, queue, id}, offset, std::max(bound, context_.storage.log().begin())});
+      }
+    }
+  });
+  return found;
+}
+
+std::optional<LogPosition> LiteLeases::needed_before(LogPosition limit) const {
+  const std::vector<Lease> leases = maybe_before(limit);
+  if (leases.empty()) return std::nullopt;
+  return std::ranges::min(leases, {}, &Lease::not_before).not_before;
+}
+
+void LiteLeases::make_way(LogPosition limit, std::move_only_function<void()> done) {
+  positions_.clear();
+  Round round{limit, maybe_before(limit), 0, std::move(done)};
+  std::ranges::reverse(round.left);
+  go_on(std::move(round));
+}
+
+void LiteLeases::go_on_later(Round round) {
+  round.left.pop_back();
+  round.fetches = 0;
+  context_.loop.post(
+      lifetime_.guard([this, round = std::move(round)]() mutable { go_on(std::move(round)); }));
+}
+
+void LiteLeases::go_on(Round round) {
+  constexpr int kFetchesMax = 128;  // the way to a message leads through at most 64 records
+  if (round.left.empty() || !context_.storage.leading()) return round.done();
+  const Lease next = round.left.back();
+  const auto* const window =
+      context_.storage.state().pops().find(next.of.group, next.of.topic, next.of.queue_id);
+  const state::PopLease* const lease = window == nullptr ? nullptr : window->find(next.offset);
+  if (lease == nullptr) return go_on_later(std::move(round));
+  const state::PopFinish::Delivery delivery{next.offset, lease->popped_ms};
+  const PullResult read = reader_.read(next.of.topic, next.offset, 1, 1);
+  if (read.missing) {
+    if (++round.fetches > kFetchesMax) return go_on_later(std::move(round));
+    return context_.storage.log().fetch(
+        read.missing->position, read.missing->size,
+        lifetime_.guard([this, round = std::move(round)]() mutable { go_on(std::move(round)); }));
+  }
+  const auto record = protocol::decode_record(read.records);
+  const bool is_gone = !record || read.next_begin != next.offset + 1;
+  if (!is_gone) positions_[{next.of.topic, next.offset}] = record->position;
+  if (!is_gone && record->position >= round.limit) return go_on_later(std::move(round));
+  WhenDone then =
+      lifetime_.guard([this, round = std::move(round)](const std::optional<Refusal>&) mutable {
+        go_on_later(std::move(round));  // after a refusal the lease stays, and keeps its file
+      });
+  if (is_gone) return context_.pops->finish({{next.of, {delivery}}}, std::move(then));
+  context_.returns->dead_letter_old(
+      next.of.group, record->position,
+      lifetime_.guard([this, of = next.of, delivery,
+                       then = std::move(then)](std::optional<Refusal> refusal) mutable {
+        if (refusal) return then(std::move(refusal));
+        context_.pops->finish({{of, {delivery}}}, std::move(then));
+      }));
+}
+
+}  // namespace gantry::broker

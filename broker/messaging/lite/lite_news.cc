@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/lite/lite_news.h"
+
+#include <span>
+
+#include "broker/messaging/lite/lite_places.h"
+#include "protocol/lite.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr int kComparedAtOnce = 5000;  // some milliseconds
+
+using Subscriber = state::LiteSubscriptions::Subscriber;
+
+}  // namespace
+
+LiteNews::LiteNews(BrokerContext& context) : context_(context) {
+  context_.storage.add_observer(*this);
+}
+
+LiteNews::~LiteNews() { context_.storage.remove_observer(*this); }
+
+void LiteNews::on_message(const protocol::RecordView& record, std::int64_t /*tags_code*/) {
+  if (consumers_.empty()) return;
+  const std::string_view lite = lite_of(context_, record.topic, record.properties);
+  if (!lite.empty()) add(protocol::lite_queue(record.topic, lite), {});
+}
+
+void LiteNews::add(std::string_view queue, std::string_view only_group) {
+  const auto name = protocol::split_lite_queue(queue);
+  if (!name) return;
+  const state::LiteSubscriptions& subscriptions = context_.storage.state().lite_subscriptions();
+  // One consumer of each group gets it, but any of them may.
+  const auto tell = [&](std::span<const Subscriber> subscribers, bool together) {
+    std::string_view told;
+    for (const auto& [group, client] : subscribers) {
+      if ((!only_group.empty() && group != only_group) || (together && group == told)) continue;
+      const LiteConsumer consumer{std::string(group), std::string(together ? kEveryLite : client)};
+      note(consumer, queue);
+      if (group != told && (wake_(consumer) || together)) told = group;
+    }
+  };
+  tell(subscriptions.of_queue(queue), false);
+  tell(subscriptions.of_queue(protocol::lite_queue(name->topic, kEveryLite)), true);
+}
+
+void LiteNews::note(const LiteConsumer& consumer, std::string_view queue) {
+  const auto found = consumers_.find(consumer);
+  if (found == consumers_.end()) return;  // it will look everywhere
+  Queues& queues = found->second;
+  if (queues.names.emplace(queue).second) queues.order.emplace_back(queue);
+}
+
+std::vector<std::string> LiteNews::take(const LiteConsumer& consumer, std::size_t max) {
+  if (!subscribes(consumer)) {
+    consumers_.erase(consumer);
+    return {};
+  }
+  Queues& queues = consumers_[consumer];
+  if (queues.has_left_out && queues.looked_everywhere && queues.order.empty()) queues = {};
+  if (!queues.looked_everywhere && queues.order.size() < max) look_on(consumer, queues);
+  std::vector<std::string> taken;
+  while (!queues.order.empty() && taken.size() < max) {
+    taken.push_back(std::move(queues.order.front()));
+    queues.order.pop_front();
+    queues.names.erase(taken.back());
+  }
+  return taken;
+}
+
+bool LiteNews::subscribes(const LiteConsumer& consumer) const {
+  return consumer.name == kEveryLite || context_.storage.state().lite_subscriptions().find(
+                                            consumer.group, consumer.name) != nullptr;
+}
+
+bool LiteNews::has_more(const LiteConsumer& consumer) const {
+  const auto found = consumers_.find(consumer);
+  return found != consumers_.end() &&
+         (!found->second.order.empty() || !found->second.looked_everywhere);
+}
+
+void LiteNews::put_back(const LiteConsumer& consumer, std::string queue) {
+  Queues& queues = consumers_[consumer];
+  if (queues.names.insert(queue).second) queues.order.push_front(std::move(queue));
+}
+
+void LiteNews::look_everywhere(const LiteConsumer& consumer) { consumers_.erase(consumer); }
+
+// Compares the next subscriptions with how far the group has got.
+void LiteNews::look_on(const LiteConsumer& consumer, Queues& queues) {
+  const state::StateMachine& state = context_.storage.state();
+  const auto compare = [&](const std::string& topic, const auto& lites, const auto& name_of) {
+    auto it = lites.upper_bound(queues.looked_up_to);
+    for (int i = 0; i < kComparedAtOnce && it != lites.end(); ++i, ++it) {
+      queues.looked_up_to = name_of(*it);
+      const std::string queue = protocol::lite_queue(topic, queues.looked_up_to);
+      if (has_news(consumer.group, queue)) note(consumer, queue);
+    }
+    queues.looked_everywhere = it == lites.end();
+  };
+  queues.looked_everywhere = true;
+  if (consumer.name != kEveryLite) {
+    const auto* const client = state.lite_subscriptions().find(consumer.group, consumer.name);
+    if (client == nullptr) return;
+    return compare(client->topic, client->lites, [](const std::string& lite) { return lite; });
+  }
+  const auto* const clients = state.lite_subscriptions().of(consumer.group);
+  if (clients == nullptr || clients->empty()) return;
+  const std::string& topic = clients->begin()->second.topic;
+  if (const auto* const lites = state.lites().of(topic)) {
+    compare(topic, *lites, [](const auto& lite) { return lite.first; });
+  }
+}
+
+bool LiteNews::has_news(std::string_view group, std::string_view queue) const {
+  const state::StateMachine& state = context_.storage.state();
+  const state::LiteTopic* const lite = state.lites().find_queue(queue);
+  if (lite == nullptr) return false;
+  const auto committed = state.offsets().committed(group, queue, 0);
+  return !committed || *committed < lite->end();
+}
+
+std::size_t LiteNews::size() const {
+  std::size_t size = 0;
+  for (const auto& [consumer, queues] : consumers_) size += queues.order.size();
+  return size;
+}
+
+}  // namespace gantry::broker

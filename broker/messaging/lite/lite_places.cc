@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/lite/lite_places.h"
+
+#include <utility>
+
+#include "protocol/lite.h"
+#include "protocol/properties.h"
+
+namespace gantry::broker {
+
+std::string_view lite_of(const BrokerContext& context, std::string_view topic,
+                         std::string_view properties) {
+  const auto* const config = context.storage.proposals().find_topic(topic);
+  if (config == nullptr || !config->has_lites()) return {};
+  // Nobody has checked the name if the topic got lite topics while the message waited.
+  const std::string_view lite =
+      protocol::find_property(properties, protocol::property::kLiteTopic).value_or("");
+  return protocol::is_valid_lite_name(lite) ? lite : std::string_view();
+}
+
+LitePlaces::LitePlaces(BrokerContext& context) : context_(context) {
+  context_.storage.add_observer(*this);
+}
+
+LitePlaces::~LitePlaces() { context_.storage.remove_observer(*this); }
+
+LitePlaces::Place LitePlaces::next(std::string_view queue) const {
+  if (const auto newest = newest_.find(queue); newest != newest_.end()) {
+    return {newest->second.offset + 1, newest->second.position};
+  }
+  if (const auto* const lite = context_.storage.state().lites().find_queue(queue)) {
+    return {lite->end(), lite->last()};
+  }
+  return {QueueOffset(0), state::LiteMessage::kNoPrevious};
+}
+
+void LitePlaces::take(std::string_view queue, QueueOffset offset, LogPosition position,
+                      LogPosition end) {
+  newest_.insert_or_assign(std::string(queue), Newest{offset, position});
+  on_their_way_.add(end, {std::string(queue), position});
+}
+
+void LitePlaces::on_committed(LogPosition committed) {
+  while (on_their_way_.ready(committed)) {
+    const OnItsWay applied = on_their_way_.take();
+    const auto newest = newest_.find(applied.queue);
+    if (newest != newest_.end() && newest->second.position == applied.position) {
+      newest_.erase(newest);
+    }
+  }
+}
+
+void LitePlaces::begin_term() {
+  newest_.clear();
+  on_their_way_.clear();
+}
+
+}  // namespace gantry::broker

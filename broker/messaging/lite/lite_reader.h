@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the messages of a lite topic. Its queue is no file: the records lead back from a place that
+// is known to the one where reading begins. Log shard only; never waits for the disk.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/common/context.h"
+#include "broker/messaging/pull/pull_result.h"
+
+namespace gantry::broker {
+
+class LiteReader {
+ public:
+  explicit LiteReader(BrokerContext& context) : context_(context) {}
+
+  // `queue`: see protocol::lite_queue(). May return fewer messages than there are.
+  PullResult read(std::string_view queue, QueueOffset offset, std::uint32_t max_messages,
+                  std::int64_t max_bytes);
+
+ private:
+  bool find_way(const state::LiteTopic& lite, QueueOffset offset, PullResult& result);
+  void gather(std::uint32_t max_messages, std::int64_t max_bytes, PullResult& result);
+
+  BrokerContext& context_;
+  std::string records_;
+  std::vector<LogPosition> way_;  // of records, the newest first
+};
+
+}  // namespace gantry::broker

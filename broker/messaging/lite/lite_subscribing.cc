@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/lite/lite_subscribing.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/common/groups.h"
+#include "broker/common/memory_shares.h"
+#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/pop/pop_service.h"
+#include "log/log.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("lite");
+constexpr std::chrono::seconds kSilencePeriod{10};
+
+using protocol::LiteAction;
+using protocol::ResponseCode;
+
+// Where the group goes on; nullopt: where it is.
+std::optional<QueueOffset> begin_at(const BrokerContext& context, std::string_view queue,
+                                    const protocol::LiteOffset& wanted) {
+  const auto* const lite = context.storage.state().lites().find_queue(queue);
+  const QueueOffset begin = lite == nullptr ? QueueOffset(0) : lite->begin();
+  const QueueOffset end = lite == nullptr ? QueueOffset(0) : lite->end();
+  const std::int64_t value = std::clamp<std::int64_t>(wanted.value, 0, end.v);
+  switch (wanted.type) {
+    case protocol::LiteOffsetType::kPolicy:
+      if (wanted.value == 1) return begin;
+      if (wanted.value == 2) return end;
+      return std::nullopt;
+    case protocol::LiteOffsetType::kOffset:
+      return QueueOffset(value);
+    case protocol::LiteOffsetType::kTail:
+      return std::max(begin, end - value);
+    case protocol::LiteOffsetType::kTimestamp:
+      break;  // refused before
+  }
+  return std::nullopt;
+}
+
+// How many subscriptions have to be looked at, and perhaps copied, to plan one entry.
+std::size_t subscriptions_touched(const BrokerContext& context,
+                                  const protocol::LiteSubscription& entry) {
+  const state::LiteSubscriptions& known = context.storage.state().lite_subscriptions();
+  std::size_t count = entry.lites.size();
+  const auto* const client = known.find(entry.group, entry.client_id);
+  if (client != nullptr && entry.action == LiteAction::kReplaceAll) count += client->lites.size();
+  const auto* const group = context.storage.proposals().find_group(entry.group);
+  if (group == nullptr || !has_lites_alone(*group)) return count;
+  for (const std::string& lite : entry.lites) {
+    count += known.of_queue(protocol::lite_queue(entry.topic, lite)).size();
+  }
+  return count;
+}
+
+// A short entry can touch many subscriptions, and a request can repeat it.
+std::optional<Refusal> refuse_size(const BrokerContext& context,
+                                   const std::vector<protocol::LiteSubscription>& wanted) {
+  constexpr std::size_t kEntriesMax = 1000, kNameBytesMax = 512;
+  constexpr std::size_t kPlanBytesMax = 64U << 20, kBytesPerSubscription = 100;
+  const auto too_much = [](std::string_view what, std::size_t count, std::size_t max) {
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
+                   fmt::format("{} {}, at most {} are taken", count, what, max)};
+  };
+  if (wanted.size() > kEntriesMax)
+    return too_much("entries in subscriptionSet", wanted.size(), kEntriesMax);
+  std::size_t plan_bytes = 0;
+  for (const protocol::LiteSubscription& entry : wanted) {
+    const std::size_t names = entry.group.size() + entry.client_id.size() + entry.topic.size();
+    if (names > kNameBytesMax)
+      return too_much("bytes in the names of group, client and topic", names, kNameBytesMax);
+    plan_bytes += subscriptions_touched(context, entry) * (kBytesPerSubscription + names);
+    if (plan_bytes > kPlanBytesMax)
+      return too_much("bytes of subscriptions that the request touches", plan_bytes, kPlanBytesMax);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+// What a request comes to. Clients that lose a lite topic hear of it when that is committed.
+struct LiteSubscribing::Plan {
+  struct Loss {
+    LiteConsumer client;
+    std::string lite;
+  };
+  std::vector<state::LiteSubscriptionChange> changes;
+  std::vector<state::OffsetEntry> offsets;
+  std::vector<Loss> losses;
+  std::vector<LiteConsumer> look_again;
+  std::size_t added = 0;
+};
+
+LiteSubscribing::LiteSubscribing(BrokerContext& context, LiteNews& news)
+    : context_(context), news_(news) {
+  timer_ = context_.loop.every(kSilencePeriod, [this] { forget_silent(); });
+}
+
+void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& wanted,
+                             const std::shared_ptr<ClientSession>& session, WhenDone done) {
+  if (wanted.empty()) {
+    return done(Refusal{ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
+                        "subscriptionSet is empty"});
+  }
+  if (auto refusal = refuse_size(context_, wanted)) return done(std::move(refusal));
+  Plan plan;
+  for (const protocol::LiteSubscription& entry : wanted) {
+    if (entry.client_id.empty() || entry.group.empty() || entry.topic.empty()) continue;
+    if (auto refusal = refuse_consumer(entry)) return done(std::move(refusal));
+    if (auto refusal = this->plan(entry, plan)) return done(std::move(refusal));
+    const LiteConsumer client{entry.group, entry.client_id};
+    if (entry.action == LiteAction::kRemoveAll) {
+      alive_.erase(client);
+      continue;
+    }
+    alive_[client].session = session;
+    note_alive(client);
+  }
+  const std::size_t now = context_.storage.state().lite_subscriptions().size();
+  const std::size_t max =
+      std::min(static_cast<std::size_t>(context_.config.max_lite_subscription_count),
+               subscription_ceiling_.of(lites_max(runtime::process_limits().memory_bytes), now));
+  if (plan.added > 0 && now + plan.added > max) {
+    return done(Refusal{ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
+                        fmt::format("{} subscriptions to lite topics and {} new ones: at most {} "
+                                    "are taken (maxLiteSubscriptionCount)",
+                                    now, plan.added, max)});
+  }
+  if (const auto admitted = context_.storage.offsets().room_for(plan.offsets); !admitted) {
+    return done(refusal_of(admitted.error()));
+  }
+  carry_out(std::move(plan), std::move(done));
+}
+
+std::optional<Refusal> LiteSubscribing::refuse_consumer(
+    const protocol::LiteSubscription& wanted) const {
+  constexpr std::size_t kLitesPerConsumer = 16;
+  static const std::size_t max =
+      lites_max(runtime::process_limits().memory_bytes) / kLitesPerConsumer;
+  if (consumer_ceiling_.has_room(max, alive_.size()) || wanted.action == LiteAction::kRemoveAll ||
+      alive_.contains({wanted.group, wanted.client_id})) {
+    return std::nullopt;
+  }
+  return Refusal{
+      ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
+      fmt::format("{} consumers subscribe to lite topics, more are not taken", alive_.size())};
+}
+
+std::optional<Refusal> LiteSubscribing::plan(const protocol::LiteSubscription& wanted, Plan& plan) {
+  const bool adds = wanted.action == LiteAction::kAdd || wanted.action == LiteAction::kReplaceAll;
+  const auto* const group = adds ? find_or_create_group(context_, wanted.group)
+                                 : context_.storage.proposals().find_group(wanted.group);
+  if (adds && (group == nullptr || !group->consume_enable)) {
+    return Refusal{ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
+                   fmt::format("group {} does not exist or must not consume", wanted.group)};
+  }
+  if (group == nullptr) return std::nullopt;
+  if (wanted.offset && wanted.offset->type == protocol::LiteOffsetType::kTimestamp) {
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kUnsupportedRequest,
+                   "offsetOption TIMESTAMP is not supported: POLICY, OFFSET or TAIL_N is expected"};
+  }
+  for (const std::string& lite : wanted.lites) {
+    if (protocol::is_valid_lite_name(lite)) continue;
+    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
+                   fmt::format("lite topic '{}': 1 to {} letters, digits, '-' and '_' are expected",
+                               lite.substr(0, 200), protocol::kLiteNameBytesMax)};
+  }
+  switch (wanted.action) {
+    case LiteAction::kAdd:
+      if (has_all_lites(*group)) {
+        return Refusal{ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
+                       fmt::format("group {} consumes all lite topics", wanted.group)};
+      }
+      plan_adding(wanted, *group, plan);
+      return std::nullopt;
+    case LiteAction::kReplaceAll:
+      plan_replacing(wanted, *group, plan);
+      return std::nullopt;
+    case LiteAction::kRemove:
+      plan.changes.push_back(
+          {wanted.group, wanted.client_id, wanted.topic, {}, wanted.lites, false});
+      plan.look_again.push_back({wanted.group, wanted.client_id});
+      for (const std::string& lite : wanted.lites) {
+        if (!resets_when_left(*group)) break;
+        plan.offsets.push_back(
+            {wanted.group, protocol::lite_queue(wanted.topic, lite), 0, QueueOffset(0)});
+      }
+      return std::nullopt;
+    case LiteAction::kRemoveAll:
+      plan.changes.push_back({wanted.group, wanted.client_id, wanted.topic, {}, {}, true});
+      return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+void LiteSubscribing::plan_adding(const protocol::LiteSubscription& wanted,
+                                  const protocol::SubscriptionGroupConfig& group, Plan& plan) {
+  const auto* const client =
+      context_.storage.state().lite_subscriptions().find(wanted.group, wanted.client_id);
+  state::LiteSubscriptionChange change{wanted.group, wanted.client_id, wanted.topic, {}, {}, false};
+  for (const std::string& lite : wanted.lites) {
+    const std::string queue = protocol::lite_queue(wanted.topic, lite);
+    if (has_lites_alone(group)) take_over(wanted, lite, group, plan);
+    if (wanted.offset) {
+      if (const auto offset = begin_at(context_, queue, *wanted.offset)) {
+        plan.offsets.push_back({wanted.group, queue, 0, *offset});
+      }
+    }
+    if (client == nullptr || client->topic != wanted.topic || !client->lites.contains(lite)) {
+      change.add.push_back(lite);
+    }
+  }
+  plan.added += change.add.size();
+  if (client == nullptr || !change.add.empty()) plan.changes.push_back(std::move(change));
+  plan.look_again.push_back({wanted.group, wanted.client_id});
+}
+
+// The client says from time to time all that it has, which is what is known already. Where only one
+// client may have a lite topic, it does not get back what another one has taken over.
+void LiteSubscribing::plan_replacing(const protocol::LiteSubscription& wanted,
+                                     const protocol::SubscriptionGroupConfig& group, Plan& plan) {
+  const state::LiteSubscriptions& known = context_.storage.state().lite_subscriptions();
+  const auto* const client = known.find(wanted.group, wanted.client_id);
+  std::set<std::string, std::less<>> lites(wanted.lites.begin(), wanted.lites.end());
+  if (has_all_lites(group)) lites = {std::string(kEveryLite)};
+  if (has_lites_alone(group)) {
+    std::erase_if(lites, [&](const std::string& lite) {
+      const auto owners = known.of_queue(protocol::lite_queue(wanted.topic, lite));
+      return std::ranges::any_of(owners, [&](const auto& owner) {
+        return owner.group == wanted.group && owner.client != wanted.client_id;
+      });
+    });
+  }
+  state::LiteSubscriptionChange change{wanted.group, wanted.client_id, wanted.topic, {}, {}, false};
+  const bool same_topic = client != nullptr && client->topic == wanted.topic;
+  static const state::LiteSubscriptions::Lites kNone;
+  const auto& before = same_topic ? client->lites : kNone;
+  std::ranges::set_difference(lites, before, std::back_inserter(change.add));
+  std::ranges::set_difference(before, lites, std::back_inserter(change.remove));
+  if (same_topic && change.add.empty() && change.remove.empty()) return;
+  plan.added += change.add.size();
+  plan.changes.push_back(std::move(change));
+  plan.look_again.push_back(
+      {wanted.group, has_all_lites(group) ? std::string(kEveryLite) : wanted.client_id});
+}
+
+void LiteSubscribing::take_over(const protocol::LiteSubscription& wanted, const std::string& lite,
+                                const protocol::SubscriptionGroupConfig& group, Plan& plan) {
+  const std::string queue = protocol::lite_queue(wanted.topic, lite);
+  for (const auto& [of_group, client] :
+       context_.storage.state().lite_subscriptions().of_queue(queue)) {
+    if (of_group != wanted.group || client == wanted.client_id) continue;
+    plan.changes.push_back({wanted.group, std::string(client), wanted.topic, {}, {lite}, false});
+    plan.losses.push_back({{wanted.group, std::string(client)}, lite});
+    plan.look_again.push_back({wanted.group, std::string(client)});
+    if (resets_for_successor(group)) {
+      plan.offsets.push_back({wanted.group, queue, 0, QueueOffset(0)});
+    }
+  }
+}
+
+void LiteSubscribing::carry_out(Plan plan, WhenDone done) {
+  if (plan.changes.empty() && plan.offsets.empty()) return done(std::nullopt);
+  auto finish = when_applied(lifetime_.guard(
+      [this, losses = std::move(plan.losses), look_again = std::move(plan.look_again),
+       done = std::move(done)](std::optional<Refusal> refusal) mutable {
+        if (!refusal) {
+          for (const LiteConsumer& consumer : look_again) {
+            news_.look_everywhere(consumer);
+            context_.pops->wake(consumer);
+          }
+          for (const Plan::Loss& loss : losses) {
+            const auto client = alive_.find(loss.client);
+            if (client == alive_.end() || client->second.session == nullptr) continue;
+            client->second.session->tell_lite_taken(loss.client.group, loss.client.name, loss.lite);
+          }
+        }
+        done(std::move(refusal));
+      }));
+  state::Proposals& proposals = context_.storage.proposals();
+  if (plan.offsets.empty()) {
+    return proposals.change_lite_subscriptions(plan.changes, std::move(finish));
+  }
+  if (!plan.changes.empty()) proposals.change_lite_subscriptions(plan.changes, {});
+  context_.storage.offsets().reset(std::move(plan.offsets), state::PendingReset::kNo,
+                                   std::move(finish));
+}
+
+void LiteSubscribing::note_alive(const LiteConsumer& client) {
+  const auto known = alive_.find(client);
+  if (known == alive_.end()) return;
+  known->second.steady_us = context_.clock.steady_us();
+  known->second.wall_ms = context_.clock.wall_ms();
+}
+
+std::optional<std::int64_t> LiteSubscribing::alive_ms(const LiteConsumer& client) const {
+  const auto known = alive_.find(client);
+  if (known == alive_.end()) return std::nullopt;
+  return known->second.wall_ms;
+}
+
+void LiteSubscribing::begin_term() {
+  alive_.clear();
+  began_us_ = context_.clock.steady_us();
+}
+
+void LiteSubscribing::forget_silent() {
+  if (!context_.storage.leading()) return;
+  const std::int64_t limit =
+      context_.clock.steady_us() - context_.config.lite_subscription_check_timeout_ms * 1000;
+  std::erase_if(alive_, [&](const auto& entry) { return entry.second.steady_us < limit; });
+  std::vector<state::LiteSubscriptionChange> silent;
+  for (const auto& [group, clients] : context_.storage.state().lite_subscriptions().all()) {
+    for (const auto& [name, client] : clients) {
+      const auto alive = alive_.find({group, name});
+      const std::int64_t seen_us = alive == alive_.end() ? began_us_ : alive->second.steady_us;
+      if (seen_us < limit) silent.push_back({group, name, client.topic, {}, {}, true});
+    }
+  }
+  if (silent.empty()) return;
+  kLog.info("{} consumers of lite topics have not been heard of and are forgotten", silent.size());
+  for (const state::LiteSubscriptionChange& change : silent) {
+    alive_.erase({change.group, change.client});
+    news_.look_everywhere({change.group, change.client});
+  }
+  constexpr std::size_t kPerCommand = 50;  // they fit with the longest names and any maxMessageSize
+  for (std::span rest(silent); !rest.empty();) {
+    const std::size_t count = std::min(rest.size(), kPerCommand);
+    context_.storage.proposals().change_lite_subscriptions(rest.first(count), {});
+    rest = rest.subspan(count);
+  }
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// What clients say about the lite topics that they consume. It is replicated, so a new leader goes
+// on with it. A client that says nothing for a while is forgotten. Leader only, log shard only.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "base/lifetime.h"
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "broker/messaging/client/client_session.h"
+#include "broker/messaging/lite/lite_news.h"
+#include "protocol/lite.h"
+#include "room/shortage.h"
+
+namespace gantry::broker {
+
+class LiteSubscribing {
+ public:
+  LiteSubscribing(BrokerContext& context, LiteNews& news);
+
+  // `session`: through which the client hears that another one has taken a lite topic over.
+  void change(const std::vector<protocol::LiteSubscription>& wanted,
+              const std::shared_ptr<ClientSession>& session, WhenDone done);
+  // The client is alive.
+  void note_alive(const LiteConsumer& client);
+  // When it was; nullopt: not since this member leads.
+  std::optional<std::int64_t> alive_ms(const LiteConsumer& client) const;
+  void begin_term();
+
+ private:
+  struct Alive {
+    std::int64_t steady_us = 0;
+    std::int64_t wall_ms = 0;
+    std::shared_ptr<ClientSession> session;
+  };
+  struct Plan;
+  std::optional<Refusal> refuse_consumer(const protocol::LiteSubscription& wanted) const;
+  std::optional<Refusal> plan(const protocol::LiteSubscription& wanted, Plan& plan);
+  void plan_adding(const protocol::LiteSubscription& wanted,
+                   const protocol::SubscriptionGroupConfig& group, Plan& plan);
+  void plan_replacing(const protocol::LiteSubscription& wanted,
+                      const protocol::SubscriptionGroupConfig& group, Plan& plan);
+  void take_over(const protocol::LiteSubscription& wanted, const std::string& lite,
+                 const protocol::SubscriptionGroupConfig& group, Plan& plan);
+  void carry_out(Plan plan, WhenDone done);
+  void forget_silent();
+
+  BrokerContext& context_;
+  LiteNews& news_;
+  std::map<LiteConsumer, Alive> alive_;
+  room::Ceiling subscription_ceiling_, consumer_ceiling_{room::Holds::kOfConnections};
+  std::int64_t began_us_ = 0;  // of this term
+  std::unique_ptr<runtime::Timer> timer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

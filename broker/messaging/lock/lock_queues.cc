@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/lock/lock_queues.h"
+
+#include <fmt/core.h>
+
+#include <optional>
+#include <utility>
+
+#include "broker/messaging/lock/queue_locks.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+// One call may ask for more than a consumer ever has, but not for any number.
+constexpr std::size_t kQueuesMax = 5000;
+
+std::optional<Refusal> too_many(const QueuesOfClient& asked) {
+  if (asked.queues.size() <= kQueuesMax) return std::nullopt;
+  return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge,
+                 fmt::format("the request names {} queues, at most {} are taken at a time",
+                             asked.queues.size(), kQueuesMax)};
+}
+
+// Each lock keeps its names, so their length is part of the limit of all locks.
+std::optional<Refusal> too_long(const QueuesOfClient& asked) {
+  constexpr std::size_t kNameBytesMax = 640;
+  for (const protocol::MessageQueue& queue : asked.queues) {
+    const std::size_t bytes =
+        asked.group.size() + asked.client.size() + queue.topic.size() + queue.broker_name.size();
+    if (bytes <= kNameBytesMax) continue;
+    return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge,
+                   fmt::format("the names of group, client, topic and broker have {} bytes "
+                               "together, at most {} are taken for a lock",
+                               bytes, kNameBytesMax)};
+  }
+  return std::nullopt;
+}
+
+std::vector<state::LockedQueue> locked_queues(const std::vector<protocol::MessageQueue>& queues) {
+  std::vector<state::LockedQueue> out;
+  out.reserve(queues.size());
+  for (const protocol::MessageQueue& queue : queues) out.push_back(locked_queue(queue));
+  return out;
+}
+
+}  // namespace
+
+void lock_queues(BrokerContext& context, const QueuesOfClient& wanted, WhenLocked done) {
+  if (auto refusal = too_many(wanted)) return done(std::unexpected(*std::move(refusal)));
+  if (auto refusal = too_long(wanted)) return done(std::unexpected(*std::move(refusal)));
+  const std::int64_t now_ms = context.clock.steady_us() / 1000;
+  const std::int64_t stamp_ms = context.locks->next_stamp(context.storage.log().store_time_ms());
+  auto held = context.locks->lock(wanted.group, wanted.client, wanted.queues, now_ms);
+  if (held.empty()) return done(std::move(held));
+  auto locked = locked_queues(held);
+  context.storage.proposals().lock_queues(
+      wanted.group, wanted.client, std::move(locked), stamp_ms, context.locks->void_before(now_ms),
+      [done = std::move(done), held = std::move(held)](const Result<void>& committed) mutable {
+        if (committed) return done(std::move(held));
+        done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                    committed.error().message));
+      });
+}
+
+void unlock_queues(BrokerContext& context, const QueuesOfClient& held, WhenDone done) {
+  if (auto refusal = too_many(held)) return done(std::move(refusal));
+  context.locks->unlock(held.group, held.client, held.queues);
+  context.storage.proposals().unlock_queues(
+      held.group, held.client, locked_queues(held.queues),
+      [done = std::move(done)](const Result<void>& committed) mutable {
+        if (committed) return done(std::nullopt);
+        done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                     committed.error().message});
+      });
+}
+
+}  // namespace gantry::broker

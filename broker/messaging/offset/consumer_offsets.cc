@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/offset/consumer_offsets.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "broker/common/groups.h"
+#include "broker/common/memory_shares.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/subscription_keeper.h"
+#include "broker/messaging/offset/recreated_topics.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+// Queues that a topic has lost are still read to their end.
+bool queue_exists(BrokerContext& context, const protocol::TopicConfig& topic,
+                  std::int32_t queue_id) {
+  if (queue_id < 0) return false;
+  return queue_id < std::max(topic.read_queue_nums, topic.write_queue_nums) ||
+         context.storage.queues().find(topic.topic_name, queue_id) != nullptr;
+}
+
+}  // namespace
+
+std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
+                                              std::string_view topic, std::int32_t queue_id) {
+  const auto start = start_of(topic, context.storage.proposals().find_subscriptions(group),
+                              context.clients->consumers(group));
+  if (!start) return std::nullopt;
+  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  if (queue == nullptr) return QueueOffset(0);
+  QueueOffset low = queue->min();
+  QueueOffset high = queue->max();
+  while (low < high) {
+    const QueueOffset middle = low + (high - low) / 2;
+    const auto entry = queue->at(middle);
+    const bool before = entry && (entry->blank() || entry->position < *start);
+    if (before) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return low;
+}
+
+bool first_message_in_memory(BrokerContext& context, std::string_view topic,
+                             std::int32_t queue_id) {
+  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  if (queue == nullptr || queue->max().v == 0 || queue->min().v > 0) return false;
+  const auto entry = queue->at(QueueOffset(0));
+  if (!entry || entry->blank()) return false;
+  static const std::int64_t memory = runtime::process_limits().memory_bytes;
+  return context.storage.log().committed() - entry->position <=
+         in_memory_bytes(context.config, memory);
+}
+
+std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const GroupQueue& queue,
+                                                bool may_begin) {
+  const auto& [group, topic, queue_id] = queue;
+  if (const auto offset = context.storage.offsets().query(group, topic, queue_id)) return *offset;
+  if (!context.storage.leading()) {
+    return refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                  "service not available now: this broker has no master at the moment that would "
+                  "know whether the group has an offset");
+  }
+  context.recreated_topics->note_restarted(queue);
+  if (!may_begin)
+    return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset, "Not found, set to zero");
+  // A group should not begin where its progress cannot be kept.
+  if (const auto admitted = context.storage.offsets().room_for(group, topic, queue_id); !admitted) {
+    return std::unexpected(refusal_of(admitted.error()));
+  }
+  if (first_message_in_memory(context, topic, queue_id)) return QueueOffset(0);
+  if (const auto begin = begin_of_new_group(context, group, topic, queue_id)) return *begin;
+  return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
+                "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
+}
+
+std::expected<Committed, Refusal> commit_offset(BrokerContext& context, const GroupQueue& queue,
+                                                QueueOffset offset, bool one_way) {
+  const auto& [group, topic, queue_id] = queue;
+  const auto no_such_group = [&] {
+    return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
+                  fmt::format("Group {} not exist!", queue.group));
+  };
+  // Heartbeats and pulls create a group, unless a follower serves them. So the commit of a consumer
+  // with a stale route may be the first thing that a leader hears of its group.
+  const bool may_create = one_way && !context.storage.alone();
+  if (!may_create && context.storage.proposals().find_group(group) == nullptr)
+    return no_such_group();
+  const protocol::TopicConfig* config = context.storage.proposals().find_topic(topic);
+  if (config == nullptr) {
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("Topic {} not exist!", topic));
+  }
+  if (!queue_exists(context, *config, queue_id)) {
+    return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
+                  fmt::format("topic {} has no queue {}", topic, queue_id));
+  }
+  if (offset < QueueOffset(0)) {
+    return refuse(
+        ResponseCode::kSystemError, Cause::kBadOffset,
+        fmt::format("offset {} of topic {}, queue {}, is negative", offset.v, topic, queue_id));
+  }
+  if (find_or_create_group(context, group) == nullptr) return no_such_group();
+  if (context.recreated_topics->is_stale(queue, offset)) return Committed::kResetMeanwhile;
+  switch (context.storage.offsets().commit(group, topic, queue_id, offset)) {
+    case state::OffsetManager::CommitResult::kStored:
+      return Committed::kStored;
+    case state::OffsetManager::CommitResult::kPendingReset:
+      return Committed::kResetMeanwhile;
+    case state::OffsetManager::CommitResult::kNoRoom:
+      return std::unexpected(
+          refusal_of(context.storage.offsets().room_for(group, topic, queue_id).error()));
+    case state::OffsetManager::CommitResult::kNotLeading:
+      break;
+  }
+  return refuse(ResponseCode::kSystemError, Cause::kNoLeader, "this broker is not the master");
+}
+
+}  // namespace gantry::broker

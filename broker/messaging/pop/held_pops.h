@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// Consumers that wait for a message to take, by topic and group. A message goes to one consumer of
+// each group, so it wakes one. Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <list>
+#include <map>
+#include <string>
+#include <string_view>
+#include <unordered_set>
+#include <vector>
+
+#include "base/string_hash.h"
+#include "broker/messaging/pop/pop_request.h"
+#include "broker/messaging/pull/message_filter.h"
+#include "room/pool.h"
+#include "room/shortage.h"
+
+namespace gantry::broker {
+
+// Where pops for lite topics wait, beside the topics: a '$' is in no topic's name.
+inline std::string lite_news_for(std::string_view consumer) {
+  return std::string("$").append(consumer);
+}
+
+struct HeldPop {
+  PopRequest request;
+  MessageFilter filter;
+  OnPopped done;
+  std::int64_t deadline_ms = 0;  // by the monotonic clock
+  std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
+  bool was_held = false;
+  room::Pool::Claim stall{};  // while it waits for the disk or for room
+
+  // A topic, or whatever comes for a consumer of lite topics.
+  std::string waits_for() const {
+    return request.lite_consumer.empty() ? request.topic : lite_news_for(request.lite_consumer);
+  }
+
+  bool is_cancelled() const { return request.is_cancelled && request.is_cancelled(); }
+  bool is_congested() const { return request.congested && request.congested(); }
+  std::size_t memory() const {
+    return sizeof(HeldPop) + request.group.capacity() + request.topic.capacity() +
+           request.attempt.capacity() + request.lite_consumer.capacity() + filter.memory();
+  }
+};
+
+class HeldPops {
+ public:
+  // `bytes_max`: what they may take together.
+  explicit HeldPops(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+
+  // False: there is no room, answer it now.
+  bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
+  void hold(HeldPop pop);
+  // Takes out one consumer of each group that may get this message, and all that only ask. Once the
+  // budget is spent, it takes out all that wait for the topic, and each looks for itself.
+  void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
+                     std::string_view properties, std::vector<HeldPop>& out);
+  void renew_budget() { budget_ = FilterBudget::for_commit(); }
+  // Takes out one consumer that may get something from that queue, and all that only ask.
+  void take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
+                std::vector<HeldPop>& out);
+  // The same for something in a retry topic that POP has made for a group and a topic.
+  void take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out);
+  // Takes out those whose time is up.
+  void take_expired(std::int64_t now_ms, std::vector<HeldPop>& out);
+  void take_all(std::vector<HeldPop>& out);
+  // Its pops are never taken out. Finding them needs a walk over all, so they count in size()
+  // until take_expired() makes that walk anyway.
+  void drop_session(SessionId session);
+  std::size_t size() const { return size_; }
+  // Those that wait for that queue, or for any if it is below 0.
+  std::size_t count(std::string_view group, std::string_view topic, std::int32_t queue_id) const;
+
+ private:
+  // First those that only ask, then the others in the order of their arrival.
+  using Consumers = std::list<HeldPop>;
+  using Groups = std::map<std::string, Consumers, std::less<>>;
+  bool is_unwanted(const HeldPop& pop) const;
+  Consumers::iterator drop(Consumers& from, Consumers::iterator at);
+  Consumers::iterator take(Consumers& from, Consumers::iterator at, std::vector<HeldPop>& out);
+  template <class Pred>
+  void take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out);
+  template <class Pred>
+  void take_each_of(Groups& groups, Pred&& pred, std::vector<HeldPop>& out);
+  template <class Pred>
+  void take_if(Pred&& pred, std::vector<HeldPop>& out);
+
+  const std::size_t bytes_max_;
+  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  std::size_t bytes_ = 0;
+  std::size_t size_ = 0;
+  FilterBudget budget_ = FilterBudget::for_commit();
+  std::unordered_set<SessionId> ended_;  // since the last walk over all
+  StringMap<Groups> topics_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/pop/pop_reader.h"
+
+#include <algorithm>
+#include <charconv>
+#include <ranges>
+#include <utility>
+
+#include "base/bytes.h"
+#include "base/saturating.h"
+#include "broker/common/memory_shares.h"
+#include "broker/common/queue_bounds.h"
+#include "broker/common/retry_topics.h"
+#include "broker/messaging/lite/lites.h"
+#include "broker/messaging/offset/consumer_offsets.h"
+#include "errors/cause.h"
+#include "log/log.h"
+#include "protocol/group_topics.h"
+#include "protocol/lite.h"
+#include "protocol/properties.h"
+#include "runtime/process_limits.h"
+#include "state/name_rules.h"
+#include "storage/record_facts.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr int kReadsPerQueue = 4;  // of entries that the filter may leave out
+constexpr std::size_t kReturnsBeforeBody = 16;
+constexpr std::size_t kLitesAtOnce = 64;
+
+LiteConsumer consumer_of(const PopRequest& request) {
+  return {request.group, request.lite_consumer};
+}
+
+// A record only has the offset in the queue of its topic.
+QueueOffset offset_in(std::string_view topic, const protocol::RecordView& record) {
+  if (!protocol::is_lite_queue(topic)) return record.queue_offset;
+  return QueueOffset(storage::RecordFacts::of(record.properties).lite_offset);
+}
+
+// In a retry topic whose name two groups share, the origin of a message tells whose it is.
+bool is_retry_of(std::string_view topic, const protocol::RecordView& record) {
+  return protocol::find_property(record.properties, protocol::property::kRetryTopic)
+             .value_or(topic) == topic;
+}
+
+// Of the last record in `records`.
+void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) {
+  char* const begin = records.data() + records.size() - bytes;
+  const auto record = protocol::decode_record({begin, bytes});
+  if (!record) return;
+  const std::ptrdiff_t at = record->body.data() - record->bytes.data();
+  store_be<std::int32_t>(begin + at - kReturnsBeforeBody,
+                         saturating_add(record->reconsume_times, returns));
+}
+
+}  // namespace
+
+// One look at the queues for one request.
+struct PopReader::Pass {
+  const PopRequest& request;
+  const MessageFilter& filter;
+  PopBatch& batch;
+  Outcome outcome;
+  std::int64_t now_ms;  // by the clock that nobody sets
+  std::int64_t bytes_max;
+  bool missed = false;  // the last queue needs something that is not in memory
+  FilterBudget budget = FilterBudget::for_request();
+
+  std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
+  std::int64_t bytes_left() const {
+    return bytes_max - static_cast<std::int64_t>(batch.records.size());
+  }
+  bool full() const { return messages_left() == 0 || bytes_left() <= 0; }
+  // What is found before what is missing goes out first.
+  void miss(const PullResult::Missing& missing) {
+    missed = true;
+    if (batch.messages == 0) outcome.missing = missing;
+  }
+};
+
+PopReader::PopReader(BrokerContext& context, const PopQueues& queues)
+    : context_(context),
+      queues_(queues),
+      reader_(context),
+      leases_max_(pop_leases_max(runtime::process_limits().memory_bytes)) {}
+
+// The most urgent messages are in the highest queue. A group can say how many percent of its pops
+// begin there.
+bool PopReader::by_priority(const PopRequest& request, const protocol::TopicConfig& topic) {
+  if (topic.message_type() != "PRIORITY" || request.in_order) return false;
+  const auto* group = context_.storage.proposals().find_group(request.group);
+  if (group == nullptr) return true;
+  const auto share = group->attributes.find("priority.factor");
+  std::uint32_t percent = 100;
+  if (share != group->attributes.end()) {
+    const std::string& text = share->second;
+    std::from_chars(text.data(), text.data() + text.size(), percent);
+  }
+  return next_queue_ % 100 < percent;
+}
+
+std::vector<PopReader::Source> PopReader::sources_of(const PopRequest& request) {
+  std::vector<Source> sources;
+  const state::Proposals& proposals = context_.storage.proposals();
+  if (!request.lite_consumer.empty()) {
+    for (std::string& queue : context_.lites->news.take(consumer_of(request), kLitesAtOnce)) {
+      sources.push_back({PopTopic::kItself, std::move(queue), 0});
+    }
+    return sources;
+  }
+  const auto add = [&](PopTopic kind, const std::string& topic, std::int32_t only) {
+    const auto* config = proposals.find_topic(topic);
+    if (config == nullptr) return;
+    if (only >= 0) return sources.push_back({kind, topic, only});
+    const std::int32_t queues = config->read_queue_nums;
+    const bool urgent_first = by_priority(request, *config);
+    const std::uint32_t first = next_queue_++;
+    for (std::int32_t i = 0; i < queues; ++i) {
+      if (urgent_first) {
+        sources.push_back({kind, topic, queues - 1 - i});
+        continue;
+      }
+      const auto id = (first + static_cast<std::uint32_t>(i)) % static_cast<std::uint32_t>(queues);
+      sources.push_back({kind, topic, static_cast<std::int32_t>(id)});
+    }
+  };
+  if (!request.in_order && !protocol::is_retry_topic(request.topic)) {
+    add(PopTopic::kRetryV1, state::pop_retry_topic(request.group, request.topic), -1);
+    add(PopTopic::kRetryV2, state::pop_retry_topic_v2(request.group, request.topic), -1);
+  }
+  add(PopTopic::kItself, request.topic, request.queue_id);
+  return sources;
+}
+
+void PopReader::put_back(const PopRequest& request, const PopBatch& batch) {
+  if (request.lite_consumer.empty()) return;
+  for (const PoppedQueue& queue : batch.queues) {
+    context_.lites->news.put_back(consumer_of(request), queue.of.topic);
+  }
+}
+
+PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilter& filter,
+                                   PopBatch& batch) {
+  Pass pass{.request = request,
+            .filter = filter,
+            .batch = batch,
+            .outcome = {},
+            .now_ms = context_.storage.store_time().passed_ms(),
+            .bytes_max = context_.config.max_transfer_bytes_on_message_in_memory};
+  batch.popped_ms = context_.clock.wall_ms();
+  batch.term = queues_.term();
+  std::vector<Source> sources = sources_of(request);
+  std::size_t looked = 0;
+  for (; looked < sources.size() && !pass.full(); ++looked) {
+    if (pass.budget.is_spent()) {
+      pass.outcome.more = true;
+      break;
+    }
+    pass.missed = false;
+    read_queue(sources[looked], pass);
+    // A lite topic has its turn later.
+    if (pass.outcome.missing || (pass.missed && !request.lite_consumer.empty())) break;
+  }
+  batch.is_cut_short = pass.budget.is_spent();
+  if (!request.lite_consumer.empty()) look_later(pass, std::span(sources).subspan(looked));
+  for (PoppedQueue& queue : batch.queues) {
+    queue.take.popped_ms = batch.popped_ms;
+    queue.take.now_ms = pass.now_ms;
+    queue.take.visible_ms = pass.now_ms + request.invisible_ms;
+    queue.take.attempt = request.attempt;
+  }
+  return std::move(pass.outcome);
+}
+
+// Lite topics that have had no turn.
+void PopReader::look_later(Pass& pass, std::span<Source> sources) {
+  LiteNews& news = context_.lites->news;
+  const LiteConsumer consumer = consumer_of(pass.request);
+  for (Source& source : std::views::reverse(sources)) {
+    news.put_back(consumer, std::move(source.topic));
+  }
+  if (pass.batch.messages == 0 && news.has_more(consumer)) pass.outcome.more = true;
+}
+
+void PopReader::read_queue(const Source& source, Pass& pass) {
+  PoppedQueue queue{.topic = source.kind,
+                    .of = {pass.request.group, source.topic, source.queue_id},
+                    .messages = {},
+                    .take = {}};
+  const PopQueues::View view = queues_.view(queue.of);
+  // Until the recreation of a topic is committed, its queues are those of the deleted one.
+  const std::string& topic = pass.request.lite_consumer.empty() ? source.topic : pass.request.topic;
+  const bool topic_changes = context_.storage.proposals().find_topic(topic) !=
+                             context_.storage.state().topics().find(topic);
+  if (view.unsettled || topic_changes) {
+    pass.outcome.more = true;
+    if (!pass.request.lite_consumer.empty()) {
+      context_.lites->news.put_back(consumer_of(pass.request), source.topic);
+    }
+    return;
+  }
+  queue.take.from = view.from;
+  queue.take.to = view.from.value_or(QueueOffset(0));
+  const bool looked =
+      read_again(view, queue, pass) && !pass.full() && read_fresh(view, queue, pass);
+  const bool further = looked && queue.take.from != queue.take.to;
+  if (!queue.messages.empty() || further) pass.batch.queues.push_back(std::move(queue));
+}
+
+// False: new messages have to wait.
+bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
+  if (view.window == nullptr) return !pass.request.in_order || view.taken_again == nullptr;
+  const state::PopWindow& window = *view.window;
+  const bool repeated = !pass.request.attempt.empty() && pass.request.attempt == window.attempt();
+  std::vector<QueueOffset> due;
+  if (pass.request.in_order) {
+    if (view.taken_again != nullptr) return false;
+    if (!repeated && window.by_time().rbegin()->first > pass.now_ms) return false;
+    for (const auto& [offset, lease] : window.leases()) due.push_back(offset);
+  } else {
+    for (const auto& [visible_ms, offset] : window.by_time()) {
+      if (visible_ms > pass.now_ms || due.size() == pass.messages_left()) break;
+      if (view.taken_again == nullptr || !view.taken_again->contains(offset)) due.push_back(offset);
+    }
+    std::ranges::sort(due);
+  }
+  for (const QueueOffset offset : due) {
+    if (pass.full()) return false;
+    const state::PopLease& lease = *window.find(offset);
+    const PullResult read = reader_.read(queue.of.topic, queue.of.queue_id, offset, 1,
+                                         pass.bytes_left(), MessageFilter(), pass.budget);
+    if (read.missing) {
+      pass.miss(*read.missing);
+      return false;
+    }
+    if (read.status == PullStatus::kOffsetFoundNull) return false;  // it says so in the log
+    if (read.messages == 0 || read.next_begin != offset + 1) {
+      pass.outcome.gone.push_back({queue.of, state::PopFinish{{{offset, lease.popped_ms}}}});
+      continue;
+    }
+    const std::int32_t returns = lease.returns + (lease.suspended || repeated ? 0 : 1);
+    pass.batch.records.append(read.records);
+    if (returns > 0) add_returns(pass.batch.records, read.records.size(), returns);
+    queue.messages.push_back({offset, returns, read.records.size()});
+    queue.take.again.push_back(offset);
+    ++pass.batch.messages;
+    pass.batch.popped_ms = std::max(pass.batch.popped_ms, lease.popped_ms + 1);
+  }
+  return true;
+}
+
+QueueOffset PopReader::begin_of(const PopRequest& request, const PoppedQueue& queue) {
+  const QueueBounds stored = *queue_bounds(context_, queue.of.topic, queue.of.queue_id);
+  if (!request.begins_at_end || queue.topic != PopTopic::kItself) return stored.min;
+  if (context_.config.init_pop_offset_by_check_msg_in_mem &&
+      first_message_in_memory(context_, queue.of.topic, queue.of.queue_id)) {
+    return QueueOffset(0);
+  }
+  const QueueOffset last = std::max(stored.min, stored.max - 1);
+  const auto& [group, topic, queue_id] = queue.of;
+  return std::min(last, begin_of_new_group(context_, group, topic, queue_id).value_or(last));
+}
+
+// The second half of the room for leases is for those who hold few, so that a group which never
+// acknowledges does not stop the others.
+bool PopReader::has_room(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass) {
+  constexpr std::size_t kFew = 64;
+  const bool holds_many = view.window != nullptr && view.window->leases().size() >= kFew;
+  const std::size_t all = context_.storage.state().pops().leases();
+  if (!ceiling_.has_room(holds_many ? leases_max_ / 2 : leases_max_, all)) {
+    static constexpr Logger kLog("pop");
+    static RateLimit rate(60'000);
+    kLog.warn(rate, "{} group={} topic={} unacknowledged_of_all_groups={}",
+              numbered(Cause::kNoRoom,
+                       "there is no room for more messages that are taken by POP, so consumers "
+                       "wait until some are acknowledged"),
+              queue.of.group, queue.of.topic, all);
+    return false;
+  }
+  if (view.from) return true;
+  const auto& [group, topic, queue_id] = queue.of;
+  auto admitted = context_.storage.offsets().room_for(group, topic, queue_id);
+  if (admitted) return true;
+  pass.outcome.no_room = std::move(admitted).error();
+  return false;
+}
+
+// False: there was no look at new messages.
+bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
+  const auto& [group, topic, queue_id] = queue.of;
+  const auto stored = queue_bounds(context_, topic, queue_id);
+  if (!stored) return false;  // nothing was ever written to it
+  const std::size_t held = view.window == nullptr ? 0 : view.window->leases().size();
+  if (held >= static_cast<std::size_t>(context_.config.pop_inflight_message_threshold))
+    return false;
+  if (!has_room(view, queue, pass)) {
+    if (!pass.request.lite_consumer.empty())
+      context_.lites->news.left_out(consumer_of(pass.request));
+    return false;
+  }
+  QueueOffset at =
+      std::clamp(view.from ? *view.from : begin_of(pass.request, queue), stored->min, stored->max);
+  const bool is_shared =
+      queue.topic == PopTopic::kRetryV1 &&
+      is_pop_retry_name_shared(context_.storage.proposals(), group, pass.request.topic);
+  for (int reads = 0; at < stored->max; ++reads) {
+    if (reads == kReadsPerQueue || (reads > 0 && pass.budget.is_spent())) {
+      pass.outcome.more = true;
+      break;
+    }
+    const PullResult read =
+        reader_.read(topic, queue_id, at, static_cast<std::int32_t>(pass.messages_left()),
+                     pass.bytes_left(), pass.filter, pass.budget);
+    if (read.missing) {
+      at = read.next_begin;
+      pass.miss(*read.missing);
+      break;
+    }
+    if (read.status == PullStatus::kOffsetFoundNull) break;
+    at = read.next_begin;
+    if (read.messages == 0) continue;
+    std::string_view rest = read.records;
+    if (!is_shared) pass.batch.records.append(rest);
+    while (const auto record = protocol::decode_record(rest)) {
+      rest.remove_prefix(record->total_size);
+      if (!is_shared || is_retry_of(pass.request.topic, *record)) {
+        const QueueOffset offset = offset_in(topic, *record);
+        queue.messages.push_back({offset, 0, record->total_size});
+        queue.take.fresh.push_back(offset);
+        if (is_shared) pass.batch.records.append(record->bytes);
+        ++pass.batch.messages;
+      }
+      if (rest.empty()) break;
+    }
+    if (!queue.take.fresh.empty()) break;
+  }
+  queue.take.to = at;
+  pass.batch.left += stored->max - at;
+  return true;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,444 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/pop/pop_service.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/saturating.h"
+#include "broker/common/memory_shares.h"
+#include "broker/common/stats.h"
+#include "broker/messaging/lite/lites.h"
+#include "broker/messaging/pull/pull_rules.h"
+#include "broker/messaging/send/message_returns.h"
+#include "protocol/group_topics.h"
+#include "protocol/lite.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+constexpr std::chrono::milliseconds kTimeoutSweepPeriod{100};
+constexpr std::chrono::milliseconds kSoon{1};
+constexpr std::chrono::milliseconds kCrowdedPeriod{5};
+constexpr std::size_t kSmallAnswerBytes = 64 << 10;
+constexpr std::size_t kUncommittedBytesPerSession = 4U << 20;
+// A client that has given up must not get messages: nobody else would, for a while.
+constexpr std::int64_t kLookOnMs = 1000;
+constexpr std::int64_t kFetchOnMs = 10'000;  // as long as clients wait beyond their poll time
+
+// The rules for who may read what, and the filter, are those of pulls.
+PullRequest as_pull(const PopRequest& request, std::string_view expression_type,
+                    std::string_view expression) {
+  PullRequest pull;
+  pull.group = request.group;
+  pull.topic = request.topic;
+  pull.queue_id = std::max(request.queue_id, 0);
+  pull.sys_flag = PullRequest::kFlagSubscription;
+  pull.subscription = expression.empty() ? protocol::kSubscribeAll : expression;
+  pull.expression_type = expression_type;
+  return pull;
+}
+
+// These only say how far the group has got.
+void drop_queues_without_messages(PopBatch& batch) {
+  std::erase_if(batch.queues, [](const PoppedQueue& queue) { return queue.messages.empty(); });
+}
+
+}  // namespace
+
+PopService::PopService(BrokerContext& context, Scheduler& scheduler)
+    : context_(context),
+      queues_(context),
+      reader_(context, queues_),
+      log_(context),
+      alarms_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
+      held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
+      stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
+      woken_(context.loop, context.clock,
+             [this](HeldPop pop) {
+               pop.arrived_us = context_.clock.steady_us();
+               execute(std::move(pop));
+             }),
+      backlog_(
+          context.loop, context.clock, [this](const HeldPop& pop) { return must_wait(pop); },
+          [this](HeldPop pop) { take_turn(std::move(pop)); }) {
+  context_.storage.add_observer(*this);
+  timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
+}
+
+PopService::~PopService() {
+  lifetime_.end();
+  context_.storage.remove_observer(*this);
+}
+
+// --- taking --------------------------------------------------------------------------------------
+
+std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_view expression_type,
+                                             std::string_view expression, OnPopped done) {
+  const PullRequest pull = as_pull(request, expression_type, expression);
+  if (const auto allowed = may_pull(context_, pull); !allowed) {
+    return std::unexpected<Refusal>(allowed.error());
+  }
+  auto filter = filter_for(context_, pull);
+  if (!filter) return std::unexpected<Refusal>(std::move(filter).error());
+  const std::int64_t now_us = context_.clock.steady_us();
+  const std::int64_t deadline_ms = saturating_add(now_us / 1000, request.poll_ms);
+  HeldPop pop{.request = std::move(request),
+              .filter = *std::move(filter),
+              .done = std::move(done),
+              .deadline_ms = deadline_ms,
+              .arrived_us = now_us};
+  if (uncommitted_.bytes() > kSmallAnswerBytes || backlog_.has(pop.request.session) ||
+      pop.is_congested()) {
+    backlog_.add(std::move(pop));
+  } else {
+    execute(std::move(pop));
+  }
+  return {};
+}
+
+void PopService::on_session_ended(SessionId session) {
+  held_.drop_session(session);
+  backlog_.drop_session(session);
+}
+
+bool PopService::is_overdue(const HeldPop& pop) const {
+  return context_.clock.steady_us() / 1000 - kLookOnMs >= pop.deadline_ms;
+}
+
+bool PopService::must_wait(const HeldPop& pop) const {
+  const bool has_enough = uncommitted_.bytes_of(pop.request.session) > kUncommittedBytesPerSession;
+  return (has_enough || pop.is_congested()) && !is_overdue(pop);
+}
+
+void PopService::take_turn(HeldPop pop) {
+  if (pop.is_cancelled()) return;
+  if (is_overdue(pop)) return answer(pop, ResponseCode::kPollingTimeout);
+  execute(std::move(pop));
+}
+
+// Answers that wait for their commit will need the buffers of connections too. They get a quarter,
+// so that a slow disk does not make the broker close connections.
+bool PopService::has_room_for(std::size_t bytes) const {
+  if (context_.buffers == nullptr) return true;
+  return uncommitted_.bytes() < context_.buffers->bytes_max() / 4 &&
+         context_.buffers->make_room(uncommitted_.bytes() + bytes);
+}
+
+void PopService::execute(HeldPop pop) {
+  // If the group was deleted while it waited, the next request creates it again or is refused.
+  if (!context_.storage.leading() ||
+      context_.storage.proposals().find_group(pop.request.group) == nullptr) {
+    return answer(pop, ResponseCode::kPollingTimeout);
+  }
+  PopBatch batch;
+  PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
+  if (found.missing) {
+    if (!may_stall(pop)) return;
+    if (pop.request.only_asks) return fetch(std::move(pop), *found.missing);
+    // Or the next look would begin at the same place, which may have left the memory by then.
+    return note_progress(std::move(found.gone), std::move(batch),
+                         [this, pop = std::move(pop), missing = *found.missing]() mutable {
+                           fetch(std::move(pop), missing);
+                         });
+  }
+  if (pop.request.only_asks) {
+    // It would never get further than this: only those that take messages do.
+    if (batch.messages == 0 && !found.more) return hold(std::move(pop), false);
+    drop_queues_without_messages(batch);
+    pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
+    return;
+  }
+  // Consumers have not taken enough of their earlier answers.
+  if (batch.records.size() > kSmallAnswerBytes && !has_room_for(batch.records.size())) {
+    reader_.put_back(pop.request, batch);
+    return hold(std::move(pop), true);
+  }
+  if (batch.messages > 0) {
+    // A connection may take the records over, and there is room only for their size.
+    if (batch.records.size() >= kSharedBytesMin) batch.records.shrink_to_fit();
+    uncommitted_.add(pop.request.session, batch.records.size());
+    std::vector<state::PopStep> steps = begin_takes(std::move(found.gone), batch);
+    return log_.add(std::move(steps),
+                    lifetime_.guard([this, pop = std::move(pop), batch = std::move(batch)](
+                                        const Result<void>& applied) mutable {
+                      hand_out(std::move(pop), std::move(batch), applied);
+                    }));
+  }
+  note_progress(std::move(found.gone), std::move(batch), [] {});
+  if (found.no_room) return answer(pop, ResponseCode::kSystemError, found.no_room->message);
+  hold(std::move(pop), found.more);
+}
+
+std::vector<state::PopStep> PopService::begin_takes(std::vector<state::PopStep> steps,
+                                                    const PopBatch& batch) {
+  for (const PoppedQueue& queue : batch.queues) {
+    queues_.on_its_way(queue.of, queue.take);
+    steps.push_back({queue.of, queue.take});
+  }
+  return steps;
+}
+
+// How far the filter has left everything out.
+void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
+                               std::move_only_function<void()> done) {
+  std::vector<state::PopStep> steps = begin_takes(std::move(gone), batch);
+  if (steps.empty()) return done();
+  log_.add(std::move(steps), lifetime_.guard([this, batch = std::move(batch),
+                                              done = std::move(done)](const Result<void>&) mutable {
+    land(batch);
+    done();
+  }));
+}
+
+void PopService::fetch(HeldPop pop, const PullResult::Missing& missing) {
+  if (context_.clock.steady_us() / 1000 - kFetchOnMs > pop.deadline_ms) {
+    return answer(pop, ResponseCode::kPollingTimeout);
+  }
+  context_.storage.log().fetch(
+      missing.position, missing.size,
+      lifetime_.guard([this, pop = std::move(pop)]() mutable { execute(std::move(pop)); }));
+}
+
+void PopService::hold(HeldPop pop, bool more) {
+  const std::int64_t now_ms = context_.clock.steady_us() / 1000;
+  if (more && !is_overdue(pop)) {
+    if (!may_stall(pop)) return;
+    soon_.push_back(std::move(pop));
+    if (!soon_timer_) soon_timer_ = context_.loop.after(kSoon, [this] { run_soon(); });
+    return;
+  }
+  if (pop.deadline_ms <= now_ms) {
+    ++context_.stats.get_miss;
+    return answer(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
+  }
+  if (!held_.has_room() || woken_.crowded()) {
+    return answer(pop, ResponseCode::kPollingFull,
+                  numbered(Cause::kBusy, "too many consumers wait for messages"));
+  }
+  pop.was_held = true;
+  pop.stall = nullptr;
+  held_.hold(std::move(pop));
+}
+
+// False: too many do, and it has been answered.
+bool PopService::may_stall(HeldPop& pop) {
+  if (!pop.stall) pop.stall = stalled_.claim(pop.memory());
+  if (pop.stall) return true;
+  answer(pop, ResponseCode::kPollingFull,
+         numbered(Cause::kBusy,
+                  "too many pops wait for the disk, or for clients to read their answers"));
+  return false;
+}
+
+void PopService::run_soon() {
+  if (!has_room_for(kSmallAnswerBytes)) {
+    soon_timer_ = context_.loop.after(kCrowdedPeriod, [this] { run_soon(); });
+    return;
+  }
+  soon_timer_.reset();
+  std::ranges::move(std::exchange(soon_, {}), std::back_inserter(woken_.added()));
+  woken_.run();
+}
+
+void PopService::land(const PopBatch& batch) {
+  for (const PoppedQueue& queue : batch.queues) queues_.landed(queue.of, queue.take, batch.term);
+}
+
+void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied) {
+  uncommitted_.remove(pop.request.session, batch.records.size());
+  bool whole = true;
+  for (const PoppedQueue& queue : batch.queues) {
+    whole = queues_.landed(queue.of, queue.take, batch.term) && whole;
+    alarms_.set(queue.of);
+  }
+  if (!applied) {
+    const bool led = applied.error().code == ErrorCode::kUnavailable;  // the next leader has them
+    return answer(pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
+                  numbered(applied.error()));
+  }
+  if (!whole) {
+    for (const PoppedQueue& queue : batch.queues) wake(queue.of);
+    keep_taken(batch);
+  }
+  drop_queues_without_messages(batch);
+  // In a later turn, and only until its deadline: the next attempt may fail in the same way.
+  if (batch.messages == 0) return hold(std::move(pop), true);
+  for (const PoppedQueue& queue : batch.queues) {
+    pop.request.in_order ? ages_.forget(queue.of)
+                         : ages_.taken(queue.of, queue.take.to, context_.clock.steady_us());
+  }
+  context_.stats.count_get(pop.request.topic, pop.request.group, batch.messages,
+                           batch.records.size(),
+                           (context_.clock.steady_us() - pop.arrived_us) / 1000);
+  const bool full = batch.messages >= pop.request.messages_max || batch.is_cut_short;
+  const bool got =
+      pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
+  if (!got) give_back(batch);
+  // What was too much for it may be for another one that waits.
+  if (full) wake_another(pop.request);
+}
+
+void PopService::wake_another(const PopRequest& request) {
+  if (!request.lite_consumer.empty()) {
+    wake(LiteConsumer{request.group, request.lite_consumer});
+  } else {
+    wake({request.group, request.topic, -1});
+  }
+}
+
+// Without those that were taken back before the step was applied: the group was moved.
+void PopService::keep_taken(PopBatch& batch) const {
+  std::string records;
+  std::size_t at = 0;
+  batch.messages = 0;
+  for (PoppedQueue& queue : batch.queues) {
+    const auto& [group, topic, queue_id] = queue.of;
+    const auto* const window = context_.storage.state().pops().find(group, topic, queue_id);
+    std::erase_if(queue.messages, [&](const PoppedMessage& message) {
+      const std::size_t begin = std::exchange(at, at + message.bytes);
+      const auto* const lease = window == nullptr ? nullptr : window->find(message.offset);
+      if (lease == nullptr || lease->popped_ms != batch.popped_ms) return true;
+      records.append(batch.records, begin, message.bytes);
+      return false;
+    });
+    batch.messages += static_cast<std::uint32_t>(queue.messages.size());
+  }
+  batch.records = std::move(records);
+}
+
+void PopService::give_back(const PopBatch& batch) {
+  for (const PoppedQueue& queue : batch.queues) {
+    for (const PoppedMessage& message : queue.messages) {
+      hide(queue.of, {message.offset, batch.popped_ms}, 0, true, [](const auto&) {});
+    }
+  }
+}
+
+void PopService::answer(HeldPop& pop, ResponseCode code, std::string remark) {
+  pop.done({.code = code, .remark = std::move(remark), .was_held = pop.was_held});
+}
+
+// --- finishing -----------------------------------------------------------------------------------
+
+void PopService::finish(std::vector<Finished> all, WhenDone done) {
+  std::vector<state::PopStep> steps;
+  std::vector<state::QueueKey> queues;
+  for (Finished& finished : all) {
+    std::erase_if(finished.deliveries, [&](const state::PopFinish::Delivery& delivery) {
+      return standing(finished.of, delivery) != Standing::kHeld;
+    });
+    if (finished.deliveries.empty()) continue;
+    queues.push_back(finished.of);
+    steps.push_back({std::move(finished.of), state::PopFinish{std::move(finished.deliveries)}});
+  }
+  if (steps.empty()) return done(std::nullopt);
+  std::ranges::sort(queues);
+  queues.erase(std::ranges::unique(queues).begin(), queues.end());
+  log_.add(std::move(steps),
+           lifetime_.guard([this, queues = std::move(queues), done = when_applied(std::move(done))](
+                               const Result<void>& applied) mutable {
+             for (const state::QueueKey& of : queues) {
+               // There are many lite topics, and most of them are finished at once.
+               if (protocol::is_lite_queue(of.topic)) alarms_.set(of);
+               wake(of);
+             }
+             done(applied);
+           }));
+}
+
+void PopService::hide(const state::QueueKey& of, state::PopFinish::Delivery delivery,
+                      std::int64_t invisible_ms, bool suspend, WhenHidden done) {
+  const state::PopHide hidden{
+      .delivery = delivery,
+      .popped_ms = std::max(context_.clock.wall_ms(), saturating_add(delivery.popped_ms, 1)),
+      .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms,
+      .suspend = suspend};
+  log_.add({{of, hidden}}, lifetime_.guard([this, of, popped_ms = hidden.popped_ms,
+                                            at_once = invisible_ms <= 0, done = std::move(done)](
+                                               const Result<void>& applied) mutable {
+    alarms_.set(of);
+    if (at_once) wake(of);
+    if (applied) return done(popped_ms);
+    done(refuse(ResponseCode::kSystemError, cause_of(applied.error()), applied.error().message));
+  }));
+}
+
+void PopService::renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,
+                       std::int64_t invisible_ms, WhenDone done) {
+  const state::PopHide hidden{
+      .delivery = delivery,
+      .popped_ms = delivery.popped_ms,
+      .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms};
+  log_.add({{of, hidden}}, lifetime_.guard([this, of, done = when_applied(std::move(done))](
+                                               const Result<void>& applied) mutable {
+    alarms_.set(of);
+    done(applied);
+  }));
+}
+
+void PopService::give_up(const state::QueueKey& of, state::PopFinish::Delivery delivery,
+                         LogPosition position, WhenDone done) {
+  const auto lite = protocol::split_lite_queue(of.topic);
+  // The position comes from the consumer.
+  auto is_its_topic = [own = std::string(lite ? lite->topic : of.topic)](
+                          std::string_view topic, access::Actions) { return topic == own; };
+  context_.returns->bury(of.group, position, std::move(is_its_topic),
+                         lifetime_.guard([this, of, delivery, done = std::move(done)](
+                                             std::optional<Refusal> refusal) mutable {
+                           if (refusal) return done(std::move(refusal));
+                           finish({{of, {delivery}}}, std::move(done));
+                         }));
+}
+
+PopService::Standing PopService::standing(const state::QueueKey& of,
+                                          state::PopFinish::Delivery delivery) const {
+  const auto* const window = context_.storage.state().pops().find(of.group, of.topic, of.queue_id);
+  const auto* const lease = window == nullptr ? nullptr : window->find(delivery.offset);
+  if (lease == nullptr) return Standing::kFinished;
+  return lease->popped_ms == delivery.popped_ms ? Standing::kHeld : Standing::kSuperseded;
+}
+
+// --- waking --------------------------------------------------------------------------------------
+
+void PopService::wake(const state::QueueKey& of) {
+  if (protocol::is_lite_queue(of.topic)) return context_.lites->news.add(of.topic, of.group);
+  if (held_.size() == 0) return;
+  held_.take_one(of.group, of.topic, of.queue_id, woken_.added());
+  if (protocol::is_retry_topic(of.topic)) held_.take_one_for_retry(of.topic, woken_.added());
+  woken_.run_after_turn();
+}
+
+bool PopService::wake(const LiteConsumer& consumer) {
+  std::vector<HeldPop>& woken = woken_.added();
+  const std::size_t before = woken.size();
+  held_.take_one(consumer.group, lite_news_for(consumer.name), -1, woken);
+  woken_.run_after_turn();
+  return woken.size() > before;
+}
+
+void PopService::on_message(const protocol::RecordView& record, std::int64_t tags_code) {
+  if (held_.size() == 0) return;
+  held_.take_matching(record.topic, record.queue_id, tags_code, record.properties, woken_.added());
+  if (protocol::is_retry_topic(record.topic)) {
+    held_.take_one_for_retry(record.topic, woken_.added());
+  }
+  woken_.run_after_turn();
+}
+
+void PopService::sweep_timeouts() {
+  if (held_.size() == 0) return;
+  held_.take_expired(context_.clock.steady_us() / 1000, woken_.added());
+  woken_.run();
+}
+
+void PopService::stop() {
+  std::vector<HeldPop> waiting = std::exchange(soon_, {});
+  held_.take_all(waiting);
+  backlog_.take_all(waiting);
+  for (HeldPop& pop : waiting) answer(pop, ResponseCode::kPollingTimeout);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pulls that found nothing and wait (long polling), by queue. Woken by the commit of a matching
+// message, by their timeout, or by the 5 s sweep that ignores filters, so that the offsets of
+// selective consumers advance. Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <string>
+#include <string_view>
+#include <unordered_set>
+#include <vector>
+
+#include "base/string_hash.h"
+#include "broker/common/backlog.h"
+#include "broker/messaging/pull/message_filter.h"
+#include "broker/messaging/pull/pull_request.h"
+#include "broker/messaging/pull/queue_reader.h"
+#include "protocol/codes.h"
+#include "room/pool.h"
+#include "room/shortage.h"
+
+namespace gantry::broker {
+
+struct PullAnswer {
+  protocol::ResponseCode code;
+  PullResult result{};         // its records are gone when the callback returns
+  std::int64_t next_from = 0;  // the brokerId to pull from the next time
+  std::int32_t group_sys_flag = 0, topic_sys_flag = 0;
+  bool was_held = false;
+};
+using OnPulled = std::move_only_function<void(const PullAnswer&)>;
+
+struct HeldPull {
+  PullRequest request;
+  MessageFilter filter;
+  OnPulled done;
+  Congested congested{};
+  std::int64_t deadline_ms = 0;  // by the monotonic clock
+  std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
+  bool was_held = false;
+  std::uint8_t futile_fetches = 0;         // in a row, without getting past `read_from`
+  QueueOffset read_from = request.offset;  // what lies between them is not wanted
+  room::Pool::Claim stall{};               // while it waits for the disk or for room
+
+  // What `done` keeps beside itself: a request to be answered, and when it came.
+  static constexpr std::size_t kDoneBytes = 96;
+
+  bool is_congested() const { return congested && congested(); }
+  std::size_t memory() const {
+    return sizeof(HeldPull) + kDoneBytes + request.group.capacity() + request.topic.capacity() +
+           filter.memory();
+  }
+};
+
+class HeldPulls {
+ public:
+  // `bytes_max`: what they may take together.
+  explicit HeldPulls(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+
+  // False: there is no room, answer it now.
+  bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
+  void hold(HeldPull pull);
+  // Takes out the pulls of the queue that a message with this tag code and these properties at
+  // `offset` wakes. Once the budget is spent, it takes out all of them, and each looks for itself.
+  void take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
+                     std::int64_t tags_code, std::string_view properties,
+                     std::vector<HeldPull>& out);
+  void renew_budget() { budget_ = FilterBudget::for_commit(); }
+  // Takes out those whose time is up.
+  void take_expired(std::int64_t now_ms, std::vector<HeldPull>& out);
+  // Takes out those for which `advanced(topic, queue_id, offset)` says there is more now.
+  void take_advanced(
+      const std::function<bool(std::string_view, std::int32_t, QueueOffset)>& advanced,
+      std::vector<HeldPull>& out);
+  void take_all(std::vector<HeldPull>& out);
+  // Takes out those whose client can be sent away.
+  void take_movable(std::vector<HeldPull>& out);
+  // Its pulls are never taken out. Finding them needs a walk over all, so they count in size()
+  // until take_expired() makes that walk anyway.
+  void drop_session(SessionId session);
+  std::size_t size() const { return size_; }
+
+ private:
+  struct Queue {
+    std::vector<HeldPull> pulls;
+  };
+  struct Topic {
+    std::vector<Queue> queues;  // by id
+  };
+  template <class Pred>
+  void take_if(Pred&& pred, std::vector<HeldPull>& out);
+  template <class Pred>
+  void take_from(Queue& queue, Pred&& pred, std::vector<HeldPull>& out);
+
+  const std::size_t bytes_max_;
+  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  std::size_t bytes_ = 0;
+  StringMap<Topic> topics_;
+  std::size_t size_ = 0;
+  FilterBudget budget_ = FilterBudget::for_commit();
+  std::unordered_set<SessionId> ended_;  // since the last walk over all
+};
+
+}  // namespace gantry::broker

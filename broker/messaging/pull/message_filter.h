@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which messages a subscription wants: by the hash of the tag, which the queue entry has, or by an
+// SQL92 expression over the properties, which only the record has. Clients check the tag's text
+// themselves.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "broker/messaging/pull/filter_budget.h"
+#include "filter/sql_expression.h"
+#include "protocol/subscription_data.h"
+
+namespace gantry::broker {
+
+class MessageFilter {
+ public:
+  MessageFilter() = default;  // everything
+  explicit MessageFilter(const protocol::SubscriptionData& data) : all_(data.subscribes_all()) {
+    if (!all_) codes_.assign(data.code_set.begin(), data.code_set.end());  // ascending
+  }
+  explicit MessageFilter(std::vector<std::int32_t> ascending_codes)
+      : all_(false), codes_(std::move(ascending_codes)) {}
+  explicit MessageFilter(filter::SqlExpression expression)
+      : sql_(std::make_shared<const filter::SqlExpression>(std::move(expression))) {}
+
+  bool matches(std::int64_t tags_code) const {
+    return all_ || std::ranges::binary_search(codes_, static_cast<std::int32_t>(tags_code));
+  }
+  bool matches_properties(std::string_view properties, FilterBudget& budget) const {
+    if (sql_ == nullptr) return true;
+    budget.spend_ns(sql_->cost_ns(properties));
+    return sql_->matches(properties);
+  }
+  std::size_t memory() const {
+    return codes_.capacity() * sizeof(std::int32_t) + (sql_ == nullptr ? 0 : sql_->memory());
+  }
+
+ private:
+  bool all_ = true;
+  std::vector<std::int32_t> codes_;
+  std::shared_ptr<const filter::SqlExpression> sql_;  // null: there is none
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a client wants to pull, whatever protocol it speaks. Copies, because a pull may be held.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/types.h"
+#include "broker/messaging/client/client_session.h"
+
+namespace gantry::broker {
+
+struct PullRequest {
+  static constexpr std::int32_t kFlagCommitOffset = 1;
+  static constexpr std::int32_t kFlagSuspend = 2;
+  static constexpr std::int32_t kFlagSubscription = 4;
+
+  std::string group;
+  std::string topic;
+  std::int32_t queue_id = 0;
+  QueueOffset offset;
+  std::int32_t max_messages = 0;
+  std::int32_t sys_flag = 0;
+  QueueOffset commit_offset;
+  std::int64_t suspend_timeout_ms = 0;
+  std::string subscription;
+  std::int64_t sub_version = 0;
+  std::string expression_type;
+  std::int32_t max_bytes = 0;  // 0: no limit of the client's
+
+  SessionId session = 0;     // its end ends the pull
+  bool lite = false;         // of a consumer that chooses its queues itself
+  bool can_go_away = false;  // see PullService::send_away()
+
+  bool has(std::int32_t flag) const { return (sys_flag & flag) != 0; }
+};
+
+}  // namespace gantry::broker

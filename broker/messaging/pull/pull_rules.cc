@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/pull/pull_rules.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/common/groups.h"
+#include "broker/messaging/client/client_manager.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+std::unexpected<Refusal> no_filter_by(std::string_view type) {
+  return refuse(ResponseCode::kSystemError, Cause::kBadFilter,
+                fmt::format("The broker does not support consumer to filter message by {}", type));
+}
+
+std::unexpected<PullRefusal> forbid(Forbidden what, std::string remark) {
+  return std::unexpected<PullRefusal>(
+      {{ResponseCode::kNoPermission, Cause::kNotReadable, std::move(remark)}, what});
+}
+
+std::expected<MessageFilter, PullRefusal> filter_of(const BrokerContext& context,
+                                                    const protocol::SubscriptionData& data) {
+  if (data.is_tag_type()) return MessageFilter(data);
+  auto expression = parse_sql(context, data);
+  if (!expression) return std::unexpected(std::move(expression).error());
+  return MessageFilter(*std::move(expression));
+}
+
+// By the subscriptions of the group's clients that are online here; where these do not reach, by
+// the replicated ones, as the clients may be about to come back. A filter that is older than what
+// the client subscribes to now would make it miss messages. A pull of a newer version, or without
+// one (Go), gets everything of the topic, of which the client picks what it wants, as it always
+// does. RocketMQ refuses the newer one until the next heartbeat, which may be half a minute away.
+std::expected<MessageFilter, PullRefusal> group_filter(const BrokerContext& context,
+                                                       const PullRequest& pull) {
+  const ConsumerGroup* group = context.clients->consumers(pull.group);
+  const state::GroupSubscriptions* known = context.storage.state().subscriptions().find(pull.group);
+  if (group == nullptr && known == nullptr) {
+    return refuse(ResponseCode::kSubscriptionNotExist, Cause::kNoSubscription,
+                  "the consumer's group info not exist");
+  }
+  const protocol::MessageModel model =
+      group != nullptr ? group->message_model : known->message_model;
+  const auto* config = context.storage.proposals().find_group(pull.group);
+  if (config != nullptr && !config->consume_broadcast_enable &&
+      model == protocol::MessageModel::kBroadcasting) {
+    return forbid(
+        Forbidden::kBroadcasting,
+        fmt::format("the consumer group[{}] can not consume by broadcast way", pull.group));
+  }
+  if (!may_read(context, pull.group, pull.topic)) {
+    return forbid(
+        Forbidden::kSubscription,
+        fmt::format("the consumer group[{}] is forbidden for topic[{}]", pull.group, pull.topic));
+  }
+  const auto* online = group == nullptr ? nullptr : group->subscription(pull.topic);
+  const auto* replicated = known == nullptr ? nullptr : known->find(pull.topic);
+  if (online == nullptr && replicated == nullptr) {
+    return refuse(ResponseCode::kSubscriptionNotExist, Cause::kNoSubscription,
+                  "the consumer's subscription not exist");
+  }
+  const bool by_online = online != nullptr && online->sub_version >= pull.sub_version;
+  const protocol::SubscriptionData& data =
+      by_online || replicated == nullptr ? *online : *replicated;
+  const bool is_the_clients =
+      by_online || (pull.sub_version > 0 && at_least_as_new(data.sub_version, pull.sub_version));
+  if (is_the_clients) return filter_of(context, data);
+  // Clients check tags, but no expressions.
+  const bool by_tag = data.is_tag_type() && (pull.expression_type.empty() ||
+                                             pull.expression_type == protocol::kExpressionTypeTag);
+  if (by_tag) return MessageFilter();
+  if (!context.config.enable_property_filter) return no_filter_by(protocol::kExpressionTypeSql92);
+  return refuse(ResponseCode::kSubscriptionNotLatest, Cause::kNoSubscription,
+                "the consumer's subscription not latest");
+}
+
+}  // namespace
+
+std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& context,
+                                                        const protocol::SubscriptionData& data) {
+  if (data.expression_type != protocol::kExpressionTypeSql92 ||
+      !context.config.enable_property_filter) {
+    return no_filter_by(data.expression_type);
+  }
+  auto expression = filter::SqlExpression::parse(data.sub_string);
+  if (expression) return *std::move(expression);
+  return refuse(
+      ResponseCode::kSubscriptionParseFailed, Cause::kBadFilter,
+      fmt::format("parse the consumer's subscription failed: {}", expression.error().message));
+}
+
+bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic) {
+  return (context.storage.state().groups().forbidden(group, topic) & protocol::kPermRead) == 0;
+}
+
+std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequest& pull) {
+  const config::BrokerConfig& c = context.config;
+  if ((c.broker_permission & protocol::kPermRead) == 0) {
+    return forbid(Forbidden::kBroker,
+                  fmt::format("the broker[{}] pulling message is forbidden", c.broker_ip1));
+  }
+  if (pull.lite && !c.lite_pull_message_enable) {
+    return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
+                  fmt::format("the broker[{}] for lite pull consumer is forbidden", c.broker_ip1));
+  }
+  const auto* group = find_or_create_group(context, pull.group);
+  if (group == nullptr) {
+    return std::unexpected(no_group(
+        context, pull.group, fmt::format("subscription group [{}] does not exist", pull.group)));
+  }
+  if (!group->consume_enable) {
+    return forbid(Forbidden::kGroup, "subscription group no permission, " + pull.group);
+  }
+  const auto* topic = context.storage.proposals().find_topic(pull.topic);
+  if (topic == nullptr) {
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("topic[{}] not exist, apply first please!", pull.topic));
+  }
+  if ((topic->perm & protocol::kPermRead) == 0) {
+    return forbid(Forbidden::kTopic,
+                  fmt::format("the topic[{}] pulling message is forbidden", pull.topic));
+  }
+  if (pull.queue_id < 0 || pull.queue_id >= topic->read_queue_nums) {
+    return refuse(ResponseCode::kInvalidParameter, Cause::kNoQueue,
+                  fmt::format("queueId[{}] is illegal, topic:[{}] topicConfig.readQueueNums:[{}] "
+                              "consumer:[{}]",
+                              pull.queue_id, pull.topic, topic->read_queue_nums, pull.group));
+  }
+  return {};
+}
+
+std::expected<MessageFilter, PullRefusal> filter_for(const BrokerContext& context,
+                                                     const PullRequest& pull) {
+  if (pull.has(PullRequest::kFlagSubscription)) {
+    if (pull.expression_type.empty() || pull.expression_type == protocol::kExpressionTypeTag) {
+      if (pull.subscription == protocol::kSubscribeAll) return MessageFilter();
+      if (auto codes = protocol::tag_codes(pull.subscription); !codes.empty())
+        return MessageFilter(std::move(codes));
+    }
+    const auto data =
+        protocol::build_subscription(pull.topic, pull.subscription, pull.expression_type);
+    if (!data) {
+      return refuse(ResponseCode::kSubscriptionParseFailed, Cause::kBadFilter,
+                    "parse the consumer's subscription failed");
+    }
+    return filter_of(context, *data);
+  }
+  return group_filter(context, pull);
+}
+
+}  // namespace gantry::broker

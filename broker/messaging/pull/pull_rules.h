@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whether a client may pull, by RocketMQ's checks in RocketMQ's order, and which messages it wants.
+// Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "broker/messaging/pull/message_filter.h"
+#include "broker/messaging/pull/pull_request.h"
+#include "protocol/subscription_data.h"
+
+namespace gantry::broker {
+
+// What it is that may not be read; clients are told the number.
+enum class Forbidden : std::uint8_t {
+  kNothing,
+  kBroker,
+  kGroup,
+  kTopic,
+  kBroadcasting,
+  kSubscription
+};
+
+struct PullRefusal : Refusal {
+  PullRefusal(Refusal refusal, Forbidden what = Forbidden::kNothing)
+      : Refusal(std::move(refusal)), forbidden(what) {}
+
+  Forbidden forbidden;
+};
+
+// Of a subscription whose type is not TAG.
+std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& context,
+                                                        const protocol::SubscriptionData& data);
+// Whether the group may read the topic: yes, until somebody forbids it.
+bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic);
+std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequest& pull);
+// By the subscription that the pull names, or by its group's.
+std::expected<MessageFilter, PullRefusal> filter_for(const BrokerContext& context,
+                                                     const PullRequest& pull);
+
+}  // namespace gantry::broker

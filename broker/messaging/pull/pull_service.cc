@@ -1,0 +1,305 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/pull/pull_service.h"
+
+#include <algorithm>
+
+#include "base/saturating.h"
+#include "broker/common/memory_shares.h"
+#include "broker/common/queue_bounds.h"
+#include "broker/common/stats.h"
+#include "broker/messaging/offset/recreated_topics.h"
+#include "protocol/group_topics.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+constexpr std::chrono::milliseconds kTimeoutSweepPeriod{100};
+constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
+constexpr std::chrono::milliseconds kCrowdedPeriod{5};
+constexpr std::size_t kSmallAnswerBytes = 64 << 10;
+constexpr std::int64_t kBacklogMessages = 256;  // in one queue
+constexpr int kFutileFetchesMax = 30;           // three seconds on a disk that fails
+
+ResponseCode response_code(PullStatus status, QueueOffset requested) {
+  switch (status) {
+    case PullStatus::kFound:
+      return ResponseCode::kSuccess;
+    case PullStatus::kNoMatchedMessage:
+    case PullStatus::kMessageWasRemoving:
+      return ResponseCode::kPullRetryImmediately;
+    case PullStatus::kNoMatchedLogicQueue:
+    case PullStatus::kNoMessageInQueue:
+      return requested.v != 0 ? ResponseCode::kPullOffsetMoved : ResponseCode::kPullNotFound;
+    case PullStatus::kOffsetTooSmall:
+    case PullStatus::kOffsetOverflowBadly:
+    case PullStatus::kOffsetReset:
+      return ResponseCode::kPullOffsetMoved;
+    case PullStatus::kOffsetOverflowOne:
+    case PullStatus::kOffsetFoundNull:
+      return ResponseCode::kPullNotFound;
+  }
+  return ResponseCode::kSystemError;
+}
+
+}  // namespace
+
+PullService::PullService(BrokerContext& context)
+    : context_(context),
+      reader_(context),
+      held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
+      stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
+      woken_(context.loop, context.clock,
+             [this](HeldPull pull) {
+               pull.arrived_us = context_.clock.steady_us();
+               execute(std::move(pull), Pass::kWoken);
+             }),
+      backlog_(context.loop, context.clock, &HeldPull::is_congested,
+               [this](HeldPull pull) { execute(std::move(pull), Pass::kFirst); }) {
+  context_.storage.add_observer(*this);
+  timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
+  advanced_timer_ = context_.loop.every(kAdvancedSweepPeriod, [this] { sweep_advanced(); });
+}
+
+PullService::~PullService() { context_.storage.remove_observer(*this); }
+
+std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled done,
+                                                   Congested congested) {
+  if (const auto allowed = may_pull(context_, request); !allowed) return allowed;
+  if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
+    // Otherwise the consumer would go on without knowing that its progress is not kept.
+    const auto admitted =
+        context_.storage.offsets().room_for(request.group, request.topic, request.queue_id);
+    if (!admitted) return std::unexpected(refusal_of(admitted.error()));
+  }
+  auto filter = filter_for(context_, request);
+  if (!filter) return std::unexpected(std::move(filter).error());
+  // The filter has all that is needed of these, and they may be large.
+  std::string().swap(request.subscription);
+  std::string().swap(request.expression_type);
+  commit_offset(request);  // now: after a wait, it could replace a newer one
+  HeldPull pull{.request = std::move(request),
+                .filter = std::move(*filter),
+                .done = std::move(done),
+                .congested = std::move(congested),
+                .arrived_us = context_.clock.steady_us()};
+  // No pull overtakes those of its session, or it could keep the connection congested for ever.
+  if (backlog_.has(pull.request.session) || has_backlog(pull.request)) {
+    backlog_.add(std::move(pull));
+  } else {
+    execute(std::move(pull), Pass::kFirst);
+  }
+  return {};
+}
+
+bool PullService::has_backlog(const PullRequest& request) const {
+  const auto* queue = context_.storage.queues().find(request.topic, request.queue_id);
+  return queue != nullptr && request.offset.v < queue->max().v - kBacklogMessages;
+}
+
+// As a RocketMQ slave does, a follower leaves it: the client commits at the master as well.
+void PullService::commit_offset(const PullRequest& request) {
+  if (request.has(PullRequest::kFlagCommitOffset) && request.commit_offset.v >= 0 &&
+      context_.storage.leading() &&
+      !context_.recreated_topics->is_stale({request.group, request.topic, request.queue_id},
+                                           request.commit_offset)) {
+    context_.storage.offsets().commit(request.group, request.topic, request.queue_id,
+                                      request.commit_offset);
+  }
+}
+
+void PullService::fetch(HeldPull pull, const PullResult::Missing& missing) {
+  if (!may_stall(pull)) return;
+  auto fetched = [this, pull = std::move(pull)]() mutable {
+    // At once if possible, because what was fetched may soon leave the cache.
+    if (!pull.is_congested()) return execute(std::move(pull), Pass::kWoken);
+    pull.stall = nullptr;
+    backlog_.add(std::move(pull));
+  };
+  context_.storage.log().fetch(missing.position, missing.size, std::move(fetched));
+}
+
+void PullService::execute(HeldPull pull, Pass pass) {
+  const PullRequest& request = pull.request;
+  state::OffsetManager& offsets = context_.storage.offsets();
+  PullResult result;
+  auto reset = offsets.take_pending_reset(request.group, request.topic, request.queue_id);
+  if (!reset && context_.recreated_topics->is_stale(
+                    {request.group, request.topic, request.queue_id}, request.offset)) {
+    reset = queue_bounds(context_, request.topic, request.queue_id).value_or(QueueBounds()).min;
+  }
+  if (reset) {
+    result.status = PullStatus::kOffsetReset;
+    result.next_begin = *reset;
+    if (const auto* queue = context_.storage.queues().find(request.topic, request.queue_id)) {
+      result.min = queue->min();
+      result.max = queue->max();
+    }
+  } else {
+    FilterBudget budget = FilterBudget::for_request();
+    result = reader_.read(request.topic, request.queue_id, pull.read_from, request.max_messages,
+                          request.max_bytes, pull.filter, budget);
+  }
+  if (result.missing) {
+    if (result.next_begin > pull.read_from) pull.futile_fetches = 0;
+    if (++pull.futile_fetches > kFutileFetchesMax) {
+      return pull.done({.code = ResponseCode::kSystemBusy});
+    }
+    pull.read_from = result.next_begin;
+    return fetch(std::move(pull), *result.missing);
+  }
+  pull.futile_fetches = 0;
+  // Nothing was wanted up to the end: the next pull begins there.
+  if (result.status == PullStatus::kOffsetOverflowOne && pull.read_from > request.offset) {
+    result.status = PullStatus::kNoMatchedMessage;
+  }
+  const ResponseCode code = response_code(result.status, request.offset);
+  if (code == ResponseCode::kPullNotFound && pass == Pass::kFirst &&
+      request.has(PullRequest::kFlagSuspend) && held_.has_room() && !woken_.crowded()) {
+    const std::int64_t hold_ms = context_.config.long_polling_enable
+                                     ? request.suspend_timeout_ms
+                                     : context_.config.short_polling_time_mills;
+    pull.deadline_ms = saturating_add(context_.clock.steady_us() / 1000, hold_ms);
+    pull.was_held = true;
+    pull.stall = nullptr;
+    held_.hold(std::move(pull));
+    return;
+  }
+  if (!has_room_for(result)) {
+    if (!may_stall(pull)) return;
+    crowded_.push_back(std::move(pull));
+    if (!crowded_timer_) {
+      crowded_timer_ = context_.loop.every(kCrowdedPeriod, [this] { serve_crowded(); });
+    }
+    return;
+  }
+  if (request.group != protocol::kToolsGroup) {
+    offsets.commit_pull_offset(request.group, request.topic, request.queue_id, result.next_begin);
+  }
+  count_answer(pull, result);
+  reader_.share(result);
+  answer(pull, result, code);
+}
+
+// False: too many do, and it has been answered.
+bool PullService::may_stall(HeldPull& pull) {
+  if (!pull.stall) pull.stall = stalled_.claim(pull.memory());
+  if (pull.stall) return true;
+  pull.done({.code = ResponseCode::kSystemBusy});
+  return false;
+}
+
+// Small answers go at once, whoever crowds the memory. Large ones would close connections of others
+// that read as fast as they can.
+bool PullService::has_room_for(const PullResult& result) const {
+  return result.records.size() <= kSmallAnswerBytes || context_.buffers == nullptr ||
+         context_.buffers->make_room(reader_.memory_of(result));
+}
+
+void PullService::serve_crowded() {
+  const std::int64_t end_us = context_.clock.steady_us() + Woken<HeldPull>::kTurnUs;
+  for (std::size_t left = crowded_.size(); left > 0; left = crowded_.size()) {
+    if (!context_.buffers->make_room(kSmallAnswerBytes)) return;
+    HeldPull pull = std::move(crowded_.front());
+    crowded_.pop_front();
+    execute(std::move(pull), Pass::kWoken);
+    if (crowded_.size() == left) return;  // it is back: no room for it yet
+    if (context_.clock.steady_us() >= end_us) return;
+  }
+  crowded_timer_.reset();
+}
+
+void PullService::on_session_ended(SessionId session) {
+  held_.drop_session(session);
+  backlog_.drop_session(session);
+  std::erase_if(crowded_, [&](const HeldPull& pull) { return pull.request.session == session; });
+}
+
+// The brokerId of the follower to which consumers are sent that read what has left the memory: the
+// live one that is furthest; the leader's 0 when there is none. A follower keeps them, unless it is
+// about to go: until their next route, clients would dial an address where nobody is.
+// whichBrokerWhenConsumeSlowly names a number that nobody may have here.
+std::int64_t PullService::reader_of_old_messages(const replog::Replica& replica) {
+  const raft::Core& core = replica.core();
+  const auto number_of = [&](const raft::MemberId& id) -> std::int64_t {
+    const raft::Member* member = core.membership().find(id);
+    return member == nullptr ? 0 : member->number;
+  };
+  if (!core.leading()) return core.passive() ? 0 : number_of(core.self());
+  std::int64_t best = 0;
+  LogPosition reached(-1);
+  for (const auto& [id, progress] : core.progress()) {
+    const bool live = progress.state() == raft::Progress::State::kReplicate &&
+                      !progress.recovering && !progress.passive && core.answers(progress);
+    if (!live || progress.written() <= reached) continue;
+    reached = progress.written();
+    best = number_of(id);
+  }
+  return best;
+}
+
+std::int64_t PullService::suggested_broker(const HeldPull& pull, const PullResult& result) const {
+  if (!context_.config.slave_read_enable) return 0;
+  const auto* group = context_.storage.proposals().find_group(pull.request.group);
+  if (group == nullptr) return 0;
+  return result.lagging ? reader_of_old_messages(context_.storage.replica()) : group->broker_id;
+}
+
+void PullService::count_answer(const HeldPull& pull, const PullResult& result) {
+  BrokerStats& stats = context_.stats;
+  if (result.messages == 0) {
+    ++stats.get_miss;
+    return;
+  }
+  stats.count_get(pull.request.topic, pull.request.group, result.messages, result.records.size(),
+                  (context_.clock.steady_us() - pull.arrived_us) / 1000);
+}
+
+void PullService::answer(HeldPull& pull, const PullResult& result, ResponseCode code) {
+  const auto* topic = context_.storage.proposals().find_topic(pull.request.topic);
+  const auto* group = context_.storage.proposals().find_group(pull.request.group);
+  pull.done({.code = code,
+             .result = result,
+             .next_from = suggested_broker(pull, result),
+             .group_sys_flag = group != nullptr ? group->group_sys_flag : 0,
+             .topic_sys_flag = topic != nullptr ? topic->topic_sys_flag : 0,
+             .was_held = pull.was_held});
+}
+
+void PullService::on_message(const protocol::RecordView& record, std::int64_t tags_code) {
+  if (held_.size() == 0) return;
+  held_.take_matching(record.topic, record.queue_id, record.queue_offset, tags_code,
+                      record.properties, woken_.added());
+  woken_.run_after_turn();
+}
+
+void PullService::sweep_timeouts() {
+  if (held_.size() == 0) return;
+  held_.take_expired(context_.clock.steady_us() / 1000, woken_.added());
+  woken_.run();
+}
+
+void PullService::sweep_advanced() {
+  if (held_.size() == 0) return;
+  held_.take_advanced(
+      [this](std::string_view topic, std::int32_t queue_id, QueueOffset offset) {
+        const store::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
+        return queue != nullptr && queue->max() > offset;
+      },
+      woken_.added());
+  woken_.run();
+}
+
+void PullService::stop() {
+  held_.take_all(woken_.added());
+  woken_.run_all();
+}
+
+void PullService::send_away() {
+  std::vector<HeldPull> pulls;
+  held_.take_movable(pulls);
+  for (HeldPull& pull : pulls) pull.done({.code = ResponseCode::kGoAway, .was_held = true});
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives consumers their messages, now or as soon as there are some (long polling). Knows neither
+// connections nor requests. Log shard only.
+#pragma once
+
+#include <deque>
+#include <expected>
+#include <memory>
+
+#include "broker/common/backlog.h"
+#include "broker/common/context.h"
+#include "broker/common/woken.h"
+#include "broker/messaging/pull/held_pulls.h"
+#include "broker/messaging/pull/pull_rules.h"
+#include "broker/messaging/pull/queue_reader.h"
+
+namespace gantry::broker {
+
+class PullService final : private storage::CommitObserver {
+ public:
+  explicit PullService(BrokerContext& context);
+  ~PullService() override;
+
+  // `done` runs once, unless the pull is refused or its session ends before.
+  std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
+                                        Congested congested = {});
+  void on_session_ended(SessionId session);
+  std::size_t held() const { return held_.size(); }
+  // Answers every held pull with what there is now (shutdown, change of leader).
+  void stop();
+  // Tells clients whose pulls are held to dial the address of the broker again, and to pull there.
+  // They do it without an error. A connection that is closed while they wait costs them a second,
+  // or half a minute if the stock client happens to dial at that moment: it then forgets the pulls.
+  // Clients that do not know the answer go on waiting.
+  void send_away();
+
+ private:
+  enum class Pass : std::uint8_t { kFirst, kWoken };
+
+  bool has_backlog(const PullRequest& request) const;
+  void commit_offset(const PullRequest& request);
+  void fetch(HeldPull pull, const PullResult::Missing& missing);
+  void execute(HeldPull pull, Pass pass);
+  void answer(HeldPull& pull, const PullResult& result, protocol::ResponseCode code);
+  void count_answer(const HeldPull& pull, const PullResult& result);
+  static std::int64_t reader_of_old_messages(const replog::Replica& replica);
+  std::int64_t suggested_broker(const HeldPull& pull, const PullResult& result) const;
+
+  void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
+  void on_committed(LogPosition /*position*/) override { held_.renew_budget(); }
+  bool may_stall(HeldPull& pull);
+  bool has_room_for(const PullResult& result) const;
+  void serve_crowded();
+  void sweep_timeouts();
+  void sweep_advanced();
+
+  BrokerContext& context_;
+  QueueReader reader_;
+  HeldPulls held_;
+  room::Pool stalled_;
+  Woken<HeldPull> woken_;
+  Backlog<HeldPull> backlog_;
+  // Their answers are large, and clients have not taken enough of the earlier ones.
+  std::deque<HeldPull> crowded_;
+  std::unique_ptr<runtime::Timer> crowded_timer_;
+  std::unique_ptr<runtime::Timer> timeout_timer_, advanced_timer_;
+};
+
+}  // namespace gantry::broker

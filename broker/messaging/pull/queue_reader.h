@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads messages of one queue for a pull: walks the consume queue, filters by tag hash, gathers
+// records up to the limits. RocketMQ's rules for what an offset outside the queue means. Log shard
+// only; never waits for the disk.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "broker/common/context.h"
+#include "broker/messaging/lite/lite_reader.h"
+#include "broker/messaging/pull/message_filter.h"
+#include "broker/messaging/pull/pull_result.h"
+
+namespace gantry::broker {
+
+class QueueReader {
+ public:
+  explicit QueueReader(BrokerContext& context);
+  // Ends early when `budget` is spent, but always gets past at least one message. Consumers of lite
+  // topics have no filter.
+  PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
+                  std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter,
+                  FilterBudget& budget);
+  // Moves the records of the last read into `result.block`, unless a copy of them costs less.
+  void share(PullResult& result);
+  // What a connection will hold for these records. A block is larger than its contents.
+  std::size_t memory_of(const PullResult& result) const;
+
+ private:
+  bool is_worth_sharing(const PullResult& result) const;
+  struct Limits {
+    std::int64_t bytes = 0;
+    std::uint32_t count = 0;
+  };
+  void gather(store::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
+              std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
+              PullResult& result);
+  bool lagging(LogPosition position) const;
+  Limits limits(bool lagging, std::uint32_t max_messages, std::int64_t max_bytes) const;
+
+  BrokerContext& context_;
+  std::int64_t memory_bytes_;
+  std::string records_;
+  std::vector<store::QueueEntry> entries_;
+  LiteReader lites_;
+};
+
+}  // namespace gantry::broker

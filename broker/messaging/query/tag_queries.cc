@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/query/tag_queries.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/messaging/offset/offset_by_time.h"
+#include "protocol/properties.h"
+#include "protocol/tags.h"
+#include "store/tag_search.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr std::size_t kSearchesMax = 64;
+
+}  // namespace
+
+// The worker ends what it has begun before it is gone.
+TagQueries::~TagQueries() {
+  stop_ = true;
+  lifetime_.end();
+}
+
+std::optional<Refusal> TagQueries::find(TagQuery query, WhenFound done) {
+  if (searches_.size() == kSearchesMax) {
+    return Refusal{protocol::ResponseCode::kSystemBusy, Cause::kBusy,
+                   fmt::format("[OVERLOAD]system busy, start flow control for a while: {} queries "
+                               "by tag are waiting",
+                               kSearchesMax)};
+  }
+  const Id id = ++last_id_;
+  searches_.emplace(id, Search{std::move(query), std::move(done)});
+  look_up(context_.storage.log(), lifetime_.guard([this, id](LogLookup& lookup) {
+    Search& search = searches_.at(id);
+    const store::LogRange range = range_of(lookup, search.query);
+    if (!lookup.complete()) return;
+    search.range = range;
+    search_queues(id);
+  }));
+  return std::nullopt;
+}
+
+// Store times follow the positions in the log, so one queue tells for all of them where a time
+// begins.
+store::LogRange TagQueries::range_of(LogLookup& lookup, const TagQuery& query) const {
+  store::LogRange range{LogPosition(0), query.below};
+  store::ConsumeQueue* longest = nullptr;
+  std::int32_t id = 0;
+  for (const std::int32_t i : context_.storage.queues().queue_ids(query.topic)) {
+    store::ConsumeQueue* const queue = context_.storage.queues().find(query.topic, i);
+    if (longest != nullptr && queue->max() - queue->min() <= longest->max() - longest->min()) {
+      continue;
+    }
+    longest = queue;
+    id = i;
+  }
+  if (longest == nullptr) return range;
+  const auto first_at = [&](std::int64_t time_ms) {
+    return offset_by_time(context_, lookup, query.topic, id, time_ms, Boundary::kLower);
+  };
+  if (query.begin_ms > 0) {
+    const auto before = longest->at(first_at(query.begin_ms) - 1);
+    if (before && !before->blank()) range.begin = before->position + 1;
+  }
+  if (query.end_ms < std::numeric_limits<std::int64_t>::max()) {
+    const auto behind = longest->at(first_at(query.end_ms + 1));
+    if (behind && !behind->blank()) range.end = std::min(range.end, behind->position);
+  }
+  return range;
+}
+
+void TagQueries::search_queues(Id id) {
+  const Search& search = searches_.at(id);
+  const std::string& topic = search.query.topic;
+  std::vector<store::QueueView> queues;
+  for (const std::int32_t i : context_.storage.queues().queue_ids(topic)) {
+    queues.push_back(context_.storage.queues().find(topic, i)->view());
+  }
+  const store::TagSearch wanted{.tags_code = protocol::tags_code(search.query.tag),
+                                .max = search.query.max,
+                                .range = search.range};
+  if (!worker_) worker_ = context_.loop.make_worker("tag-search");
+  worker_->post(
+      [this, id, wanted, queues = std::move(queues), owner = lifetime_.watch()]() mutable {
+        auto found = store::find_tagged(std::move(queues), wanted, stop_);
+        context_.loop.post(owner.guard(
+            [this, id, found = std::move(found)]() mutable { read(id, std::move(found)); }));
+      });
+}
+
+void TagQueries::read(Id id, std::vector<LogPosition> positions) {
+  const TagQuery& query = searches_.at(id).query;
+  const bool more = !positions.empty() && positions.size() == query.max;
+  const LogPosition reached = more ? positions.back() : LogPosition(0);
+  const auto wanted = [tag = query.tag, begin_ms = query.begin_ms,
+                       end_ms = query.end_ms](const protocol::RecordView& record) {
+    return protocol::find_property(record.properties, protocol::property::kTags) == tag &&
+           record.store_timestamp_ms >= begin_ms && record.store_timestamp_ms <= end_ms;
+  };
+  read_messages(context_, std::move(positions), wanted,
+                lifetime_.guard([this, id, more, reached](std::string records) {
+                  Search& search = searches_.at(id);
+                  if (records.empty() && more) {  // other tags with the same hash
+                    search.range.end = reached;
+                    return search_queues(id);
+                  }
+                  const replog::Log& log = context_.storage.log();
+                  WhenFound done = std::move(search.done);
+                  searches_.erase(id);
+                  done({std::move(records), {log.last_store_time_ms(), log.committed()}});
+                }));
+}
+
+}  // namespace gantry::broker

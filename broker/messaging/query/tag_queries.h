@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Messages by tag, as consumers would get them. A thread of its own searches the consume queues
+// (store/tag_search.h) for one query after the other. Log shard only.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/lifetime.h"
+#include "broker/common/context.h"
+#include "broker/common/log_lookup.h"
+#include "broker/common/refusal.h"
+#include "broker/messaging/query/find_messages.h"
+#include "store/key_index_entry.h"
+
+namespace gantry::broker {
+
+struct TagQuery {
+  std::string topic;
+  std::string tag;
+  std::size_t max = store::kKeyQueryMax;
+  std::int64_t begin_ms = 0;  // store time, both ends included
+  std::int64_t end_ms = std::numeric_limits<std::int64_t>::max();
+  LogPosition below = store::kLogPositionMax;  // where the page before has ended
+};
+
+class TagQueries {
+ public:
+  using WhenFound = std::move_only_function<void(const FoundMessages&)>;
+
+  explicit TagQueries(BrokerContext& context) : context_(context) {}
+  ~TagQueries();
+  TagQueries(const TagQueries&) = delete;
+  TagQueries& operator=(const TagQueries&) = delete;
+
+  // `done` runs later, unless this returns why not.
+  std::optional<Refusal> find(TagQuery query, WhenFound done);
+
+ private:
+  struct Search {
+    TagQuery query;
+    WhenFound done;
+    store::LogRange range{LogPosition(0), store::kLogPositionMax};  // where it still has to look
+  };
+  using Id = std::uint64_t;
+
+  store::LogRange range_of(LogLookup& lookup, const TagQuery& query) const;
+  void search_queues(Id id);
+  void read(Id id, std::vector<LogPosition> positions);
+
+  BrokerContext& context_;
+  std::map<Id, Search> searches_;
+  Id last_id_ = 0;
+  std::atomic<bool> stop_{false};
+  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first query on
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/schedule/delay_delivery.h"
+
+#include <algorithm>
+
+#include "state/system_topics.h"
+
+namespace gantry::broker {
+
+// Messages may wait in levels that messageDelayLevel no longer has, or that only another member
+// has. They get the delay of the last level.
+DelayDelivery::DelayDelivery(BrokerContext& context, Scheduler& scheduler)
+    : context_(context), scheduler_(scheduler) {
+  add_levels_up_to(context.storage.delay_levels().max_level());
+  for (const std::int32_t id : context.storage.queues().queue_ids(state::kScheduleTopic))
+    add_levels_up_to(id + 1);
+  context.storage.add_observer(*this);
+}
+
+void DelayDelivery::add_levels_up_to(std::int32_t level) {
+  constexpr std::int32_t kLevelMax = 4095;  // a DelayStep has twelve bits for it
+  for (auto next = static_cast<std::int32_t>(levels_.size()) + 1;
+       next <= std::min(level, kLevelMax); ++next) {
+    levels_.push_back(std::make_unique<DelayLevel>(context_, scheduler_, next));
+  }
+}
+
+std::optional<LogPosition> DelayDelivery::needed_before(LogPosition limit) const {
+  std::optional<LogPosition> oldest;
+  for (const auto& level : levels_) {
+    if (const auto needed = level->needed_before(oldest.value_or(limit))) oldest = needed;
+  }
+  return oldest;
+}
+
+void DelayDelivery::relocate_from(std::size_t index, LogPosition limit,
+                                  std::move_only_function<void()> done) {
+  while (index < levels_.size() && !levels_[index]->needed_before(limit)) ++index;
+  if (index == levels_.size()) return done();
+  levels_[index]->relocate(limit, [this, index, limit, done = std::move(done)]() mutable {
+    relocate_from(index + 1, limit, std::move(done));
+  });
+}
+
+DelayDelivery::~DelayDelivery() { context_.storage.remove_observer(*this); }
+
+std::vector<DelayDelivery::LevelStatus> DelayDelivery::status() const {
+  std::vector<LevelStatus> result;
+  for (const auto& level : levels_) {
+    const store::ConsumeQueue* const queue = level->queue();
+    if (queue == nullptr || queue->max().v == 0) continue;
+    result.push_back({level->level(), level->next(), queue->max()});
+  }
+  return result;
+}
+
+void DelayDelivery::on_message(const protocol::RecordView& record, std::int64_t deliver_ms) {
+  if (record.topic != state::kScheduleTopic) return;
+  add_levels_up_to(record.queue_id + 1);
+  const auto index = static_cast<std::size_t>(record.queue_id);
+  if (record.queue_id >= 0 && index < levels_.size())
+    levels_[index]->on_message(record, deliver_ms);
+}
+
+}  // namespace gantry::broker

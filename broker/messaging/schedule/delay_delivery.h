@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// The delay levels of a broker. Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "broker/common/context.h"
+#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/schedule/delay_level.h"
+
+namespace gantry::broker {
+
+class DelayDelivery final : private storage::CommitObserver, public LogUser {
+ public:
+  DelayDelivery(BrokerContext& context, Scheduler& scheduler);
+  ~DelayDelivery() override;
+
+  struct LevelStatus {
+    std::int32_t level = 0;
+    QueueOffset next, max;
+  };
+  std::vector<LevelStatus> status() const;  // levels that have a queue
+
+  // LogUser: messages that wait. They become timers.
+  std::string_view needs() const override { return "delayed messages and retries"; }
+  std::optional<LogPosition> needed_before(LogPosition limit) const override;
+  void make_way(LogPosition limit, std::move_only_function<void()> done) override {
+    relocate_from(0, limit, std::move(done));
+  }
+
+ private:
+  void on_message(const protocol::RecordView& record, std::int64_t deliver_ms) override;
+  void add_levels_up_to(std::int32_t level);
+  void relocate_from(std::size_t index, LogPosition limit, std::move_only_function<void()> done);
+
+  BrokerContext& context_;
+  Scheduler& scheduler_;
+  std::vector<std::unique_ptr<DelayLevel>> levels_;  // level 1 is the first
+};
+
+}  // namespace gantry::broker

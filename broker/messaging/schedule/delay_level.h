@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Delivers the messages of one delay level when they are due, in the order of its queue: a message
+// goes to its real topic in a record that names the level and offset it came from, so that applying
+// it advances the level (one record, one step). Before retention deletes a log file, the messages
+// that still wait in it become timers. Leader only, log shard only.
+#pragma once
+
+#include <cstdint>
+
+#include "broker/common/context.h"
+#include "broker/messaging/schedule/scheduler.h"
+
+namespace gantry::broker {
+
+class DelayLevel final : private Scheduler::Source {
+ public:
+  DelayLevel(BrokerContext& context, Scheduler& scheduler, std::int32_t level)
+      : Source(scheduler), context_(context), level_(level) {}
+
+  // One came to its queue.
+  void on_message(const protocol::RecordView& record, std::int64_t deliver_ms);
+
+  std::int32_t level() const { return level_; }
+  QueueOffset next() const { return next_; }
+  store::ConsumeQueue* queue() const;  // null: nobody has used the level
+
+  // The position of the first message that waits, if it is below `limit`.
+  std::optional<LogPosition> needed_before(LogPosition limit) const;
+  // Turns the messages that wait below `limit` into timers with the same delivery time.
+  void relocate(LogPosition limit, std::move_only_function<void()> done);
+
+ private:
+  // What is known of a stored message without reading all of it.
+  struct Stored {
+    LogPosition position;
+    std::int64_t store_ms, deliver_ms;
+  };
+
+  Next begin() override;
+  Next run() override;
+  // Nullopt: it is delivered or skipped, and the next one can follow.
+  struct Wait {
+    Next next;
+  };
+  std::optional<Wait> deliver_head();
+  std::optional<Wait> deliver(const protocol::RecordView& record);
+  std::chrono::milliseconds due_in(const Stored& message) const;
+  Wait fetch(const store::QueueEntry& entry);
+  void skip() {
+    ++next_;
+    has_skipped_ = true;
+  }
+  void save_progress();
+  void correct_offset_beyond_end();
+  void propose_correction();
+  bool make_timer(const store::QueueEntry& entry, std::string_view bytes);
+
+  BrokerContext& context_;
+  const std::int32_t level_;
+  QueueOffset next_;
+  bool fetching_ = false;
+  // Unless kNone, the committed offset is still beyond the end of the queue.
+  enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
+  bool has_skipped_ = false;  // the log does not know `next_`
+  std::unique_ptr<runtime::Timer> relocate_timer_;
+};
+
+}  // namespace gantry::broker

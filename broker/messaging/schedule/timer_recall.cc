@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/schedule/timer_recall.h"
+
+#include <fmt/core.h>
+
+#include <optional>
+#include <utility>
+
+#include "base/saturating.h"
+#include "broker/messaging/schedule/timer_delivery.h"
+#include "protocol/properties.h"
+#include "protocol/recall_handle.h"
+#include "state/system_topics.h"
+#include "storage/real_target.h"
+
+namespace gantry::broker {
+namespace {
+
+namespace property = protocol::property;
+using protocol::ResponseCode;
+
+// The handle's time is the millisecond behind.
+std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
+  return saturating_sub(handle.deliver_ms, 1);
+}
+
+std::optional<Refusal> refuses_all(const BrokerContext& context, std::string_view topic) {
+  const config::BrokerConfig& config = context.config;
+  if (!config.recall_message_enable) {
+    return Refusal{ResponseCode::kNoPermission, Cause::kSwitchedOff,
+                   "recall failed, operation is forbidden"};
+  }
+  if (context.refuses_messages ||
+      context.clock.wall_ms() < config.start_accept_send_request_time_stamp ||
+      (config.broker_permission & protocol::kPermWrite) == 0) {
+    return Refusal{ResponseCode::kServiceNotAvailable,
+                   context.refuses_messages ? Cause::kNotServing : Cause::kNotWritable,
+                   "recall failed, broker service not available"};
+  }
+  if (context.storage.proposals().find_topic(std::string(topic)) == nullptr) {
+    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                   fmt::format("recall failed, the topic[{}] not exist", topic)};
+  }
+  return std::nullopt;
+}
+
+std::expected<protocol::RecallHandle, Refusal> read_handle(const BrokerContext& context,
+                                                           std::string_view topic,
+                                                           std::string_view text) {
+  const auto refuse_it = [](std::string_view why) {
+    return refuse(ResponseCode::kIllegalOperation, Cause::kNotRecalled,
+                  fmt::format("recall failed, {}", why));
+  };
+  auto handle = protocol::decode_recall_handle(text);
+  if (!handle) return refuse_it(handle.error().message);
+  if (handle->topic != topic) return refuse_it("topic not match");
+  if (handle->broker_name != context.config.broker_name) return refuse_it("broker not match");
+  if (!context.timers->can_recall(out_ms_of(*handle))) {
+    return refuse_it("timestamp invalid: the message is due or has been delivered");
+  }
+  return *std::move(handle);
+}
+
+}  // namespace
+
+void recall_timer(BrokerContext& context, std::string_view topic, std::string_view text,
+                  WhenRecalled done) {
+  if (auto refusal = refuses_all(context, topic)) return done(std::unexpected(*std::move(refusal)));
+  auto handle = read_handle(context, topic, text);
+  if (!handle) return done(std::unexpected(handle.error()));
+  const std::int64_t out_ms = out_ms_of(*handle);
+  std::string properties;
+  protocol::append_property(properties, property::kTimerRecalledKey, handle->unique_key);
+  protocol::append_property(properties, property::kUniqKey, handle->unique_key);
+  protocol::append_property(properties, property::kTimerOutMs, std::to_string(out_ms));
+  storage::append_real_target(properties, {handle->topic, 0});
+  OutgoingMessage message;
+  message.topic = state::kTimerTopic;
+  message.born_timestamp_ms = context.clock.wall_ms();
+  message.born_host = context.store_host;
+  message.body = "0";  // RocketMQ takes no message without a body
+  message.properties = properties;
+  const auto appended = context.timers->append(message, out_ms);
+  if (!appended) return done(std::unexpected(put_failure(appended.error())));
+  context.appender->when_committed(
+      appended->end, [done = std::move(done), key = std::move(handle->unique_key)](
+                         MessageAppender::Outcome outcome) mutable {
+        if (outcome != MessageAppender::Outcome::kStopped) return done(std::move(key));
+        done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                    "recall failed, the broker is stopping"));
+      });
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// When a message with a delivery time of its own (a timer) is due, by RocketMQ's rules.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string_view>
+
+#include "broker/common/refusal.h"
+#include "broker/messaging/send/client_properties.h"
+#include "config/broker_config.h"
+#include "replog/store_clock.h"
+
+namespace gantry::broker {
+
+// TIMER_OUT_MS names the second before the one in which the message is due: a stored timer is
+// delivered so much later.
+inline constexpr std::int64_t kTimerOutBeforeMs = 1000;
+
+// The TIMER_OUT_MS of a message that is due at `deliver_ms`, which is rounded up to
+// timerPrecisionMs.
+std::int64_t timer_out_ms(const config::BrokerConfig& config, std::int64_t deliver_ms);
+
+// How long a timer with these stored properties still has to wait for its time of day. 0: that time
+// has come, or the timer has a delay instead.
+std::int64_t ms_until_time_of_day(std::string_view properties, const replog::StoreClock& clock);
+
+// How long the client wants the message to wait; 0: the time is over. `wall_ms`: for those that
+// name a time of day.
+std::expected<std::int64_t, Refusal> wait_ms(const config::BrokerConfig& config,
+                                             const TimerProperties& timer, std::int64_t wall_ms);
+
+}  // namespace gantry::broker

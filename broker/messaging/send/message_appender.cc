@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/send/message_appender.h"
+
+#include "broker/messaging/lite/lites.h"
+#include "protocol/lite.h"
+#include "protocol/properties.h"
+
+namespace gantry::broker {
+namespace {
+constexpr std::chrono::milliseconds kSweepPeriod{100};
+}  // namespace
+
+OutgoingMessage written_again(const protocol::RecordView& record) {
+  const protocol::RecordFields stored = protocol::fields_of(record);
+  OutgoingMessage message;
+  message.flag = stored.flag;
+  message.sys_flag =
+      stored.sys_flag & protocol::sys_flag::kClientMask & ~protocol::sys_flag::kTransactionMask;
+  message.born_timestamp_ms = stored.born_timestamp_ms;
+  message.born_host = stored.born_host;
+  message.reconsume_times = stored.reconsume_times;
+  message.body = stored.body;
+  message.properties = stored.properties;
+  message.kind = replog::AppendKind::kStoredAgain;
+  return message;
+}
+
+bool properties_fit(std::string_view properties) {
+  return properties.size() + protocol::kCrcPropertyBytes <= protocol::kPropertiesBytesMax;
+}
+
+Refusal put_failure(const Error& error) {
+  using protocol::ResponseCode;
+  switch (error.code) {
+    case ErrorCode::kInvalidArgument:
+      return {ResponseCode::kMessageIllegal, Cause::kMessageTooLarge,
+              "the message is illegal, maybe msg body or properties length not matched. msg body "
+              "length limit 4M, msg properties length limit 32k: " +
+                  error.message};
+    case ErrorCode::kDiskFull:
+      return {ResponseCode::kServiceNotAvailable, Cause::kDiskFull,
+              "service not available now. It may be caused by one of the following reasons: the "
+              "broker's disk is full: " +
+                  error.message};
+    case ErrorCode::kBusy:
+      return {ResponseCode::kSystemBusy, Cause::kBusy,
+              "[PC_SYNCHRONIZED]broker busy, start flow control for a while: " + error.message};
+    case ErrorCode::kUnavailable:
+      return {ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+              "service not available now: " + error.message};
+    default:
+      return {ResponseCode::kSystemError, cause_of(error), error.message};
+  }
+}
+
+MessageAppender::MessageAppender(BrokerContext& context) : context_(context) {
+  context_.storage.add_observer(*this);
+  timer_ = context_.loop.every(kSweepPeriod, [this] { sweep_timeouts(); });
+}
+
+MessageAppender::~MessageAppender() { context_.storage.remove_observer(*this); }
+
+// The record says where the message stands in its lite topic, and leads to the one before it.
+Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
+  LitePlaces& places = context_.lites->places;
+  const std::string queue = protocol::lite_queue(message.topic, std::exchange(message.lite, {}));
+  const LitePlaces::Place place = places.next(queue);
+  lite_properties_.assign(message.properties);
+  protocol::append_property(lite_properties_, protocol::property::kLiteQueue, queue);
+  protocol::append_property(lite_properties_, protocol::property::kLiteOffset,
+                            std::to_string(place.offset.v));
+  const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
+  // The topic got lite topics meanwhile. A refusal would hold up all messages that wait behind it.
+  if (has_waited && !properties_fit(lite_properties_)) return append(message);
+  message.properties = lite_properties_;
+  if (!has_waited && place.previous != state::LiteMessage::kNoPrevious) {
+    message.step = storage::LiteLink{place.previous};
+  }
+  auto appended = append(message);
+  if (appended) places.take(queue, place.offset, appended->position, appended->end);
+  return appended;
+}
+
+Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
+  if (!message.lite.empty()) return append_lite(message);
+  replog::Log& log = context_.storage.log();
+  protocol::RecordFields fields;
+  fields.topic = message.topic;
+  fields.queue_id = message.queue_id;
+  fields.flag = message.flag;
+  fields.sys_flag = message.sys_flag;
+  fields.born_timestamp_ms = message.born_timestamp_ms;
+  fields.born_host = message.born_host;
+  fields.reconsume_times = message.reconsume_times;
+  fields.prepared_transaction_offset = storage::to_field(message.step);
+  fields.body = message.body;
+  fields.properties = message.properties;
+  fields.store_host = context_.store_host;
+  if (!properties_fit(message.properties)) {
+    ++context_.stats.put_failed;
+    return make_error(ErrorCode::kInvalidArgument, "properties are longer than 32767 bytes");
+  }
+  const std::size_t size = protocol::encoded_size(fields);
+  const auto place = log.reserve(size, message.kind);
+  if (!place) {
+    ++context_.stats.put_failed;
+    return std::unexpected(place.error());
+  }
+  store::ConsumeQueue& queue = context_.storage.queues().get(message.topic, message.queue_id);
+  fields.position = place->position;
+  fields.queue_offset = queue.next();
+  fields.store_timestamp_ms = log.store_time_ms();
+  protocol::encode_record(fields, place->data);
+  log.publish(*place);
+  queue.take_next();
+  context_.stats.count_put(message.topic, message.type, size, message.body.size());
+  return Appended{place->position, place->position + static_cast<std::int64_t>(size),
+                  fields.queue_offset};
+}
+
+void MessageAppender::when_committed(LogPosition end, OnCommit done) {
+  waiters_.add(end, {context_.clock.steady_us(), std::move(done)});
+}
+
+void MessageAppender::on_committed(LogPosition position) {
+  while (waiters_.ready(position)) waiters_.take().done(Outcome::kCommitted);
+}
+
+void MessageAppender::sweep_timeouts() {
+  const std::int64_t limit =
+      context_.clock.steady_us() - context_.config.sync_flush_timeout_ms * 1000;
+  while (!waiters_.empty() && waiters_.front().since_us < limit) {
+    waiters_.take().done(Outcome::kFlushTimeout);
+  }
+}
+
+void MessageAppender::stop() {
+  while (!waiters_.empty()) waiters_.take().done(Outcome::kStopped);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/send/message_sender.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <random>
+
+#include "broker/common/groups.h"
+#include "broker/common/memory_shares.h"
+#include "broker/messaging/lock/queue_locks.h"
+#include "broker/messaging/schedule/timer_delivery.h"
+#include "broker/messaging/schedule/timer_times.h"
+#include "protocol/batch.h"
+#include "protocol/lite.h"
+#include "protocol/properties.h"
+#include "protocol/recall_handle.h"
+#include "runtime/process_limits.h"
+#include "state/commands.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+void edit(std::string& properties, const auto& change) {
+  auto edited = protocol::Properties::parse(properties);
+  change(edited);
+  properties = edited.text();
+}
+
+// The broker adds properties when it delivers a timer, or a message to its lite topic. A message
+// without room for them would stop all that wait behind it.
+std::optional<Refusal> refuses_for_room(std::string_view properties, std::size_t name_bytes) {
+  constexpr std::size_t kAddedBytes = 256;
+  constexpr std::size_t kRoom = protocol::kPropertiesBytesMax - kAddedBytes;
+  const std::size_t most = kRoom - std::min(name_bytes, kRoom);
+  if (properties.size() <= most) return std::nullopt;
+  return Refusal{ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                 fmt::format("the properties have {} bytes with those of the broker, but a message "
+                             "that is delivered later may have only {}",
+                             properties.size(), most)};
+}
+
+}  // namespace
+
+MessageSender::MessageSender(BrokerContext& context)
+    : context_(context),
+      topics_(context),
+      ids_(context.store_host, static_cast<std::uint32_t>(::getpid()), std::random_device{}()),
+      open_transactions_max_(open_transactions_max(runtime::process_limits().memory_bytes)),
+      lites_max_(lites_max(runtime::process_limits().memory_bytes)) {}
+
+const BrokerProperties& MessageSender::broker_properties() {
+  const config::BrokerConfig& c = context_.config;
+  broker_properties_.set(c.region_id, c.trace_on, c.broker_cluster_name);
+  return broker_properties_;
+}
+
+std::int32_t MessageSender::choose_queue(const SendRequest& send,
+                                         const protocol::TopicConfig& topic) {
+  if (send.queue_id >= 0) return send.queue_id;
+  return static_cast<std::int32_t>(next_random_queue_++ %
+                                   static_cast<std::uint32_t>(std::max(1, topic.write_queue_nums)));
+}
+
+std::optional<Refusal> MessageSender::refuses_all() const {
+  const std::int64_t gate = context_.config.start_accept_send_request_time_stamp;
+  if (gate > 0 && context_.clock.wall_ms() < gate) {
+    return Refusal{ResponseCode::kSystemError, Cause::kNotWritable,
+                   fmt::format("broker unable to service, until {}", gate)};
+  }
+  if (context_.refuses_messages) {
+    return Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                   "service not available now: this broker is in maintenance"};
+  }
+  return std::nullopt;
+}
+
+std::expected<Sent, Refusal> MessageSender::send(const SendRequest& send) {
+  if (auto refusal = refuses_all()) return std::unexpected(*std::move(refusal));
+  const auto topic = topics_.for_send(send.topic, send.default_topic, send.default_topic_queue_nums,
+                                      send.unit_mode);
+  if (!topic) return std::unexpected(topic.error());
+  const protocol::TopicConfig& config = **topic;
+  if (config.order && (context_.config.broker_permission & protocol::kPermWrite) == 0) {
+    return refuse(
+        ResponseCode::kNoPermission, Cause::kNotWritable,
+        fmt::format("the broker[{}] sending message is forbidden", context_.config.broker_ip1));
+  }
+  if (send.queue_id >= std::max(config.write_queue_nums, config.read_queue_nums)) {
+    return refuse(ResponseCode::kInvalidParameter, Cause::kNoQueue,
+                  fmt::format("request queueId[{}] is illegal, {} Producer: {}", send.queue_id,
+                              config.to_json(), send.born_host.text()));
+  }
+  if (static_cast<std::int64_t>(send.body.size()) > context_.config.max_message_size) {
+    return refuse(ResponseCode::kMessageIllegal, Cause::kMessageTooLarge,
+                  fmt::format("the message is illegal, maybe msg body or properties length not "
+                              "matched. msg body of {} bytes, limit {}",
+                              send.body.size(), context_.config.max_message_size));
+  }
+  return send.batch ? send_batch(send, config) : send_single(send, config);
+}
+
+std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
+  const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
+  const auto* config = find_or_create_group(context_, group);
+  if (config == nullptr) {
+    return std::unexpected(
+        no_group(context_, group, fmt::format("subscription group not exist, {}", group)));
+  }
+  if (send.reconsume_times <= send.max_reconsume_times.value_or(config->retry_max_times) &&
+      !context_.locks->any_held(group, context_.clock.steady_us() / 1000)) {
+    return false;
+  }
+  const auto dlq = topics_.dlq_topic(group);
+  if (!dlq) return refuse(ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark);
+  dlq_topic_ = (*dlq)->topic_name;
+  return true;
+}
+
+std::optional<Refusal> MessageSender::refuses_half() const {
+  if (context_.config.reject_transaction_message) {
+    return Refusal{ResponseCode::kNoPermission, Cause::kSwitchedOff,
+                   fmt::format("the broker[{}] sending transaction message is forbidden",
+                               context_.config.broker_ip1)};
+  }
+  const std::int32_t level = context_.storage.proposals().feature_level();
+  if (level < state::kTransactionsLevel) {
+    return Refusal{
+        ResponseCode::kSystemError, Cause::kOldMember,
+        fmt::format("transactional messages need feature level {}, the broker set is at level "
+                    "{}: a member runs an older release or is not connected",
+                    state::kTransactionsLevel, level)};
+  }
+  const std::size_t open = context_.storage.state().transactions().all().size();
+  if (!transaction_ceiling_.has_room(open_transactions_max_, open)) {
+    return Refusal{ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
+                   fmt::format("{} transactions are open, more are not taken", open)};
+  }
+  return std::nullopt;
+}
+
+std::optional<Refusal> MessageSender::refuses_lite(std::string_view topic,
+                                                   std::string_view lite) const {
+  if (!protocol::is_valid_lite_name(lite)) {
+    return Refusal{
+        ResponseCode::kMessageIllegal, Cause::kBadName,
+        fmt::format("__LITE_TOPIC '{}': 1 to {} letters, digits, '-' and '_' are expected",
+                    lite.substr(0, 200), protocol::kLiteNameBytesMax)};
+  }
+  const std::int32_t level = context_.storage.proposals().feature_level();
+  if (level < state::kLiteLevel) {
+    return Refusal{
+        ResponseCode::kSystemError, Cause::kOldMember,
+        fmt::format("lite topics need feature level {}, the broker set is at level {}: a "
+                    "member runs an older release or is not connected",
+                    state::kLiteLevel, level)};
+  }
+  const state::LiteTable& lites = context_.storage.state().lites();
+  if (lite_ceiling_.has_room(lites_max_, lites.size()) || lites.find(topic, lite) != nullptr)
+    return std::nullopt;
+  return Refusal{ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
+                 fmt::format("there are {} lite topics, more do not fit into the memory of this "
+                             "broker; see lite.topic.expiration",
+                             lites.size())};
+}
+
+std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
+    const TimerProperties& timer) const {
+  // Store time may be some milliseconds behind the wall clock, and it is what the record will show.
+  replog::Log& log = context_.storage.log();
+  const std::int64_t now_ms =
+      timer.deliver_ms.empty() ? 0
+                               : std::min(log.store_clock().time_of_day_ms(), log.store_time_ms());
+  const auto wait = wait_ms(context_.config, timer, now_ms);
+  if (!wait || *wait == 0) return wait;
+  const std::int32_t level = context_.storage.proposals().feature_level();
+  if (level >= state::kTimersLevel) return context_.timers->out_ms_in(*wait);
+  return refuse(
+      ResponseCode::kSystemError, Cause::kOldMember,
+      fmt::format("messages with a delivery time need feature level {}, the broker set is "
+                  "at level {}: a member runs an older release or is not connected",
+                  state::kTimersLevel, level));
+}
+
+std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
+                                                        const protocol::TopicConfig& topic) {
+  Target target{topic.topic_name, choose_queue(send, topic)};
+  const std::int32_t last_queue = std::max(1, topic.write_queue_nums) - 1;
+  bool dead = false;
+  if (state::is_retry_topic(send.topic)) {
+    const auto found = is_dead(send);
+    if (!found) return std::unexpected(found.error());
+    dead = *found;
+    if (dead) target = {dlq_topic_, 0};
+  }
+  ClientProperties properties =
+      rewrite_properties(send.properties, broker_properties(), ids_, context_.clock, properties_);
+  if (!topic.has_lites() || dead) {
+    properties.lite = {};
+  } else if (!properties.lite.empty()) {
+    if (auto refusal = refuses_lite(send.topic, properties.lite)) {
+      return std::unexpected(*std::move(refusal));
+    }
+  }
+  // The higher the queue, the more urgent are its messages.
+  if (properties.priority && !dead) {
+    target.queue_id = std::min(*properties.priority, last_queue);
+  }
+  const std::int32_t queue_id = target.queue_id;
+  const bool delayed = properties.delay_level > 0;
+  // Of a transaction: not what a consumer gives back, and not what is dead already.
+  const bool half = properties.transaction && !dead && (send.reconsume_times <= 0 || !delayed);
+  if (half) {
+    if (auto refusal = refuses_half()) return std::unexpected(*std::move(refusal));
+    if (properties.timer.waits()) {
+      return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                    "a message of a transaction cannot have a delivery time of its own (TIMER_*)");
+    }
+  }
+  std::int64_t out_ms = 0;
+  if (!delayed && !dead && properties.timer.waits()) {
+    const auto timer = timer_out_ms(properties.timer);
+    if (!timer) return std::unexpected(timer.error());
+    out_ms = *timer;
+  }
+  const std::size_t lite_bytes = properties.lite.size();
+  if (properties.sharding) target.type = MessageType::kFifo;
+  if (delayed || dead || half || out_ms > 0) {
+    uniq_key_ = properties.uniq_key;  // it points into what is edited now
+    properties.uniq_key = uniq_key_;
+  }
+  if (dead) {
+    edit(properties_, [](auto& p) { p.set(protocol::property::kDelay, "-1"); });
+  } else if (half) {
+    // A delay level has no effect, as in RocketMQ's clients.
+    if (delayed) edit(properties_, [](auto& p) { p.erase(protocol::property::kDelay); });
+    keep_half(target, properties_);
+  } else if (delayed) {
+    delay(context_.storage, properties.delay_level, target, properties_);
+  } else if (out_ms > 0) {
+    recall_handle_ = protocol::encode_recall_handle(target.topic, context_.config.broker_name,
+                                                    out_ms + 1, properties.uniq_key);
+    wait_for_time(out_ms, target, properties_);
+  }
+  // What has to wait goes there when its time has come.
+  const bool waits = delayed || half || out_ms > 0;
+  if (out_ms > 0 || (waits && lite_bytes > 0)) {
+    if (auto refusal = refuses_for_room(properties_, send.topic.size() + lite_bytes))
+      return std::unexpected(*std::move(refusal));
+  }
+  const std::string_view lite = waits ? std::string_view() : properties.lite;
+  const auto appended = append(send, target, send.flag, send.body, lite, out_ms);
+  if (!appended) return std::unexpected(appended.error());
+  if (dead) {
+    ++context_.stats.group_topic(send.topic, send.topic.substr(state::kRetryTopicPrefix.size()))
+          .dead_letters;
+  }
+  message_ids_.clear();
+  protocol::append_message_id(message_ids_, context_.store_host, appended->position);
+  Sent sent{appended->end, queue_id, appended->queue_offset, message_ids_, properties.uniq_key};
+  if (out_ms > 0) sent.recall_handle = recall_handle_;
+  sent.wait = properties.wait;
+  return sent;
+}
+
+std::expected<Sent, Refusal> MessageSender::send_batch(const SendRequest& send,
+                                                       const protocol::TopicConfig& topic) {
+  if (send.topic.size() > protocol::kTopicBytesMaxV1) {
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadName,
+                  fmt::format("message topic length too long {}", send.topic.size()));
+  }
+  if (state::is_retry_topic(send.topic)) {
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                  "batch request does not support retry group " + std::string(send.topic));
+  }
+  const auto items = protocol::decode_batch(send.body);
+  if (!items)
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage, items.error().message);
+  const std::string topic_name = topic.topic_name;
+  const Target target{topic_name, choose_queue(send, topic)};
+  message_ids_.clear();
+  Sent sent;
+  sent.queue_id = target.queue_id;
+  for (const protocol::BatchItem& item : *items) {
+    const ClientProperties properties =
+        rewrite_properties(item.properties, broker_properties(), ids_, context_.clock, properties_);
+    sent.wait = sent.wait && properties.wait;
+    const std::string_view lite = topic.has_lites() ? properties.lite : std::string_view();
+    if (!lite.empty()) {
+      if (auto refusal = refuses_lite(topic_name, lite))
+        return std::unexpected(*std::move(refusal));
+    }
+    // Items before one that fails are stored; the sender is told that the batch failed and sends it
+    // again: at least once, as for every failed send.
+    const auto appended = append(send, target, item.flag, item.body, lite);
+    if (!appended) return std::unexpected(appended.error());
+    if (message_ids_.empty()) {
+      sent.queue_offset = appended->queue_offset;
+    } else {
+      message_ids_.push_back(',');
+    }
+    protocol::append_message_id(message_ids_, context_.store_host, appended->position);
+    sent.end = appended->end;
+  }
+  sent.message_ids = message_ids_;
+  return sent;
+}
+
+std::expected<Appended, Refusal> MessageSender::append(const SendRequest& send,
+                                                       const Target& target, std::int32_t flag,
+                                                       std::string_view body, std::string_view lite,
+                                                       std::int64_t out_ms) {
+  const OutgoingMessage message{.topic = target.topic,
+                                .queue_id = target.queue_id,
+                                .flag = flag,
+                                .sys_flag = send.sys_flag & protocol::sys_flag::kClientMask &
+                                            ~protocol::sys_flag::kTransactionMask,
+                                .born_timestamp_ms = send.born_timestamp_ms,
+                                .born_host = send.born_host,
+                                .reconsume_times = send.reconsume_times,
+                                .body = body,
+                                .properties = properties_,
+                                .type = target.type,
+                                .lite = lite};
+  const auto appended =
+      out_ms > 0 ? context_.timers->append(message, out_ms) : context_.appender->append(message);
+  if (!appended) return std::unexpected(put_failure(appended.error()));
+  return *appended;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores what clients send: checks, creation of topics, delay, transactions and dead letters. Knows
+// neither connections nor requests. The hot path of a broker. Leader only, log shard only.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <string_view>
+
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "broker/messaging/send/client_properties.h"
+#include "broker/messaging/send/message_appender.h"
+#include "broker/messaging/send/send_request.h"
+#include "broker/messaging/send/target.h"
+#include "broker/messaging/send/topic_resolver.h"
+#include "protocol/message_id.h"
+#include "room/shortage.h"
+
+namespace gantry::broker {
+
+// What the sender is told once it is committed. Views are good until the next send.
+struct Sent {
+  LogPosition end;
+  std::int32_t queue_id = 0;         // the one it was sent to, also when it waits elsewhere
+  QueueOffset queue_offset;          // of the first one
+  std::string_view message_ids;      // of a batch: with commas between them
+  std::string_view uniq_key;         // none of a batch
+  std::string_view recall_handle{};  // of one that waits for its time
+  bool wait = true;                  // for the disk and for other members
+};
+
+class MessageSender {
+ public:
+  explicit MessageSender(BrokerContext& context);
+
+  std::expected<Sent, Refusal> send(const SendRequest& send);
+
+ private:
+  std::optional<Refusal> refuses_all() const;
+  std::expected<Sent, Refusal> send_single(const SendRequest& send,
+                                           const protocol::TopicConfig& topic);
+  std::expected<Sent, Refusal> send_batch(const SendRequest& send,
+                                          const protocol::TopicConfig& topic);
+  // Whether a message that a consumer sends back to %RETRY%group has been delivered often enough:
+  // it is dead then.
+  std::expected<bool, Refusal> is_dead(const SendRequest& send);
+  // Why no transaction may begin; nullopt: one may.
+  std::optional<Refusal> refuses_half() const;
+  // When a message is due that waits for its time; 0: it does not.
+  std::expected<std::int64_t, Refusal> timer_out_ms(const TimerProperties& timer) const;
+  // `out_ms`: see timer_out_ms().
+  std::expected<Appended, Refusal> append(const SendRequest& send, const Target& target,
+                                          std::int32_t flag, std::string_view body,
+                                          std::string_view lite, std::int64_t out_ms = 0);
+  // Why the message may not go to its lite topic; nullopt: it may.
+  std::optional<Refusal> refuses_lite(std::string_view topic, std::string_view lite) const;
+  std::int32_t choose_queue(const SendRequest& send, const protocol::TopicConfig& topic);
+  const BrokerProperties& broker_properties();
+
+  BrokerContext& context_;
+  TopicResolver topics_;
+  protocol::UniqueIdGenerator ids_;
+  const std::size_t open_transactions_max_, lites_max_;
+  room::Ceiling transaction_ceiling_, lite_ceiling_;
+  BrokerProperties broker_properties_;
+  // Scratch of one send.
+  std::string properties_, message_ids_, uniq_key_, dlq_topic_, recall_handle_;
+  std::uint32_t next_random_queue_ = 0;
+};
+
+}  // namespace gantry::broker

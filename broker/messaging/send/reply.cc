@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/send/reply.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/send/message_sender.h"
+#include "log/log.h"
+#include "protocol/properties.h"
+
+namespace gantry::broker {
+namespace {
+
+namespace property = protocol::property;
+using protocol::ResponseCode;
+constexpr Logger kLog("send");
+
+Refusal undelivered(std::string why) {
+  return {ResponseCode::kSystemError, Cause::kReplyNotDelivered, std::move(why)};
+}
+
+}  // namespace
+
+void send_reply(BrokerContext& context, const SendRequest& reply,
+                std::move_only_function<void(ReplySent)> done) {
+  ReplySent sent;
+  sent.queue_id = std::max(reply.queue_id, 0);
+  if (context.config.store_reply_message_enable) {
+    if (const auto stored = context.sender->send(reply)) {
+      sent.message_id = stored->message_ids;
+      sent.queue_id = stored->queue_id;
+      sent.queue_offset = stored->queue_offset;
+    } else {
+      static RateLimit limit(10000);
+      kLog.warn(limit, "a reply is not stored: {}", stored.error().remark);
+    }
+  }
+  const auto client_id = protocol::find_property(reply.properties, property::kReplyToClient);
+  if (!client_id) {
+    sent.undelivered = undelivered("reply message properties[REPLY_TO_CLIENT] is null");
+    return done(std::move(sent));
+  }
+  const std::shared_ptr<ClientSession> client = context.clients->producer_of(*client_id);
+  if (client == nullptr) {
+    sent.undelivered =
+        undelivered(fmt::format("push reply message fail, channel of <{}> not found.", *client_id));
+    return done(std::move(sent));
+  }
+  std::string properties(reply.properties);
+  if (!properties.empty() && !properties.ends_with('\x02')) properties += '\x02';
+  protocol::append_property(properties, property::kPushReplyTime,
+                            std::to_string(context.clock.wall_ms()));
+  client->hand_reply(reply, properties,
+                     [sent = std::move(sent), client_id = std::string(*client_id),
+                      done = std::move(done)](const Result<void>& taken) mutable {
+                       if (!taken) {
+                         sent.undelivered =
+                             undelivered(fmt::format("push reply message to {} fail: {}", client_id,
+                                                     taken.error().message));
+                       }
+                       done(std::move(sent));
+                     });
+}
+
+}  // namespace gantry::broker

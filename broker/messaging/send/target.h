@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Where a message is stored, which is not always where it was sent: delayed messages and those of
+// open transactions wait elsewhere, and their properties say where they go then.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "broker/common/stats.h"
+#include "storage/storage.h"
+
+namespace gantry::broker {
+
+struct Target {
+  std::string_view topic;
+  std::int32_t queue_id = 0;
+  MessageType type = MessageType::kNormal;
+};
+
+// To the schedule topic, until the time of this delay level is over.
+void delay(const storage::Storage& storage, std::int32_t level, Target& target,
+           std::string& properties);
+// To the timer topic, until the second after TIMER_OUT_MS.
+void wait_for_time(std::int64_t out_ms, Target& target, std::string& properties);
+// To the half topic, until the producer has said what becomes of it.
+void keep_half(Target& target, std::string& properties);
+
+}  // namespace gantry::broker

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// The topic a message goes to: checked, and created where RocketMQ creates it (from a template on
+// the first send, retry and dead-letter topics on demand). Log shard only.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "broker/common/context.h"
+#include "broker/common/refusal.h"
+#include "protocol/topic_config.h"
+
+namespace gantry::broker {
+
+class TopicResolver {
+ public:
+  using Resolved = std::expected<const protocol::TopicConfig*, Refusal>;  // never null
+  using For = state::Proposals::For;
+
+  explicit TopicResolver(BrokerContext& context, For whom = For::kClient)
+      : context_(context), whom_(whom) {}
+
+  // The checks of every send: name, forbidden targets, existence or creation.
+  Resolved for_send(std::string_view topic, std::string_view default_topic,
+                    std::int32_t default_topic_queue_nums, bool unit_mode);
+  // %RETRY%group and %DLQ%group, created when missing.
+  Resolved retry_topic(std::string_view group, std::int32_t queue_nums, bool unit_mode = false);
+  // Where consumers of POP find what `topic` does not keep for the group any more.
+  Resolved pop_retry_topic(std::string_view group, std::string_view topic);
+  Resolved dlq_topic(std::string_view group);
+
+ private:
+  Resolved create(protocol::TopicConfig config);
+  BrokerContext& context_;
+  const For whom_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/transaction/check_service.h"
+
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/send/destination.h"
+#include "log/log.h"
+#include "protocol/properties.h"
+#include "state/system_topics.h"
+#include "storage/transaction_records.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("transaction");
+constexpr std::size_t kSliceMax = 64;     // records in memory, and in one command
+constexpr std::size_t kLooksMax = 10000;  // at open transactions, before others have their turn
+constexpr std::int64_t kMsPerHour = 3600 * 1000;
+
+}  // namespace
+
+CheckLimits CheckService::limits() const {
+  const config::BrokerConfig& c = context_.config;
+  return {c.transaction_time_out_ms, c.transaction_check_max,
+          c.file_reserved_time_hours * kMsPerHour};
+}
+
+Scheduler::Source::Next CheckService::begin() { return end_round(); }
+
+// Rounds begin at the multiples of the interval, whoever leads then: changes of leader that follow
+// each other quickly do not put them off.
+Scheduler::Source::Next CheckService::end_round() {
+  next_ = LogPosition(0);
+  const std::int64_t interval_ms = context_.config.transaction_check_interval_ms;
+  const std::int64_t now_ms = context_.storage.log().store_time_ms();
+  return std::chrono::milliseconds(interval_ms - now_ms % interval_ms);
+}
+
+Scheduler::Source::Next CheckService::run() {
+  // In maintenance outcomes are refused: asking for them would use up the checks.
+  if (context_.refuses_messages || !context_.storage.accepting()) return end_round();
+  const auto& open = context_.storage.state().transactions().all();
+  const CheckLimits limits = this->limits();
+  Slice slice;
+  std::size_t looks = 0;
+  auto it = open.lower_bound(next_);
+  for (; it != open.end() && looks < kLooksMax && slice.size() < kSliceMax; ++it, ++looks) {
+    next_ = it->first + 1;
+    const std::int64_t now_ms = context_.storage.store_time().now_ms(it->first);
+    const CheckVerdict verdict = check_verdict(it->second, now_ms, limits);
+    if (verdict == CheckVerdict::kLeave || ender_.find(it->first) == nullptr) continue;
+    slice.push_back({it->first, verdict, {}});
+  }
+  if (slice.empty()) return it == open.end() ? end_round() : kAtOnce;
+  const std::size_t wanted = slice.size();
+  read(std::move(slice), guard([this, wanted](const std::shared_ptr<Slice>& due) {
+         if (due->size() < wanted) next_ = due->back().half + 1;
+         act(due);
+       }));
+  return kWhenWoken;
+}
+
+void CheckService::read(Slice slice,
+                        std::move_only_function<void(const std::shared_ptr<Slice>&)> then) {
+  look_up(context_.storage.log(), [slice = std::make_shared<Slice>(std::move(slice)),
+                                   then = std::move(then)](LogLookup& lookup) mutable {
+    std::size_t count = 0;
+    for (std::size_t read_bytes = 0; count < slice->size() && read_bytes < kLookupBytesMax;) {
+      Due& due = (*slice)[count++];
+      auto bytes = lookup.record(due.half);
+      if (bytes) read_bytes += bytes->size();
+      if (!lookup.complete()) continue;
+      if (bytes) {
+        due.bytes = *std::move(bytes);
+      } else {
+        kLog.warn("the half message at {} cannot be read: {}", due.half.v, bytes.error().message);
+      }
+    }
+    slice->resize(count);
+    if (lookup.complete()) then(slice);
+  });
+}
+
+void CheckService::give_up_before(LogPosition limit, std::move_only_function<void()> done) {
+  give_up_from(LogPosition(0), limit, std::move(done));
+}
+
+void CheckService::give_up_from(LogPosition from, LogPosition limit,
+                                std::move_only_function<void()> done) {
+  const auto& open = context_.storage.state().transactions().all();
+  Slice slice;
+  for (auto it = open.lower_bound(from);
+       it != open.end() && it->first < limit && slice.size() < kSliceMax; ++it) {
+    if (ender_.find(it->first) != nullptr) slice.push_back({it->first, CheckVerdict::kGiveUp, {}});
+  }
+  if (slice.empty()) return done();
+  read(std::move(slice),
+       [this, limit, done = std::move(done)](const std::shared_ptr<Slice>& due) mutable {
+         std::size_t bytes = 0;
+         for (const Due& each : *due) {
+           bytes += each.bytes.size();
+           const auto half = protocol::decode_record(each.bytes);
+           if (half && ender_.find(each.half) != nullptr) give_up(*half);
+         }
+         give_up_timer_ = context_.loop.after(
+             pause_after(bytes),
+             [this, next = due->back().half + 1, limit, done = std::move(done)]() mutable {
+               give_up_from(next, limit, std::move(done));
+             });
+       });
+}
+
+void CheckService::act(const std::shared_ptr<Slice>& slice) {
+  std::vector<LogPosition> asked;
+  for (const Due& due : *slice) {
+    if (ender_.find(due.half) == nullptr) continue;  // has ended meanwhile
+    if (due.verdict == CheckVerdict::kAsk && !has_lost_its_topic(due.half)) {
+      asked.push_back(due.half);
+    } else if (const auto half = protocol::decode_record(due.bytes)) {
+      give_up(*half);
+    }
+  }
+  if (asked.empty()) return wake(*kAtOnce);
+  context_.storage.proposals().count_checks(
+      asked, guard([this, slice](const Result<void>& counted) {
+        if (counted) return ask(slice, 0);
+        kLog.warn("open transactions are not checked now: {}", counted.error().message);
+        wake(*end_round());
+      }));
+}
+
+// In several turns if it takes long: for a gRPC producer, each message has to be unpacked.
+void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
+  constexpr std::int64_t kTurnUs = 5000;
+  const std::int64_t end_us = context_.clock.steady_us() + kTurnUs;
+  for (std::size_t i = first; i < slice->size(); ++i) {
+    if (i > first && context_.clock.steady_us() >= end_us) {
+      return context_.loop.post(guard([this, slice, i] { ask(slice, i); }));
+    }
+    const Due& due = (*slice)[i];
+    const state::OpenTransaction* open = ender_.find(due.half);
+    const auto half = protocol::decode_record(due.bytes);
+    if (due.verdict != CheckVerdict::kAsk || open == nullptr || !half) continue;
+    const std::string_view group =
+        protocol::find_property(half->properties, protocol::property::kProducerGroup).value_or("");
+    const auto topic = protocol::find_property(half->properties, protocol::property::kRealTopic);
+    ClientSession* const session = producer(group, topic.value_or(""));
+    if (session == nullptr) {
+      ++unheard_;
+      static RateLimit limit(10000);
+      kLog.warn(limit, "no producer of group {} is online to be asked about the half message at {}",
+                group, due.half.v);
+      continue;
+    }
+    ++asked_;
+    session->ask_outcome(*half, open->checks);
+  }
+  wake(*kAtOnce);
+}
+
+// One after the other: any producer of the group can answer. The question contains the message, so
+// it goes only to those who may send to its topic.
+ClientSession* CheckService::producer(std::string_view group, std::string_view topic) {
+  const ProducerGroup* producers = context_.clients->producers(group);
+  if (producers == nullptr || producers->channels.empty()) return nullptr;
+  const std::size_t count = producers->channels.size();
+  auto it =
+      std::next(producers->channels.begin(), static_cast<std::ptrdiff_t>(round_robin_++ % count));
+  for (std::size_t i = 0; i < count; ++i) {
+    const ClientChannel& one = it->second;
+    if (one.session->is_open() && (!one.may || one.may(topic, access::kPub)))
+      return one.session.get();
+    if (++it == producers->channels.end()) it = producers->channels.begin();
+  }
+  return nullptr;
+}
+
+bool CheckService::has_lost_its_topic(LogPosition half) const {
+  return !context_.storage.is_importing() &&
+         context_.storage.proposals().find_topic(ender_.find(half)->topic) == nullptr;
+}
+
+void CheckService::give_up(const protocol::RecordView& half) {
+  if (has_lost_its_topic(half.position)) {
+    const std::string topic = ender_.find(half.position)->topic;
+    if (ender_.end(half, TransactionEnd::kRollback)) count_dropped(context_, topic);
+    return;
+  }
+  const auto done = ender_.end(half, TransactionEnd::kGiveUp);
+  static RateLimit limit(10000);
+  if (done) {
+    kLog.warn(limit,
+              "transactions are given up, the half message at {} among them: it is in {} now",
+              half.position.v, state::kTransCheckMaxTimeTopic);
+  } else {
+    kLog.warn(limit, "the half message at {} is to be given up, which fails: {}", half.position.v,
+              done.error().message);
+  }
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Asks producers about transactions that stay open, every transactionCheckInterval, and gives up
+// those that were asked about often enough. A check is counted in the log before it is sent: who
+// does not lead any more asks nobody, and the next leader goes on counting. Leader only, log shard
+// only; owned by Transactions.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/common/context.h"
+#include "broker/common/log_lookup.h"
+#include "broker/messaging/client/client_session.h"
+#include "broker/messaging/schedule/scheduler.h"
+#include "broker/messaging/transaction/check_rule.h"
+#include "broker/messaging/transaction/transaction_ender.h"
+
+namespace gantry::broker {
+
+class CheckService final : private Scheduler::Source {
+ public:
+  CheckService(BrokerContext& context, Scheduler& scheduler, TransactionEnder& ender)
+      : Source(scheduler), context_(context), ender_(ender) {}
+
+  // Gives up what is open before `limit`, whatever its age: its half messages are about to be
+  // deleted. `done` when all of it has been tried.
+  void give_up_before(LogPosition limit, std::move_only_function<void()> done);
+
+  std::uint64_t asked() const { return asked_; }      // checks that a producer got
+  std::uint64_t unheard() const { return unheard_; }  // no producer of the group was there
+
+ private:
+  // Some due transactions with their records, which the log does not move.
+  struct Due {
+    LogPosition half;
+    CheckVerdict verdict;
+    std::string bytes;
+  };
+  using Slice = std::vector<Due>;
+
+  // A round goes through the open transactions in slices, one per run.
+  Next begin() override;
+  Next run() override;
+  Next end_round();
+  // Calls `then` when the records of the slice are in it. Large records shorten the slice.
+  void read(Slice slice, std::move_only_function<void(const std::shared_ptr<Slice>&)> then);
+  void give_up_from(LogPosition from, LogPosition limit, std::move_only_function<void()> done);
+  void act(const std::shared_ptr<Slice>& slice);
+  void ask(const std::shared_ptr<Slice>& slice, std::size_t first);
+  bool has_lost_its_topic(LogPosition half) const;  // `half` is open
+  void give_up(const protocol::RecordView& half);
+  CheckLimits limits() const;
+  ClientSession* producer(std::string_view group, std::string_view topic);
+
+  BrokerContext& context_;
+  TransactionEnder& ender_;
+  LogPosition next_;  // where the round goes on; 0: a new one begins
+  std::uint64_t round_robin_ = 0;
+  std::uint64_t asked_ = 0, unheard_ = 0;
+  std::unique_ptr<runtime::Timer> give_up_timer_;
+};
+
+}  // namespace gantry::broker

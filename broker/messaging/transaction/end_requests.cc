@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/transaction/end_requests.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "base/saturating.h"
+#include "log/log.h"
+#include "protocol/properties.h"
+#include "state/system_topics.h"
+#include "storage/transaction_records.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+constexpr Logger kLog("transaction");
+
+constexpr const char* kNotFound = "Find prepared transaction message failed";
+
+}  // namespace
+
+void EndRequests::take(EndRequest request, WhenDone done) {
+  if (context_.refuses_messages) {
+    return done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                        "service not available now: this broker is in maintenance"});
+  }
+  const replog::Log& log = context_.storage.log();
+  if (request.half < log.committed() || request.half >= log.end()) {
+    return find_half(std::move(request), std::move(done));
+  }
+  // The producer did not wait for its half message to be stored (WAIT=false): the outcome does.
+  context_.appender->when_committed(
+      log.end(), [this, request = std::move(request),
+                  done = std::move(done)](MessageAppender::Outcome outcome) mutable {
+        if (outcome == MessageAppender::Outcome::kCommitted) {
+          return find_half(std::move(request), std::move(done));
+        }
+        done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                     "service not available now: the half message is not committed"});
+      });
+}
+
+void EndRequests::find_half(EndRequest request, WhenDone done) {
+  look_up(context_.storage.log(), [this, request = std::move(request),
+                                   done = std::move(done)](LogLookup& lookup) mutable {
+    const auto bytes = lookup.record(request.half);
+    if (!lookup.complete()) return;
+    const auto half = bytes ? protocol::decode_record(*bytes) : std::unexpected(bytes.error());
+    if (!half) return done(Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound});
+    end(request, *half, std::move(done));
+  });
+}
+
+std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
+                                            const protocol::RecordView& half) const {
+  if (half.topic != state::kTransHalfTopic || half.queue_id != storage::kTransactionQueue) {
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound};
+  }
+  const auto topic = protocol::find_property(half.properties, protocol::property::kRealTopic);
+  if (request.check && !request.check(topic.value_or(""), access::kPub)) {
+    return Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
+                   "the message is for a topic to which this user may not send"};
+  }
+  // Beyond the time that the producer has asked for, only answers to checks count.
+  const std::int64_t immunity = storage::immunity_ms(half.properties);
+  const std::int64_t age_ms =
+      saturating_sub(context_.storage.store_time().now_ms(half.position), half.born_timestamp_ms);
+  if (!request.from_check && immunity >= 0 && age_ms > immunity) {
+    return Refusal{ResponseCode::kIllegalOperation, Cause::kNoTransaction,
+                   fmt::format("the message is {} ms old, its {} are over: wait for the check",
+                               age_ms, protocol::property::kCheckImmunityTime)};
+  }
+  const auto group = protocol::find_property(half.properties, protocol::property::kProducerGroup);
+  if (!group || *group != request.producer_group) {
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, "The producer group wrong"};
+  }
+  if (half.queue_offset != request.half_offset) {
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
+                   "The transaction state table offset wrong"};
+  }
+  if (half.position != request.half) {
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
+                   "The commit log offset wrong"};
+  }
+  if (ender_.find(half.position) == nullptr) {
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
+                   fmt::format("{}: the transaction has ended already", kNotFound)};
+  }
+  return std::nullopt;
+}
+
+void EndRequests::end(const EndRequest& request, const protocol::RecordView& half, WhenDone done) {
+  auto refused = refusal(request, half);
+  if (!refused) {
+    const auto appended = ender_.end(half, request.how);
+    if (appended) {
+      return context_.appender->when_committed(
+          appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
+            if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
+            done(Refusal{outcome == MessageAppender::Outcome::kFlushTimeout
+                             ? ResponseCode::kFlushDiskTimeout
+                             : ResponseCode::kServiceNotAvailable,
+                         Cause::kMaybeStored, "the outcome is not known to be stored"});
+          });
+    }
+    refused = appended.error().code == ErrorCode::kNotFound
+                  ? Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic, appended.error().message}
+                  : put_failure(appended.error());
+  }
+  static RateLimit limit(10000);
+  kLog.warn(limit, "the outcome of a transaction is refused half={} group={} message={}: {}",
+            request.half.v, request.producer_group, request.message_id, refused->remark);
+  done(std::move(refused));
+}
+
+}  // namespace gantry::broker

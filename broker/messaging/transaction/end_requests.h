@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Ends transactions as their producers ask: commit or rollback, checked by RocketMQ's rules and
+// answered when the outcome is committed. Leader only, log shard only; owned by Transactions.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "broker/common/context.h"
+#include "broker/common/log_lookup.h"
+#include "broker/common/refusal.h"
+#include "broker/common/topic_check.h"
+#include "broker/messaging/transaction/transaction_ender.h"
+
+namespace gantry::broker {
+
+struct EndRequest {
+  std::string producer_group;
+  std::string message_id;
+  LogPosition half;
+  QueueOffset half_offset;
+  TransactionEnd how = TransactionEnd::kRollback;
+  bool from_check = false;
+  TopicCheck check{};
+};
+
+class EndRequests {
+ public:
+  EndRequests(BrokerContext& context, TransactionEnder& ender) : context_(context), ender_(ender) {}
+
+  void take(EndRequest request, WhenDone done);
+
+ private:
+  void find_half(EndRequest request, WhenDone done);
+  void end(const EndRequest& request, const protocol::RecordView& half, WhenDone done);
+  // Why the request must not end that half message; nullopt: it may.
+  std::optional<Refusal> refusal(const EndRequest& request, const protocol::RecordView& half) const;
+
+  BrokerContext& context_;
+  TransactionEnder& ender_;
+};
+
+}  // namespace gantry::broker

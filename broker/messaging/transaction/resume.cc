@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/common/log_lookup.h"
+#include "broker/common/stored_record.h"
+#include "broker/messaging/transaction/transactions.h"
+#include "protocol/properties.h"
+#include "state/system_topics.h"
+#include "storage/transaction_records.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+// Without its number of checks, it is a half message as its producer sent it.
+std::string original_properties(const protocol::RecordView& record) {
+  auto properties = protocol::Properties::parse(protocol::fields_of(record).properties);
+  properties.erase(protocol::property::kTransactionCheckTimes);
+  return properties.text();
+}
+
+std::optional<Refusal> store_half(BrokerContext& context, const protocol::RecordView& record,
+                                  WhenDone& done) {
+  if (record.topic != state::kTransCheckMaxTimeTopic) {
+    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
+                   fmt::format("the message at {} is in topic {}, not in {}", record.position.v,
+                               record.topic, state::kTransCheckMaxTimeTopic)};
+  }
+  const std::string properties = original_properties(record);
+  OutgoingMessage half = written_again(record);
+  half.topic = state::kTransHalfTopic;
+  half.queue_id = storage::kTransactionQueue;
+  half.properties = properties;
+  half.type = MessageType::kTransaction;
+  const auto appended = context.appender->append(half);
+  if (!appended) return put_failure(appended.error());
+  context.appender->when_committed(
+      appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
+        if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
+        done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
+                     "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed."});
+      });
+  return std::nullopt;
+}
+
+}  // namespace
+
+void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done) {
+  look_up(context_.storage.log(), [this, given_up, check = std::move(check),
+                                   done = std::move(done)](LogLookup& lookup) mutable {
+    const auto stored = lookup.record(given_up);
+    if (!lookup.complete()) return;
+    const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
+    if (!record || !is_in_its_queue(context_, *record, given_up)) {
+      return done(Refusal{ResponseCode::kSystemError, Cause::kNoMessage,
+                          fmt::format("there is no message at {}", given_up.v)});
+    }
+    const auto topic = protocol::find_property(record->properties, protocol::property::kRealTopic);
+    if (check && !check(topic.value_or(record->topic), access::kUpdate)) {
+      return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
+                          "the message is for a topic that this user may not update"});
+    }
+    if (auto refusal = store_half(context_, *record, done)) done(std::move(refusal));
+  });
+}
+
+}  // namespace gantry::broker

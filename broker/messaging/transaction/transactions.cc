@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/transaction/transactions.h"
+
+#include "broker/messaging/transaction/apache_handover.h"
+
+namespace gantry::broker {
+
+Transactions::Transactions(BrokerContext& context, Scheduler& scheduler)
+    : context_(context),
+      ender_(context),
+      end_requests_(context, ender_),
+      checks_(context, scheduler, ender_) {}
+
+std::optional<LogPosition> Transactions::needed_before(LogPosition limit) const {
+  const auto& open = context_.storage.state().transactions().all();
+  for (auto it = open.begin(); it != open.end() && it->first < limit; ++it) {
+    if (ender_.find(it->first) != nullptr) return it->first;
+  }
+  return std::nullopt;
+}
+
+void Transactions::leave() { leave_transactions(context_, ender_); }
+
+}  // namespace gantry::broker

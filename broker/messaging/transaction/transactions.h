@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Transactional messages of a broker: outcomes from producers, checks with them, and what is left
+// behind for Apache RocketMQ. Half messages are stored by MessageSender; which transactions are
+// open is part of the replicated state. Owned by BrokerApp, log shard only.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "broker/common/context.h"
+#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/transaction/check_service.h"
+#include "broker/messaging/transaction/end_requests.h"
+#include "broker/messaging/transaction/transaction_ender.h"
+
+namespace gantry::broker {
+
+class Transactions final : public LogUser {
+ public:
+  Transactions(BrokerContext& context, Scheduler& scheduler);
+
+  void end(EndRequest request, WhenDone done) {
+    end_requests_.take(std::move(request), std::move(done));
+  }
+  // Opens a transaction again that was given up: its producer is asked from the beginning.
+  // `given_up` is the message's position in TRANS_CHECK_MAX_TIME_TOPIC.
+  void resume(LogPosition given_up, TopicCheck check, WhenDone done);
+  // This member begins to lead, or ceases to: what was not committed may have vanished.
+  void forget_pending() { ender_.forget_pending(); }
+  // Before the clean stop of the store.
+  void leave();
+
+  // LogUser: those that are open. They move to TRANS_CHECK_MAX_TIME_TOPIC.
+  std::string_view needs() const override { return "open transactions"; }
+  std::optional<LogPosition> needed_before(LogPosition limit) const override;
+  void make_way(LogPosition limit, std::move_only_function<void()> done) override {
+    checks_.give_up_before(limit, std::move(done));
+  }
+
+  void keep_counts_only(const std::function<bool(std::string_view topic)>& exists) {
+    ender_.keep_counts_only(exists);
+  }
+  const TransactionEnder& ender() const { return ender_; }
+  const CheckService& checks() const { return checks_; }
+
+ private:
+  BrokerContext& context_;
+  TransactionEnder ender_;
+  EndRequests end_requests_;
+  CheckService checks_;
+};
+
+}  // namespace gantry::broker
