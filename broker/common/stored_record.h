@@ -10,7 +10,7 @@ namespace gantry::broker {
 
 inline bool is_in_its_queue(BrokerContext& context, const protocol::RecordView& record,
                             LogPosition position) {
-  store::ConsumeQueue* const queue = context.storage.queues().find(record.topic, record.queue_id);
+  index::ConsumeQueue* const queue = context.storage.queues().find(record.topic, record.queue_id);
   if (queue == nullptr || record.queue_offset < queue->min() || record.queue_offset >= queue->max())
     return false;
   const auto entry = queue->at(record.queue_offset);

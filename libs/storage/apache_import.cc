@@ -55,9 +55,9 @@ std::vector<state::OpenTransaction> open_transactions(Parts& parts,
 
 // RocketMQ saves its progress apart from the log, so a crash or a copy can leave it ahead of the
 // queue. The next messages of that queue would be skipped.
-void limit_to_queue_ends(store::QueueStore& queues, state::ImportedState& import) {
+void limit_to_queue_ends(index::QueueStore& queues, state::ImportedState& import) {
   for (state::DelayOffsetEntry& entry : import.delay_offsets) {
-    const store::ConsumeQueue* const queue = queues.find(state::kScheduleTopic, entry.level - 1);
+    const index::ConsumeQueue* const queue = queues.find(state::kScheduleTopic, entry.level - 1);
     const QueueOffset end = queue == nullptr ? QueueOffset(0) : queue->max();
     if (entry.next <= end) continue;
     kLog.warn("the offset of delay level {} is corrected from {} to the end of its queue, {}",
@@ -66,7 +66,7 @@ void limit_to_queue_ends(store::QueueStore& queues, state::ImportedState& import
   }
   std::size_t corrected = 0;
   for (state::OffsetEntry& entry : import.offsets) {
-    const store::ConsumeQueue* const queue = queues.find(entry.topic, entry.queue_id);
+    const index::ConsumeQueue* const queue = queues.find(entry.topic, entry.queue_id);
     if (queue == nullptr || entry.offset <= queue->max()) continue;
     entry.offset = queue->max();
     ++corrected;

@@ -158,7 +158,7 @@ void Applier::apply_message(const protocol::RecordView& record, LogPosition end)
   if (is_new && queued && facts.lite_offset >= 0) apply_lite(record, facts, end);
   const std::int64_t tags_code = queued ? tags_code_of(record, facts) : 0;
   if (queued && end > queued_) {
-    const store::QueueEntry entry{record.position, static_cast<std::int32_t>(record.total_size),
+    const index::QueueEntry entry{record.position, static_cast<std::int32_t>(record.total_size),
                                   tags_code};
     parts_.queues.append(record.topic, record.queue_id, record.queue_offset, entry, end);
     if (record.topic == state::kTimerTopic) {

@@ -28,7 +28,7 @@ void warn(const Error& error) {
 struct Checkpoints::Work {
   LogPosition position;
   std::optional<state::SnapshotDraft> snapshot;  // none: the newest one is of this position
-  store::QueueStore::SyncWork queues, timers;
+  index::QueueStore::SyncWork queues, timers;
   replog::Log::SyncWork log;
   replog::Checkpoint record;
 };
@@ -190,7 +190,7 @@ void Checkpoints::trim_files() {
   if (const auto trimmed = parts_.timers.trim(log.begin()); !trimmed) {
     kLog.warn("trimming the index of timers failed: {}", trimmed.error().message);
   }
-  if (store::KeyIndex* index = parts_.index.index()) index->trim(log.begin());
+  if (index::KeyIndex* index = parts_.index.index()) index->trim(log.begin());
 }
 
 // The newest one on the disk: no log file has gone before it was there. Encoding the state takes

@@ -21,9 +21,9 @@ IndexFeeder::IndexFeeder(io::FileSystem& files, const config::BrokerConfig& conf
     : files_(files), config_(config), apache_(apache) {}
 
 // RocketMQ's index files in store/index, null if there are none that can be used.
-std::shared_ptr<store::ApacheIndex> IndexFeeder::open_apache(LogPosition log_begin,
+std::shared_ptr<index::ApacheIndex> IndexFeeder::open_apache(LogPosition log_begin,
                                                              bool taken_over_now) const {
-  store::ApacheIndexOptions options;
+  index::ApacheIndexOptions options;
   options.hash_slots = static_cast<std::uint32_t>(config_.max_hash_slot_num);
   options.entries_max = static_cast<std::uint32_t>(config_.max_index_num);
   options.files = &files_;
@@ -32,7 +32,7 @@ std::shared_ptr<store::ApacheIndex> IndexFeeder::open_apache(LogPosition log_beg
     const auto aborted = apache_.in_use();
     if (!aborted || *aborted) options.trusted_up_to_ms = apache_.index_time_ms();
   }
-  auto index = store::ApacheIndex::open(config_.store_path_root_dir + "/index", options);
+  auto index = index::ApacheIndex::open(config_.store_path_root_dir + "/index", options);
   if (!index) {
     kLog.warn("RocketMQ's index files cannot be opened and are not used: {}",
               index.error().message);
@@ -54,7 +54,7 @@ void IndexFeeder::open(const replog::Log& log, LogPosition from, LogPosition rep
                        bool taken_over_now) {
   begins_at_ = from;
   if (!config_.message_index_enable) return;
-  const std::shared_ptr<store::ApacheIndex> apache = open_apache(log.begin(), taken_over_now);
+  const std::shared_ptr<index::ApacheIndex> apache = open_apache(log.begin(), taken_over_now);
   const LogPosition indexed = apache ? apache->indexed_up_to() : LogPosition(0);
   begins_at_ = std::max(std::min(from, indexed), std::min(from, log.begin()));
   if (apache) {
@@ -64,13 +64,13 @@ void IndexFeeder::open(const replog::Log& log, LogPosition from, LogPosition rep
   if (begins_at_ < std::min(from, replay_from)) {
     kLog.info("the log is read again for the key index from={} to={}", begins_at_.v, from.v);
   }
-  store::KeyIndexOptions options;
+  index::KeyIndexOptions options;
   options.log_begin = log.begin();
   options.log_end = log.files_end();
   options.apache = apache;
   options.apache_end = begins_at_;
   options.files = &files_;
-  auto index = store::KeyIndex::open(config_.store_path_root_dir + "/keyindex", options);
+  auto index = index::KeyIndex::open(config_.store_path_root_dir + "/keyindex", options);
   if (!index) {
     kLog.error("the key index cannot be opened, queries by key find nothing: {}",
                index.error().message);

@@ -8,12 +8,12 @@
 #include <string>
 
 #include "config/broker_config.h"
+#include "index/apache_index.h"
+#include "index/key_index.h"
 #include "io/file_system.h"
 #include "replog/log.h"
 #include "storage/apache_store.h"
 #include "storage/record_facts.h"
-#include "store/apache_index.h"
-#include "store/key_index.h"
 
 namespace gantry::storage {
 
@@ -26,7 +26,7 @@ class IndexFeeder {
   void open(const replog::Log& log, LogPosition from, LogPosition replay_from, bool taken_over_now);
   void close();
 
-  store::KeyIndex* index() const { return index_.get(); }
+  index::KeyIndex* index() const { return index_.get(); }
   // RocketMQ's index files answer for records below.
   LogPosition begins_at() const { return begins_at_; }
   // What is on the disk; `otherwise` without an index.
@@ -48,13 +48,13 @@ class IndexFeeder {
   void pump(replog::Log& log);
 
  private:
-  std::shared_ptr<store::ApacheIndex> open_apache(LogPosition log_begin, bool taken_over_now) const;
+  std::shared_ptr<index::ApacheIndex> open_apache(LogPosition log_begin, bool taken_over_now) const;
   void put(const protocol::RecordView& record, const RecordFacts& facts);
 
   io::FileSystem& files_;
   const config::BrokerConfig& config_;
   const ApacheStore& apache_;
-  std::unique_ptr<store::KeyIndex> index_;
+  std::unique_ptr<index::KeyIndex> index_;
   LogPosition begins_at_;
   bool due_ = false;  // the record being applied is the next one that the index wants
 };

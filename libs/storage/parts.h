@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "config/broker_config.h"
+#include "index/queue_store.h"
 #include "io/file_system.h"
 #include "io/spool.h"
 #include "replog/log.h"
@@ -21,7 +22,6 @@
 #include "storage/index_feeder.h"
 #include "storage/observers.h"
 #include "storage/timer_index.h"
-#include "store/queue_store.h"
 
 namespace gantry::storage {
 
@@ -43,7 +43,7 @@ struct Parts {
   ApacheStore apache;
   state::StateMachine state;
   state::SnapshotStore snapshots;
-  store::QueueStore queues;
+  index::QueueStore queues;
   TimerIndex timers;
   IndexFeeder index;
   std::unique_ptr<replog::Log> log;  // null until the store is opened

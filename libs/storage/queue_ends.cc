@@ -14,9 +14,9 @@ constexpr Logger kLog("storage");
 constexpr std::size_t kEndsPerCommand = 200;
 
 // In doubt it is: an end that nobody needs does no harm.
-bool is_empty_from(store::ConsumeQueue& queue, LogPosition log_begin) {
+bool is_empty_from(index::ConsumeQueue& queue, LogPosition log_begin) {
   const auto last = queue.last();
-  return !last || last->value_or(store::QueueEntry{}).position < log_begin;
+  return !last || last->value_or(index::QueueEntry{}).position < log_begin;
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ void QueueEnds::note(LogPosition log_begin) {
   const state::TopicTable& topics = parts_.state.topics();
   const bool files_will_go = log_begin > parts_.log->begin();  // only then are queues read
   std::vector<state::QueueEnd> ends;
-  parts_.queues.for_each([&](std::string_view topic, std::int32_t id, store::ConsumeQueue& queue) {
+  parts_.queues.for_each([&](std::string_view topic, std::int32_t id, index::ConsumeQueue& queue) {
     if (queue.max().v == 0 || topics.find(topic) == nullptr) return;
     const auto& known = topics.queue_ends(topic);
     if (const auto at = known.find(id); at != known.end() && at->second >= queue.max()) return;

@@ -162,7 +162,7 @@ Result<void> load_derived(Parts& parts, Found& found) {
   GANTRY_TRY(parts.timers.load(log.begin(), found.queues_end, writes_lost));
   if (writes_lost || found.queues_end < parts.state.applied()) remove_outdated_queues(parts);
   parts.index.open(log, found.index_from, found.replay_from, found.taken_over_now);
-  const store::KeyIndex* const index = parts.index.index();
+  const index::KeyIndex* const index = parts.index.index();
   if (checkpoint && index != nullptr) {
     // A gap further back is filled in the background.
     found.replay_from =
@@ -240,7 +240,7 @@ Result<Recovered> recover(Parts& parts, Applier& applier) {
   }
   // Only now are the queues final. Every start repeats it until a checkpoint has synced the index.
   if (found->from_apache) GANTRY_TRY(index_apache_timers(parts, !recovered.from_apache));
-  if (store::KeyIndex* index = parts.index.index()) {
+  if (index::KeyIndex* index = parts.index.index()) {
     GANTRY_TRY(index->cut(recovered.log.committed));
   }
   if (!recovered.from_apache && parts.log->last_checkpoint()) remove_unknown_queues(parts);

@@ -109,7 +109,7 @@ Result<void> Storage::stop() {
   // What was only opened is left as it was found: a clean mark would be a lie.
   if (!started_) return {};
   GANTRY_TRY(member_->stop());
-  if (store::KeyIndex* const index = parts_.index.index()) {
+  if (index::KeyIndex* const index = parts_.index.index()) {
     if (const auto flushed = index->flush(kIndexFlushMax); !flushed) {
       kLog.warn("the key index was not written completely: {}", flushed.error().message);
     }

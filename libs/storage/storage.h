@@ -67,9 +67,9 @@ class Storage final {
   }
   state::StateMachine& state() { return parts_.state; }
   Result<io::Spool> spool_state() const { return parts_.spool_state(); }
-  store::QueueStore& queues() { return parts_.queues; }
+  index::QueueStore& queues() { return parts_.queues; }
   TimerIndex& timers() { return parts_.timers; }
-  store::KeyIndex* index() { return parts_.index.index(); }  // null: there is none
+  index::KeyIndex* index() { return parts_.index.index(); }  // null: there is none
   const state::SystemTopics& system_topics() const { return parts_.system_topics; }
   const DelayLevels& delay_levels() const { return parts_.delay_levels; }
 

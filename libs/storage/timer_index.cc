@@ -12,7 +12,7 @@ namespace gantry::storage {
 namespace {
 
 constexpr Logger kLog("storage");
-constexpr std::int64_t kFileBytes = 50'000 * store::ConsumeQueue::kEntryBytes;
+constexpr std::int64_t kFileBytes = 50'000 * index::ConsumeQueue::kEntryBytes;
 constexpr std::size_t kOpenFilesMax = 32;
 constexpr std::int32_t kQueue = 0;  // the only one of a slot
 
@@ -22,7 +22,7 @@ std::int64_t slot_of(std::int64_t out_ms) { return out_ms - out_ms % TimerIndex:
 
 std::int64_t timer_code(std::int64_t out_ms, bool recall) { return recall ? -out_ms : out_ms; }
 
-std::optional<TimerEntry> timer_entry(const store::QueueEntry& entry) {
+std::optional<TimerEntry> timer_entry(const index::QueueEntry& entry) {
   // Hashes have 32 bits, and 32 bits of milliseconds are over since 1970.
   const std::int64_t out_ms = std::abs(entry.tags_code);
   if (entry.blank() || out_ms <= std::int64_t{1} << 32) return std::nullopt;
@@ -60,7 +60,7 @@ void TimerIndex::find_slots() {
 
 void TimerIndex::relax() {
   queues_.for_each(
-      [](std::string_view, std::int32_t, store::ConsumeQueue& queue) { queue.relax(); });
+      [](std::string_view, std::int32_t, index::ConsumeQueue& queue) { queue.relax(); });
 }
 
 void TimerIndex::add(const TimerEntry& entry, LogPosition record_end) {
@@ -89,9 +89,9 @@ std::optional<std::int64_t> TimerIndex::slot_from(std::int64_t out_ms) const {
 
 Result<std::size_t> TimerIndex::read(std::int64_t slot, QueueOffset& at,
                                      std::span<TimerEntry> out) {
-  store::ConsumeQueue* const queue = queues_.find(std::to_string(slot), kQueue);
+  index::ConsumeQueue* const queue = queues_.find(std::to_string(slot), kQueue);
   if (queue == nullptr) return std::size_t{0};
-  std::array<store::QueueEntry, 256> entries;
+  std::array<index::QueueEntry, 256> entries;
   at = std::max(at, queue->min());
   const auto count = queue->read(at, {entries.data(), std::min(out.size(), entries.size())});
   if (!count) return std::unexpected(count.error());
@@ -102,7 +102,7 @@ Result<std::size_t> TimerIndex::read(std::int64_t slot, QueueOffset& at,
 
 std::int64_t TimerIndex::entries() {
   std::int64_t count = 0;
-  queues_.for_each([&](std::string_view, std::int32_t, const store::ConsumeQueue& queue) {
+  queues_.for_each([&](std::string_view, std::int32_t, const index::ConsumeQueue& queue) {
     count += queue.max() - queue.min();
   });
   return count;

@@ -11,9 +11,9 @@
 #include <string>
 
 #include "base/result.h"
+#include "index/queue_store.h"
 #include "io/file_system.h"
 #include "state/timer_table.h"
-#include "store/queue_store.h"
 
 namespace gantry::storage {
 
@@ -26,7 +26,7 @@ struct TimerEntry {
 // How an entry's time stands in the tags code of a queue entry.
 std::int64_t timer_code(std::int64_t out_ms, bool recall);
 // Nullopt: no time. Apache RocketMQ puts none into the queue of the timer topic.
-std::optional<TimerEntry> timer_entry(const store::QueueEntry& entry);
+std::optional<TimerEntry> timer_entry(const index::QueueEntry& entry);
 
 class TimerIndex {
  public:
@@ -39,7 +39,7 @@ class TimerIndex {
   Result<void> reload(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
   Result<void> clear();
   Result<void> write_back() { return queues_.write_back(); }
-  Result<store::QueueStore::SyncWork> begin_sync() { return queues_.begin_sync(); }
+  Result<index::QueueStore::SyncWork> begin_sync() { return queues_.begin_sync(); }
   // What is on disk needs no memory.
   void relax();
   Result<void> trim(LogPosition log_begin) { return queues_.trim(log_begin); }
@@ -59,7 +59,7 @@ class TimerIndex {
  private:
   void find_slots();
 
-  store::QueueStore queues_;
+  index::QueueStore queues_;
   std::set<std::int64_t> slots_;
 };
 

@@ -15,10 +15,10 @@ constexpr Logger kLog("storage");
 constexpr std::size_t kTopicsPerTurn = 200;
 
 // The lowest position in the topic's queues; behind everything if they have no entries.
-Result<LogPosition> first_entry(store::QueueStore& queues, std::string_view topic) {
+Result<LogPosition> first_entry(index::QueueStore& queues, std::string_view topic) {
   LogPosition lowest(INT64_MAX);
   for (const std::int32_t id : queues.queue_ids(topic)) {
-    store::ConsumeQueue& queue = *queues.find(topic, id);
+    index::ConsumeQueue& queue = *queues.find(topic, id);
     const auto first = queue.first();
     queue.relax();  // or every queue would keep a file open
     if (!first) return std::unexpected(first.error());

@@ -16,7 +16,7 @@ constexpr Logger kLog("storage");
 void for_each_record(Parts& parts, std::string_view topic, std::int32_t queue_id,
                      std::optional<QueueOffset> from,
                      const std::function<void(const protocol::RecordView&)>& visit) {
-  store::ConsumeQueue* queue = parts.queues.find(topic, queue_id);
+  index::ConsumeQueue* queue = parts.queues.find(topic, queue_id);
   if (queue == nullptr) return;
   std::string bytes;
   for (QueueOffset at = std::max(queue->min(), from.value_or(queue->min())); at < queue->max();

@@ -155,7 +155,7 @@ void Cluster::produce() {
     f.store_host = f.born_host = log.store_host();
     const auto place = log.reserve(protocol::encoded_size(f));
     if (!place) return;
-    store::ConsumeQueue& queue = target->storage().queues().get(topic, f.queue_id);
+    index::ConsumeQueue& queue = target->storage().queues().get(topic, f.queue_id);
     f.position = place->position;
     f.queue_offset = queue.next();
     f.store_timestamp_ms = log.store_time_ms();
@@ -317,8 +317,8 @@ void Cluster::compare(Node& node, LogPosition from, LogPosition to) {
 void Cluster::compare_queues(Node& one, Node& other) {
   const LogPosition begin = std::max(one.storage().log().begin(), other.storage().log().begin());
   for (std::int32_t id = 0; id < kQueues; ++id) {
-    store::ConsumeQueue& a = one.storage().queues().get(kTopic, id);
-    store::ConsumeQueue& b = other.storage().queues().get(kTopic, id);
+    index::ConsumeQueue& a = one.storage().queues().get(kTopic, id);
+    index::ConsumeQueue& b = other.storage().queues().get(kTopic, id);
     if (a.max() != b.max()) {
       throw Violation{fmt::format("queue {} ends at {} on node {} and at {} on node {}", id,
                                   a.max().v, one.number(), b.max().v, other.number())};

@@ -248,7 +248,7 @@ void Consumers::pull(int client, const Queue& queue) {
 bool Consumers::is_empty(const Queue& queue, QueueOffset at) {
   for (const auto& node : cluster_.nodes()) {
     if (!node->up()) continue;
-    store::ConsumeQueue* const stored = node->storage().queues().find(queue.topic, queue.id);
+    index::ConsumeQueue* const stored = node->storage().queues().find(queue.topic, queue.id);
     if (stored == nullptr || at < stored->min() || at >= stored->max()) continue;
     const auto entry = stored->at(at);
     return entry && entry->blank();
@@ -304,7 +304,7 @@ void Consumers::check_done() {
   if (ledger_.read_up_to().empty()) throw Violation{"healed, but nothing was consumed"};
   for (const auto& [queue, next] : ledger_.read_up_to()) {
     storage::Storage& storage = leader->storage();
-    const store::ConsumeQueue* const stored = storage.queues().find(queue.topic, queue.id);
+    const index::ConsumeQueue* const stored = storage.queues().find(queue.topic, queue.id);
     const auto committed = storage.state().offsets().committed(kGroup, queue.topic, queue.id);
     if (stored != nullptr && next == stored->max() && committed == next) continue;
     throw Violation{

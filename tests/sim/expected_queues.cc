@@ -68,13 +68,13 @@ void ExpectedQueues::compare(storage::Storage& member, int number) const {
     std::size_t found = 0;
     std::size_t expected = 0;
     for (const auto& [id, places] : queues) {
-      store::ConsumeQueue* queue = member.queues().find(topic, id);
+      index::ConsumeQueue* queue = member.queues().find(topic, id);
       for (const auto& [offset, position] : places) {
         if (position < begin) continue;
         ++expected;
         const auto entry = queue != nullptr
                                ? queue->at(offset)
-                               : Result<store::QueueEntry>(make_error(ErrorCode::kNotFound, ""));
+                               : Result<index::QueueEntry>(make_error(ErrorCode::kNotFound, ""));
         if (entry && entry->position == position) continue;
         throw Violation{fmt::format(
             "offset {} of queue {} of {} leads to {} on node {} and not to the message at {}",
@@ -83,7 +83,7 @@ void ExpectedQueues::compare(storage::Storage& member, int number) const {
       }
     }
     for (const std::int32_t id : member.queues().queue_ids(topic)) {
-      store::ConsumeQueue& queue = *member.queues().find(topic, id);
+      index::ConsumeQueue& queue = *member.queues().find(topic, id);
       for (QueueOffset at = queue.min(); at < queue.max(); ++at) {
         const auto entry = queue.at(at);
         if (entry && !entry->blank() && entry->position >= begin) ++found;

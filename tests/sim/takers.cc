@@ -107,7 +107,7 @@ LogPosition Takers::needed_from() const {
   Node* const leader = cluster_.leader();
   if (leader == nullptr) return LogPosition(0);
   for (std::int32_t id = 0; id < kClientQueues; ++id) {
-    store::ConsumeQueue* const queue = leader->storage().queues().find(kClientTopic, id);
+    index::ConsumeQueue* const queue = leader->storage().queues().find(kClientTopic, id);
     if (queue == nullptr) continue;
     const auto committed =
         leader->storage().state().offsets().committed(kTakerGroup, kClientTopic, id);
@@ -123,7 +123,7 @@ void Takers::check_done() {
   if (leader == nullptr) throw Violation{"healed, but takers find no leader"};
   if (leader->storage().state().feature_level() < state::kPopLevel) return;  // nobody has raised it
   for (std::int32_t id = 0; id < kClientQueues; ++id) {
-    store::ConsumeQueue* const queue = leader->storage().queues().find(kClientTopic, id);
+    index::ConsumeQueue* const queue = leader->storage().queues().find(kClientTopic, id);
     if (queue == nullptr) continue;
     const auto committed =
         leader->storage().state().offsets().committed(kTakerGroup, kClientTopic, id);

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/bytes.h"
-#include "store/key_index_hash.h"
+#include "index/key_index_hash.h"
 
 namespace gantry::testing {
 
@@ -19,7 +19,7 @@ class ApacheIndexFile {
 
   void put(std::string_view topic, std::string_view key, std::int64_t position,
            std::int64_t store_time_ms) {
-    const std::uint32_t hash = store::key_hash(topic, key);
+    const std::uint32_t hash = index::key_hash(topic, key);
     if (count_ == 1) set<std::int64_t>(0, store_time_ms), set<std::int64_t>(16, position);
     const std::size_t slot = 40 + (hash % slots_) * 4;
     const std::size_t entry = entry_at(count_);

@@ -16,9 +16,9 @@ namespace {
 
 constexpr std::int32_t kEntriesMax = 4096;
 
-Result<std::vector<store::QueueEntry>> read(store::ConsumeQueue& queue, QueueOffset from,
+Result<std::vector<index::QueueEntry>> read(index::ConsumeQueue& queue, QueueOffset from,
                                             std::int32_t count) {
-  std::vector<store::QueueEntry> entries(
+  std::vector<index::QueueEntry> entries(
       static_cast<std::size_t>(std::clamp(count, 0, kEntriesMax)));
   std::size_t got = 0;
   while (got < entries.size()) {
@@ -38,7 +38,7 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
     BrokerContext& context, std::string_view topic, std::int32_t queue_id, QueueOffset from,
     std::int32_t count, std::string_view group) {
   using protocol::ResponseCode;
-  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr) {
     return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
                   fmt::format("{}@{} is not exist!", queue_id, topic));
@@ -56,7 +56,7 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
   const auto entries = read(*queue, from, count);
   if (!entries)
     return refuse(ResponseCode::kSystemError, cause_of(entries.error()), entries.error().message);
-  for (const store::QueueEntry& found : *entries) {
+  for (const index::QueueEntry& found : *entries) {
     protocol::ConsumeQueueEntry entry;
     entry.physic_offset = found.position.v;
     entry.physic_size = found.size;

@@ -37,7 +37,7 @@ void on_query(BrokerContext& context, Exchange& exchange,
   const std::string_view type = header.unique_key           ? protocol::kIndexUniqueKey
                                 : header.index_type.empty() ? protocol::kIndexKey
                                                             : header.index_type;
-  LogPosition below = store::kLogPositionMax;
+  LogPosition below = index::kLogPositionMax;
   if (!header.last_key.empty()) {
     const auto last = protocol::parse_last_key(header.last_key, {header.topic, type, header.key});
     if (!last)

@@ -33,7 +33,7 @@ std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::strin
   const auto start = start_of(topic, context.storage.proposals().find_subscriptions(group),
                               context.clients->consumers(group));
   if (!start) return std::nullopt;
-  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr) return QueueOffset(0);
   QueueOffset low = queue->min();
   QueueOffset high = queue->max();
@@ -52,7 +52,7 @@ std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::strin
 
 bool first_message_in_memory(BrokerContext& context, std::string_view topic,
                              std::int32_t queue_id) {
-  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr || queue->max().v == 0 || queue->min().v > 0) return false;
   const auto entry = queue->at(QueueOffset(0));
   if (!entry || entry->blank()) return false;

@@ -6,7 +6,7 @@ namespace gantry::broker {
 std::optional<std::int64_t> store_time_at(BrokerContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset) {
-  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr || offset < queue->min() || offset >= queue->max()) return std::nullopt;
   const auto entry = queue->at(offset);
   if (!entry || entry->blank()) return std::nullopt;
@@ -15,7 +15,7 @@ std::optional<std::int64_t> store_time_at(BrokerContext& context, LogLookup& loo
 
 QueueOffset offset_by_time(BrokerContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary) {
-  store::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
+  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr || queue->max().v == 0) return QueueOffset(0);
   // The first offset whose time is past the boundary: >= timestamp (lower), > timestamp (upper).
   QueueOffset low = queue->min();

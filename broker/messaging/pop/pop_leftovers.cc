@@ -50,7 +50,7 @@ void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
   const std::int64_t now_us = context_.clock.steady_us();
   const std::int64_t passed_ms = context_.storage.store_time().passed_ms();
   const auto visit_window = [&](const state::QueueKey& of, const state::PopWindow& window) {
-    store::ConsumeQueue* const queue = context_.storage.queues().find(of.topic, of.queue_id);
+    index::ConsumeQueue* const queue = context_.storage.queues().find(of.topic, of.queue_id);
     if (queue == nullptr) return;
     const QueueOffset overdue =
         span == kAnySpan ? QueueOffset(0) : context_.pops->ages().overdue_before(of, now_us);

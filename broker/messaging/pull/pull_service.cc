@@ -284,7 +284,7 @@ void PullService::sweep_advanced() {
   if (held_.size() == 0) return;
   held_.take_advanced(
       [this](std::string_view topic, std::int32_t queue_id, QueueOffset offset) {
-        const store::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
+        const index::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
         return queue != nullptr && queue->max() > offset;
       },
       woken_.added());

@@ -53,7 +53,7 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
                        max_bytes);
   }
   PullResult result;
-  store::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
+  index::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
   // A follower may be behind what the consumer has got from the leader: it has nothing yet, and
   // must not send it back.
   if (!context_.storage.leading() && offset > (queue == nullptr ? QueueOffset(0) : queue->max())) {
@@ -112,7 +112,7 @@ void QueueReader::share(PullResult& result) {
   records_.reserve(std::min(size + size / 8, kReservedBytesMax));
 }
 
-void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
+void QueueReader::gather(index::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
                          std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
                          PullResult& result) {
   replog::Log& log = context_.storage.log();
@@ -120,7 +120,7 @@ void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::ui
   result.status = PullStatus::kNoMatchedMessage;
   Limits limit = limits(false, max_messages, max_bytes);
   const std::int64_t scan_max = std::max<std::int64_t>(
-      context_.config.max_filter_message_size / store::ConsumeQueue::kEntryBytes, limit.count);
+      context_.config.max_filter_message_size / index::ConsumeQueue::kEntryBytes, limit.count);
   std::int64_t scanned = 0;
   QueueOffset at = offset;
   bool first_entry = true;
@@ -137,9 +137,9 @@ void QueueReader::gather(store::ConsumeQueue& queue, QueueOffset offset, std::ui
     if (*count == 0) break;
     bool full = false;
     for (std::size_t i = 0; i < *count; ++i) {
-      const store::QueueEntry& entry = entries_[i];
+      const index::QueueEntry& entry = entries_[i];
       if (i + kEntriesAhead < *count) {
-        const store::QueueEntry& soon = entries_[i + kEntriesAhead];
+        const index::QueueEntry& soon = entries_[i + kEntriesAhead];
         if (!soon.blank() && filter.matches(soon.tags_code)) {
           log.prefetch(soon.position, static_cast<std::size_t>(soon.size));
         }

@@ -34,7 +34,7 @@ class QueueReader {
     std::int64_t bytes = 0;
     std::uint32_t count = 0;
   };
-  void gather(store::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
+  void gather(index::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
               std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
               PullResult& result);
   bool lagging(LogPosition position) const;
@@ -43,7 +43,7 @@ class QueueReader {
   BrokerContext& context_;
   std::int64_t memory_bytes_;
   std::string records_;
-  std::vector<store::QueueEntry> entries_;
+  std::vector<index::QueueEntry> entries_;
   LiteReader lites_;
 };
 

@@ -56,14 +56,14 @@ void read_messages(BrokerContext& context, std::vector<LogPosition> positions,
           std::make_shared<Reading>(std::move(positions), std::move(wanted), std::move(done)));
 }
 
-std::optional<Refusal> find_by_key(BrokerContext& context, const store::KeyQuery& query,
+std::optional<Refusal> find_by_key(BrokerContext& context, const index::KeyQuery& query,
                                    WhenFound done) {
   if (context.storage.index() == nullptr) {
     return Refusal{ResponseCode::kSystemError, Cause::kSwitchedOff,
                    "the key index is not available"};
   }
   const auto started = context.storage.index()->query_async(
-      query, [&context, done = std::move(done)](store::KeyQueryResult found) mutable {
+      query, [&context, done = std::move(done)](index::KeyQueryResult found) mutable {
         context.loop.post([&context, found = std::move(found), done = std::move(done)]() mutable {
           read_messages(context, std::move(found.positions), every_record,
                         [last = found.last, done = std::move(done)](std::string records) mutable {

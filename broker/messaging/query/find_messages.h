@@ -9,17 +9,17 @@
 
 #include "broker/common/context.h"
 #include "broker/common/refusal.h"
-#include "store/key_index.h"
+#include "index/key_index.h"
 
 namespace gantry::broker {
 
 struct FoundMessages {
   std::string records;  // newest first, as many as an answer may hold; empty: none
-  store::KeyIndexLast last;
+  index::KeyIndexLast last;
 };
 
 // `done` runs later, unless this returns why not.
-std::optional<Refusal> find_by_key(BrokerContext& context, const store::KeyQuery& query,
+std::optional<Refusal> find_by_key(BrokerContext& context, const index::KeyQuery& query,
                                    std::move_only_function<void(const FoundMessages&)> done);
 
 // `done` gets the record, or nothing if there is none.

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "broker/messaging/offset/offset_by_time.h"
+#include "index/tag_search.h"
 #include "protocol/properties.h"
 #include "protocol/tags.h"
-#include "store/tag_search.h"
 
 namespace gantry::broker {
 namespace {
@@ -35,7 +35,7 @@ std::optional<Refusal> TagQueries::find(TagQuery query, WhenFound done) {
   searches_.emplace(id, Search{std::move(query), std::move(done)});
   look_up(context_.storage.log(), lifetime_.guard([this, id](LogLookup& lookup) {
     Search& search = searches_.at(id);
-    const store::LogRange range = range_of(lookup, search.query);
+    const index::LogRange range = range_of(lookup, search.query);
     if (!lookup.complete()) return;
     search.range = range;
     search_queues(id);
@@ -45,12 +45,12 @@ std::optional<Refusal> TagQueries::find(TagQuery query, WhenFound done) {
 
 // Store times follow the positions in the log, so one queue tells for all of them where a time
 // begins.
-store::LogRange TagQueries::range_of(LogLookup& lookup, const TagQuery& query) const {
-  store::LogRange range{LogPosition(0), query.below};
-  store::ConsumeQueue* longest = nullptr;
+index::LogRange TagQueries::range_of(LogLookup& lookup, const TagQuery& query) const {
+  index::LogRange range{LogPosition(0), query.below};
+  index::ConsumeQueue* longest = nullptr;
   std::int32_t id = 0;
   for (const std::int32_t i : context_.storage.queues().queue_ids(query.topic)) {
-    store::ConsumeQueue* const queue = context_.storage.queues().find(query.topic, i);
+    index::ConsumeQueue* const queue = context_.storage.queues().find(query.topic, i);
     if (longest != nullptr && queue->max() - queue->min() <= longest->max() - longest->min()) {
       continue;
     }
@@ -75,17 +75,17 @@ store::LogRange TagQueries::range_of(LogLookup& lookup, const TagQuery& query) c
 void TagQueries::search_queues(Id id) {
   const Search& search = searches_.at(id);
   const std::string& topic = search.query.topic;
-  std::vector<store::QueueView> queues;
+  std::vector<index::QueueView> queues;
   for (const std::int32_t i : context_.storage.queues().queue_ids(topic)) {
     queues.push_back(context_.storage.queues().find(topic, i)->view());
   }
-  const store::TagSearch wanted{.tags_code = protocol::tags_code(search.query.tag),
+  const index::TagSearch wanted{.tags_code = protocol::tags_code(search.query.tag),
                                 .max = search.query.max,
                                 .range = search.range};
   if (!worker_) worker_ = context_.loop.make_worker("tag-search");
   worker_->post(
       [this, id, wanted, queues = std::move(queues), owner = lifetime_.watch()]() mutable {
-        auto found = store::find_tagged(std::move(queues), wanted, stop_);
+        auto found = index::find_tagged(std::move(queues), wanted, stop_);
         context_.loop.post(owner.guard(
             [this, id, found = std::move(found)]() mutable { read(id, std::move(found)); }));
       });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Messages by tag, as consumers would get them. A thread of its own searches the consume queues
-// (store/tag_search.h) for one query after the other. Log shard only.
+// (index/tag_search.h) for one query after the other. Log shard only.
 #pragma once
 
 #include <atomic>
@@ -18,17 +18,17 @@
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/messaging/query/find_messages.h"
-#include "store/key_index_entry.h"
+#include "index/key_index_entry.h"
 
 namespace gantry::broker {
 
 struct TagQuery {
   std::string topic;
   std::string tag;
-  std::size_t max = store::kKeyQueryMax;
+  std::size_t max = index::kKeyQueryMax;
   std::int64_t begin_ms = 0;  // store time, both ends included
   std::int64_t end_ms = std::numeric_limits<std::int64_t>::max();
-  LogPosition below = store::kLogPositionMax;  // where the page before has ended
+  LogPosition below = index::kLogPositionMax;  // where the page before has ended
 };
 
 class TagQueries {
@@ -47,11 +47,11 @@ class TagQueries {
   struct Search {
     TagQuery query;
     WhenFound done;
-    store::LogRange range{LogPosition(0), store::kLogPositionMax};  // where it still has to look
+    index::LogRange range{LogPosition(0), index::kLogPositionMax};  // where it still has to look
   };
   using Id = std::uint64_t;
 
-  store::LogRange range_of(LogLookup& lookup, const TagQuery& query) const;
+  index::LogRange range_of(LogLookup& lookup, const TagQuery& query) const;
   void search_queues(Id id);
   void read(Id id, std::vector<LogPosition> positions);
 

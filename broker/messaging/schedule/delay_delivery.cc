@@ -47,7 +47,7 @@ DelayDelivery::~DelayDelivery() { context_.storage.remove_observer(*this); }
 std::vector<DelayDelivery::LevelStatus> DelayDelivery::status() const {
   std::vector<LevelStatus> result;
   for (const auto& level : levels_) {
-    const store::ConsumeQueue* const queue = level->queue();
+    const index::ConsumeQueue* const queue = level->queue();
     if (queue == nullptr || queue->max().v == 0) continue;
     result.push_back({level->level(), level->next(), queue->max()});
   }

@@ -45,7 +45,7 @@ std::string as_timer(std::string_view stored, std::int64_t out_ms) {
 
 }  // namespace
 
-store::ConsumeQueue* DelayLevel::queue() const {
+index::ConsumeQueue* DelayLevel::queue() const {
   return context_.storage.queues().find(state::kScheduleTopic, level_ - 1);
 }
 
@@ -60,7 +60,7 @@ Scheduler::Source::Next DelayLevel::begin() {
 // The log has lost its end, or an earlier release has imported such an offset. In the second case,
 // nothing that was sent after the import has been delivered.
 void DelayLevel::correct_offset_beyond_end() {
-  store::ConsumeQueue* const waiting = queue();
+  index::ConsumeQueue* const waiting = queue();
   const QueueOffset end = waiting == nullptr ? QueueOffset(0) : waiting->max();
   if (next_ <= end) return;
   const LogPosition imported = context_.storage.state().last_import();
@@ -123,7 +123,7 @@ Scheduler::Source::Next DelayLevel::run() {
 }
 
 std::optional<DelayLevel::Wait> DelayLevel::deliver_head() {
-  store::ConsumeQueue* queue = context_.storage.queues().find(state::kScheduleTopic, level_ - 1);
+  index::ConsumeQueue* queue = context_.storage.queues().find(state::kScheduleTopic, level_ - 1);
   if (queue == nullptr || next_ >= queue->max()) return Wait{kWhenWoken};
   if (next_ < queue->min()) {
     kLog.warn("level {} continues at the queue's begin: {} messages before it are gone", level_,
@@ -157,7 +157,7 @@ std::optional<DelayLevel::Wait> DelayLevel::deliver_head() {
   return std::nullopt;
 }
 
-DelayLevel::Wait DelayLevel::fetch(const store::QueueEntry& entry) {
+DelayLevel::Wait DelayLevel::fetch(const index::QueueEntry& entry) {
   fetching_ = true;
   context_.storage.log().fetch(entry.position, static_cast<std::size_t>(entry.size), guard([this] {
                                  fetching_ = false;
@@ -200,7 +200,7 @@ std::optional<DelayLevel::Wait> DelayLevel::deliver(const protocol::RecordView& 
 // --- old log files -------------------------------------------------------------------------------
 
 std::optional<LogPosition> DelayLevel::needed_before(LogPosition limit) const {
-  store::ConsumeQueue* const waiting = queue();
+  index::ConsumeQueue* const waiting = queue();
   if (waiting == nullptr) return std::nullopt;
   for (QueueOffset at = std::max(next_, waiting->min()); at < waiting->max(); ++at) {
     const auto entry = waiting->at(at);
@@ -214,14 +214,14 @@ std::optional<LogPosition> DelayLevel::needed_before(LogPosition limit) const {
 void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> done) {
   look_up(context_.storage.log(), [this, limit, done = std::move(done)](LogLookup& lookup) mutable {
     storage::Storage& storage = context_.storage;
-    store::ConsumeQueue* const waiting = queue();
+    index::ConsumeQueue* const waiting = queue();
     if (!active() || waiting == nullptr || storage.is_importing() ||
         correction_ != Correction::kNone ||
         storage.proposals().feature_level() < state::kTimersLevel) {
       return done();
     }
     next_ = std::max({next_, waiting->min(), storage.state().delays().next(level_)});
-    std::vector<std::pair<store::QueueEntry, std::string>> records;
+    std::vector<std::pair<index::QueueEntry, std::string>> records;
     std::size_t bytes = 0;
     for (QueueOffset at = next_;
          at < waiting->max() && records.size() < kRelocationsAtOnce && bytes < kLookupBytesMax;
@@ -247,7 +247,7 @@ void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> don
 }
 
 // One record ends the wait in this level and begins the timer. False: the log does not take it.
-bool DelayLevel::make_timer(const store::QueueEntry& entry, std::string_view bytes) {
+bool DelayLevel::make_timer(const index::QueueEntry& entry, std::string_view bytes) {
   const auto stored = protocol::decode_record(bytes);
   const auto target = stored ? storage::real_target(stored->properties) : std::nullopt;
   if (!target || target->topic == state::kTransHalfTopic) {

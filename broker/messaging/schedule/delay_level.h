@@ -22,7 +22,7 @@ class DelayLevel final : private Scheduler::Source {
 
   std::int32_t level() const { return level_; }
   QueueOffset next() const { return next_; }
-  store::ConsumeQueue* queue() const;  // null: nobody has used the level
+  index::ConsumeQueue* queue() const;  // null: nobody has used the level
 
   // The position of the first message that waits, if it is below `limit`.
   std::optional<LogPosition> needed_before(LogPosition limit) const;
@@ -45,7 +45,7 @@ class DelayLevel final : private Scheduler::Source {
   std::optional<Wait> deliver_head();
   std::optional<Wait> deliver(const protocol::RecordView& record);
   std::chrono::milliseconds due_in(const Stored& message) const;
-  Wait fetch(const store::QueueEntry& entry);
+  Wait fetch(const index::QueueEntry& entry);
   void skip() {
     ++next_;
     has_skipped_ = true;
@@ -53,7 +53,7 @@ class DelayLevel final : private Scheduler::Source {
   void save_progress();
   void correct_offset_beyond_end();
   void propose_correction();
-  bool make_timer(const store::QueueEntry& entry, std::string_view bytes);
+  bool make_timer(const index::QueueEntry& entry, std::string_view bytes);
 
   BrokerContext& context_;
   const std::int32_t level_;

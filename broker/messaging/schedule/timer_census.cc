@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "broker/messaging/schedule/timer_delivery.h"
+#include "index/key_index_entry.h"
 #include "storage/real_target.h"
 #include "storage/record_facts.h"
-#include "store/key_index_entry.h"
 
 namespace gantry::broker {
 namespace {
@@ -55,7 +55,7 @@ void TimerCensus::read_piece(LogLookup& lookup) {
   }
   const QueueOffset before = next_;
   const auto piece =
-      timers_.next_stored(next_, store::kLogPositionMax, kRecordsAtOnce, kEntriesAtOnce);
+      timers_.next_stored(next_, index::kLogPositionMax, kRecordsAtOnce, kEntriesAtOnce);
   if (!piece)
     return answer(
         refuse(ResponseCode::kSystemError, cause_of(piece.error()), piece.error().message));

@@ -298,7 +298,7 @@ std::int64_t TimerDelivery::behind_ms() const {
 
 protocol::TimerCheckpoint TimerDelivery::checkpoint() const {
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-  const store::ConsumeQueue* const queue =
+  const index::ConsumeQueue* const queue =
       context_.storage.queues().find(state::kTimerTopic, kTimerQueue);
   const std::int64_t known = queue == nullptr ? 0 : queue->max().v;
   return {.next_ms = now_ms - behind_ms(),
@@ -314,7 +314,7 @@ Result<std::vector<StoredTimer>> TimerDelivery::next_stored(QueueOffset& from, L
                                                             std::size_t max,
                                                             std::int64_t entries_max) const {
   std::vector<StoredTimer> found;
-  store::ConsumeQueue* const queue =
+  index::ConsumeQueue* const queue =
       context_.storage.queues().find(state::kTimerTopic, kTimerQueue);
   if (queue == nullptr) return found;
   from = std::max(from, queue->min());
@@ -424,7 +424,7 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
 // delivered.
 void TimerDelivery::leave() {
   const storage::Storage& storage = context_.storage;
-  const store::ConsumeQueue* const queue =
+  const index::ConsumeQueue* const queue =
       context_.storage.queues().find(state::kTimerTopic, kTimerQueue);
   if (queue == nullptr || !storage.leading() || !storage.alone()) return;
   const auto found = first_waiting(kHandedOverMax + 1);

@@ -106,7 +106,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
     ++context_.stats.put_failed;
     return std::unexpected(place.error());
   }
-  store::ConsumeQueue& queue = context_.storage.queues().get(message.topic, message.queue_id);
+  index::ConsumeQueue& queue = context_.storage.queues().get(message.topic, message.queue_id);
   fields.position = place->position;
   fields.queue_offset = queue.next();
   fields.store_timestamp_ms = log.store_time_ms();

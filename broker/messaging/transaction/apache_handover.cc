@@ -51,8 +51,8 @@ Result<void> append_ops(BrokerContext& context, const std::vector<QueueOffset>& 
   return ended.empty() ? Result<void>() : append_op(context, ended);
 }
 
-QueueOffset end_of(store::QueueStore& queues, std::string_view topic) {
-  const store::ConsumeQueue* queue = queues.find(topic, storage::kTransactionQueue);
+QueueOffset end_of(index::QueueStore& queues, std::string_view topic) {
+  const index::ConsumeQueue* queue = queues.find(topic, storage::kTransactionQueue);
   return queue == nullptr ? QueueOffset(0) : queue->max();
 }
 

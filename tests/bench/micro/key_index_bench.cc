@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
-#include "store/key_index.h"
-#include "store/key_index_hash.h"
+#include "index/key_index.h"
+#include "index/key_index_hash.h"
 
-namespace gantry::store {
+namespace gantry::index {
 namespace {
 
 // CPU time of this thread, so that other work on the machine counts less.
@@ -137,6 +137,6 @@ void BM_Query(benchmark::State& state) {
 BENCHMARK(BM_Query)->Arg(15)->Unit(benchmark::kMicrosecond);
 
 }  // namespace
-}  // namespace gantry::store
+}  // namespace gantry::index
 
 BENCHMARK_MAIN();

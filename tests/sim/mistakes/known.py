@@ -83,7 +83,7 @@ MISTAKES = [
     Mistake("every refusal sends a whole window", "libs/raft/progress.cc",
             "  window_ = 1;\n",
             ""),
-    Mistake("the directory of a new topic is not synced", "libs/store/consume_queue.cc",
+    Mistake("the directory of a new topic is not synced", "libs/index/consume_queue.cc",
             "{directory_, topic, io::parent_directory(topic)});",
             "{directory_, topic});"),
     Mistake("a lost disk comes back as the same member", "tests/sim/node.cc",

@@ -107,7 +107,7 @@ class Rig final : private RoleObserver {
     for (int i = 0; i < count; ++i) {
       protocol::RecordFields f;
       const std::string body(bytes, 'm');
-      store::ConsumeQueue& queue = storage->queues().get(topic, i % 2);
+      index::ConsumeQueue& queue = storage->queues().get(topic, i % 2);
       f.topic = topic;
       f.queue_id = i % 2;
       f.queue_offset = queue.next();
@@ -126,7 +126,7 @@ class Rig final : private RoleObserver {
   void expect_queues_match_log() {
     on_shard([&] {
       storage->queues().for_each(
-          [&](std::string_view topic, std::int32_t id, store::ConsumeQueue& queue) {
+          [&](std::string_view topic, std::int32_t id, index::ConsumeQueue& queue) {
             for (QueueOffset at = queue.min(); at < queue.max(); ++at) {
               const auto entry = queue.at(at);
               ASSERT_TRUE(entry) << entry.error().message;

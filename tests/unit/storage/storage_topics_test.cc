@@ -35,7 +35,7 @@ std::vector<std::size_t> messages(Rig& rig, const std::string& topic) {
   std::vector<std::size_t> sizes;
   rig.on_shard([&] {
     for (const std::int32_t id : rig.storage->queues().queue_ids(topic)) {
-      store::ConsumeQueue& queue = *rig.storage->queues().find(topic, id);
+      index::ConsumeQueue& queue = *rig.storage->queues().find(topic, id);
       for (QueueOffset at = queue.min(); at < queue.max(); ++at) {
         const auto entry = queue.at(at);
         ASSERT_TRUE(entry);

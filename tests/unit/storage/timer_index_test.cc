@@ -80,7 +80,7 @@ TEST_F(TimerIndexTest, WhatIsDeliveredGoes) {
 TEST(TimerEntries, OnlyATimeIsATime) {
   EXPECT_FALSE(timer_entry({LogPosition(1), 100, 0}));
   EXPECT_FALSE(timer_entry({LogPosition(1), 100, INT32_MIN}));
-  EXPECT_FALSE(timer_entry({LogPosition(1), store::QueueEntry::kBlankSize, kTime}));
+  EXPECT_FALSE(timer_entry({LogPosition(1), index::QueueEntry::kBlankSize, kTime}));
   const auto recall = timer_entry({LogPosition(1), 100, timer_code(kTime, true)});
   ASSERT_TRUE(recall);
   EXPECT_TRUE(recall->recall);

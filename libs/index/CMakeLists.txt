@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: Apache-2.0
+gantry_library(NAME index
+  SRCS
+    apache_index.cc
+    consume_queue.cc
+    key_index.cc
+    key_index_buffer.cc
+    key_index_format.cc
+    key_index_hash.cc
+    key_index_merge.cc
+    key_index_reader.cc
+    key_index_run.cc
+    key_index_runs.cc
+    key_index_worker.cc
+    open_files.cc
+    queue_store.cc
+    queue_view.cc
+    tag_search.cc
+  DEPS base log protocol io runtime replog)

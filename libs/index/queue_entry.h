@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// One entry of a consume queue: where its message is. File format: docs/formats/consume-queue.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/bytes.h"
+#include "base/types.h"
+
+namespace gantry::index {
+
+struct QueueEntry {
+  LogPosition position;
+  std::int32_t size = 0;
+  std::int64_t tags_code = 0;
+
+  // An index without a message: filled in before the first one, or where the log is damaged.
+  bool blank() const { return size == kBlankSize; }
+  static constexpr std::int32_t kBlankSize = 0x7FFFFFFF;
+
+  static constexpr std::size_t kBytes = 20;
+  void encode(char* p) const {
+    store_be<std::int64_t>(p, position.v);
+    store_be<std::int32_t>(p + 8, size);
+    store_be<std::int64_t>(p + 12, tags_code);
+  }
+  static QueueEntry decode(const char* p) {
+    return {LogPosition(load_be<std::int64_t>(p)), load_be<std::int32_t>(p + 8),
+            load_be<std::int64_t>(p + 12)};
+  }
+};
+
+}  // namespace gantry::index

@@ -1,0 +1,351 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "index/queue_store.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include "log/log.h"
+#include "runtime/open_files.h"
+
+namespace gantry::index {
+namespace {
+
+constexpr Logger kLog("queues");
+
+constexpr std::int32_t kQueueIdMax = 65535;
+constexpr std::size_t kRemovedAtOnceMax = 32;  // queues; each takes up to 1 ms on a busy disk
+
+std::optional<std::int32_t> parse_queue_id(std::string_view name) {
+  std::int32_t id = 0;
+  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), id);
+  if (error != std::errc{} || end != name.data() + name.size() || id < 0 || id > kQueueIdMax) {
+    return std::nullopt;
+  }
+  return id;
+}
+
+}  // namespace
+
+QueueStore::QueueStore(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
+                       std::size_t open_files_max)
+    : fs_(fs),
+      directory_(std::move(directory)),
+      file_bytes_(file_bytes),
+      open_files_(open_files_max > 0 ? open_files_max : runtime::open_file_shares().queues) {}
+
+std::string QueueStore::queue_directory(std::string_view topic, std::int32_t queue_id) const {
+  return fmt::format("{}/{}/{}", directory_, topic, queue_id);
+}
+
+Result<void> QueueStore::load(LogPosition log_begin, LogPosition log_applied, bool writes_lost) {
+  GANTRY_TRY(fs_.create_directories(directory_));
+  // Made now, or by an earlier start that was killed, or in place of one that was removed.
+  GANTRY_TRY(fs_.sync_directory(io::parent_directory(directory_)));
+  if (fs_.exists(trash_directory()).value_or(false)) {
+    GANTRY_TRY(fs_.remove_recursively(trash_directory()));
+  }
+  const auto topics = fs_.list(directory_);
+  if (!topics) return std::unexpected(topics.error());
+  for (const io::DirectoryEntry& topic : *topics) {
+    if (!topic.is_directory) continue;
+    const auto queues = fs_.list(directory_ + "/" + topic.name);
+    if (!queues) return std::unexpected(queues.error());
+    for (const io::DirectoryEntry& queue : *queues) {
+      const auto id = parse_queue_id(queue.name);
+      if (!queue.is_directory || !id) continue;
+      ConsumeQueue& loaded = get(topic.name, *id);
+      GANTRY_TRY(loaded.load(log_begin, log_applied, writes_lost));
+      if (loaded.unsynced()) unsynced_.push_back(&loaded);
+    }
+  }
+  appended_ = durable_ = log_applied;
+  return {};
+}
+
+void QueueStore::forget() {
+  last_found_.forget();
+  topics_.clear();
+  dirty_.clear();
+  unsynced_.clear();
+  trash_.clear();
+  queue_count_ = place_count_ = 0;
+  appended_ = durable_ = LogPosition(0);
+}
+
+Result<void> QueueStore::reload(LogPosition log_begin, LogPosition log_applied, bool writes_lost) {
+  forget();
+  return load(log_begin, log_applied, writes_lost);
+}
+
+Result<void> QueueStore::clear() {
+  forget();
+  const auto exists = fs_.exists(directory_);
+  if (!exists) return std::unexpected(exists.error());
+  if (*exists) GANTRY_TRY(fs_.remove_recursively(directory_));
+  return fs_.create_directories(directory_);
+}
+
+ConsumeQueue* QueueStore::find(std::string_view topic, std::int32_t queue_id) {
+  const auto it = topics_.find(topic);
+  if (it == topics_.end() || queue_id < 0 ||
+      static_cast<std::size_t>(queue_id) >= it->second.by_id.size()) {
+    return nullptr;
+  }
+  return it->second.by_id[static_cast<std::size_t>(queue_id)].get();
+}
+
+ConsumeQueue& QueueStore::get(std::string_view topic, std::int32_t queue_id) {
+  TopicQueues* queues = last_found_.get(topic);
+  if (queues == nullptr) {
+    auto it = topics_.find(topic);
+    if (it == topics_.end()) it = topics_.emplace(std::string(topic), TopicQueues{}).first;
+    queues = last_found_.remember(*it);
+  }
+  const auto index = static_cast<std::size_t>(queue_id);
+  if (index < queues->by_id.size() && queues->by_id[index]) return *queues->by_id[index];
+  return make(*queues, topic, queue_id);
+}
+
+ConsumeQueue& QueueStore::make(TopicQueues& topic_queues, std::string_view topic,
+                               std::int32_t queue_id) {
+  const auto index = static_cast<std::size_t>(queue_id);
+  if (topic_queues.by_id.size() <= index) {
+    place_count_ += index + 1 - topic_queues.by_id.size();
+    topic_queues.by_id.resize(index + 1);
+  }
+  topic_queues.by_id[index] = std::make_unique<ConsumeQueue>(fs_, queue_directory(topic, queue_id),
+                                                             file_bytes_, &open_files_);
+  ++queue_count_;
+  return *topic_queues.by_id[index];
+}
+
+std::vector<std::int32_t> QueueStore::queue_ids(std::string_view topic) const {
+  std::vector<std::int32_t> ids;
+  const auto it = topics_.find(topic);
+  if (it == topics_.end()) return ids;
+  for (std::size_t i = 0; i < it->second.by_id.size(); ++i) {
+    if (it->second.by_id[i]) ids.push_back(static_cast<std::int32_t>(i));
+  }
+  return ids;
+}
+
+std::vector<std::string> QueueStore::topics() const {
+  std::vector<std::string> names;
+  for (const auto& [name, queues] : topics_) names.push_back(name);
+  std::ranges::sort(names);
+  return names;
+}
+
+void QueueStore::for_each(
+    const std::function<void(std::string_view, std::int32_t, ConsumeQueue&)>& fn) {
+  for (auto& [name, queues] : topics_) {
+    for (std::size_t i = 0; i < queues.by_id.size(); ++i) {
+      if (queues.by_id[i]) fn(name, static_cast<std::int32_t>(i), *queues.by_id[i]);
+    }
+  }
+}
+
+void QueueStore::reset_next() {
+  for_each([](std::string_view, std::int32_t, ConsumeQueue& queue) { queue.reset_next(); });
+}
+
+void QueueStore::continue_at(std::string_view topic, std::int32_t queue_id, QueueOffset end) {
+  if (queue_id < 0 || queue_id > kQueueIdMax) return;
+  if (const ConsumeQueue* const queue = find(topic, queue_id)) {
+    if (queue->min() < queue->max() || queue->max() >= end) return;
+    if (const auto removed = remove_queue(topics_.find(topic)->second, topic, queue_id); !removed) {
+      kLog.warn("removing queue {} of {} failed: {}", queue_id, topic, removed.error().message);
+    }
+  }
+  get(topic, queue_id).continue_at(end);
+}
+
+void QueueStore::append(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
+                        const QueueEntry& entry, LogPosition record_end) {
+  if (queue_id < 0 || queue_id > kQueueIdMax) return;
+  ConsumeQueue* queue = &get(topic, queue_id);
+  // A power cut during the removal of the queues can leave a queue without its first files. Those
+  // that are left hold nothing, and must not hide the messages that come again in front of them.
+  const bool in_front_of_nothing = queue->min() == queue->max() && offset < queue->max();
+  if (offset.v == 0 || in_front_of_nothing) {
+    begin_anew(topic, queue_id, *queue, entry);
+    queue = &get(topic, queue_id);
+  }
+  const bool was_dirty = queue->dirty();
+  const bool is_new = offset >= queue->max();
+  queue->append(offset, entry);
+  if (!was_dirty && is_new) {
+    dirty_.push_back(queue);  // also if it has written the entry at once: it is not synced
+    if (!queue->dirty()) queue->free_written();  // thousands of blanks in front of the entry
+  }
+  appended_ = record_end;
+  ++appends_unweighed_;
+}
+
+void QueueStore::begin_anew(std::string_view topic, std::int32_t queue_id, ConsumeQueue& queue,
+                            const QueueEntry& entry) {
+  if (queue.max().v == 0) return;
+  const auto last = queue.last();
+  if (!last) {
+    kLog.error("queue {} of {} cannot be read: {}", queue_id, topic, last.error().message);
+    return;
+  }
+  if (*last && (*last)->position >= entry.position) return;  // it comes again
+  kLog.info("queue {} of {} begins anew at {}: {} entries of an earlier topic are removed",
+            queue_id, topic, entry.position.v, queue.max() - queue.min());
+  if (const auto removed = remove_queue(topics_.find(topic)->second, topic, queue_id); !removed) {
+    kLog.warn("removing queue {} of {} failed: {}", queue_id, topic, removed.error().message);
+  }
+}
+
+Result<void> QueueStore::write_back() {
+  auto written = write_back_some(dirty_.size());
+  limit_memory();
+  return written;
+}
+
+Result<void> QueueStore::write_back_some(std::size_t queues_max) {
+  Result<void> first_error;
+  const std::size_t count = std::min(queues_max, dirty_.size());
+  for (std::size_t i = 0; i < count; ++i) {
+    ConsumeQueue* const queue = dirty_[i];
+    if (auto written = queue->write_back(); !written) {
+      if (first_error) first_error = std::move(written);
+      dirty_.push_back(queue);
+    }
+    unsynced_.push_back(queue);
+  }
+  dirty_.erase(dirty_.begin(), dirty_.begin() + static_cast<std::ptrdiff_t>(count));
+  return first_error;
+}
+
+void QueueStore::limit_memory() {
+  if (appends_unweighed_ * QueueEntry::kBytes < kKeptBytesMax / 2) return;
+  appends_unweighed_ = 0;
+  if (memory_bytes() <= kKeptBytesMax) return;
+  for_each([](std::string_view, std::int32_t, ConsumeQueue& queue) { queue.free_written(); });
+}
+
+Result<QueueStore::SyncWork> QueueStore::begin_sync() {
+  SyncWork work;
+  work.up_to = appended_;
+  if (auto written = write_back(); !written) return std::unexpected(written.error());
+  std::ranges::sort(unsynced_);
+  const auto [from, to] = std::ranges::unique(unsynced_);
+  unsynced_.erase(from, to);
+  for (ConsumeQueue* queue : unsynced_) queue->take_unsynced(work.files, work.directories);
+  unsynced_.clear();
+  std::ranges::sort(work.directories);
+  const auto [twice, end] = std::ranges::unique(work.directories);
+  work.directories.erase(twice, end);
+  work.trash = std::exchange(trash_, {});
+  return work;
+}
+
+Result<void> QueueStore::SyncWork::run(io::FileSystem& fs) const {
+  for (const std::string& path : files) {
+    auto file = fs.open(path, io::OpenMode::kReadWrite);
+    // Retention or the deletion of its topic has taken the file meanwhile.
+    if (!file && file.error().code == ErrorCode::kNotFound) continue;
+    if (!file) return std::unexpected(file.error());
+    GANTRY_TRY((*file)->sync());
+  }
+  for (const std::string& directory : directories) {
+    // A topic deleted meanwhile takes its directory along.
+    const auto synced = fs.sync_directory(directory);
+    if (!synced && synced.error().code != ErrorCode::kNotFound) return synced;
+  }
+  for (const std::string& directory : trash) {
+    ignore_result(fs.remove_recursively(directory), "nothing reads it; the next start tries again");
+  }
+  return {};
+}
+
+Result<void> QueueStore::trim(LogPosition log_begin) {
+  Result<void> first_error;
+  for_each([&](std::string_view, std::int32_t, ConsumeQueue& queue) {
+    if (auto trimmed = queue.trim(log_begin); !trimmed && first_error) first_error = trimmed;
+    queue.relax();
+  });
+  return first_error;
+}
+
+// What was under way before the removal has been applied, and so is in the queue: more offsets than
+// that were given to messages behind it, and may not be given again.
+Result<void> QueueStore::remove_queue(TopicQueues& topic_queues, std::string_view topic,
+                                      std::int32_t queue_id) {
+  std::unique_ptr<ConsumeQueue>& queue = topic_queues.by_id[static_cast<std::size_t>(queue_id)];
+  std::erase(dirty_, queue.get());
+  std::erase(unsynced_, queue.get());
+  --queue_count_;
+  const std::unique_ptr<ConsumeQueue> removed = std::move(queue);
+  if (removed->next() > removed->max()) {
+    make(topic_queues, topic, queue_id).begin_at(removed->next());
+  }
+  return removed->destroy();
+}
+
+Result<void> QueueStore::move_to_trash(const std::string& directory) {
+  GANTRY_TRY(fs_.create_directories(trash_directory()));
+  std::string place = fmt::format("{}/{}", trash_directory(), ++trashed_);
+  GANTRY_TRY(fs_.rename(directory, place));
+  trash_.push_back(std::move(place));
+  return {};
+}
+
+Result<void> QueueStore::remove_topic(std::string_view topic) {
+  const auto it = topics_.find(topic);
+  if (it == topics_.end()) return {};
+  const std::string directory = directory_ + "/" + std::string(topic);
+  if (it->second.by_id.size() > kRemovedAtOnceMax) {
+    if (const auto moved = move_to_trash(directory); !moved) {
+      kLog.warn("the queues of {} are deleted at once, and clients wait meanwhile: {}", topic,
+                moved.error().message);
+    }
+  }
+  Result<void> first_error;
+  bool empty = true;
+  for (std::size_t i = 0; i < it->second.by_id.size(); ++i) {
+    if (!it->second.by_id[i]) continue;
+    auto removed = remove_queue(it->second, topic, static_cast<std::int32_t>(i));
+    if (!removed && first_error) first_error = std::move(removed);
+    empty = empty && !it->second.by_id[i];
+  }
+  if (empty) {
+    last_found_.forget();
+    place_count_ -= it->second.by_id.size();
+    topics_.erase(it);
+  }
+  const auto exists = fs_.exists(directory);
+  if (exists && *exists) GANTRY_TRY(fs_.remove_recursively(directory));
+  return first_error;
+}
+
+Result<void> QueueStore::remove_before(std::string_view topic, LogPosition begin) {
+  const auto it = topics_.find(topic);
+  if (it == topics_.end()) return {};
+  for (std::size_t i = 0; i < it->second.by_id.size(); ++i) {
+    if (!it->second.by_id[i]) continue;
+    const auto first = it->second.by_id[i]->first();
+    if (!first) return std::unexpected(first.error());
+    if (!*first || (*first)->position + (*first)->size > begin) continue;
+    GANTRY_TRY(remove_queue(it->second, topic, static_cast<std::int32_t>(i)));
+  }
+  return {};
+}
+
+std::size_t QueueStore::memory_bytes() const {
+  std::size_t total = 0;
+  for (const auto& [name, queues] : topics_) {
+    for (const auto& queue : queues.by_id) {
+      if (queue) total += queue->memory_bytes() + sizeof(ConsumeQueue);
+    }
+  }
+  return total;
+}
+
+}  // namespace gantry::index

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// All consume queues of a broker, by topic and queue id: `consumequeue/<topic>/<queueId>/`. Log
+// shard only; write-back and sync run from its timers.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/string_hash.h"
+#include "base/types.h"
+#include "index/consume_queue.h"
+
+namespace gantry::index {
+
+class QueueStore {
+ public:
+  // What all queues together keep in memory of entries that are in their files as well.
+  static constexpr std::size_t kKeptBytesMax = 16U << 20U;
+
+  // `open_files_max`: 0 takes the queues' share of what the process may have open.
+  QueueStore(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
+             std::size_t open_files_max = 0);
+
+  // Loads every queue on disk; see ConsumeQueue::load.
+  Result<void> load(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
+  // Forgets what is in memory and loads again.
+  Result<void> reload(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
+  // Deletes everything on disk and in memory, to be rebuilt from the log.
+  Result<void> clear();
+
+  ConsumeQueue* find(std::string_view topic, std::int32_t queue_id);
+  ConsumeQueue& get(std::string_view topic, std::int32_t queue_id);  // makes it if needed
+  // Queue ids of a topic that have a queue, ascending.
+  std::vector<std::int32_t> queue_ids(std::string_view topic) const;
+  std::vector<std::string> topics() const;
+  void for_each(
+      const std::function<void(std::string_view topic, std::int32_t queue_id, ConsumeQueue&)>& fn);
+
+  // The committed record's entry. Everything that ends at or below `record_end` has been appended.
+  // A later record with offset 0 begins the queue anew: its topic was deleted and made again, and
+  // nobody has told (see remove_before), or its messages were all gone and its count with them.
+  void append(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
+              const QueueEntry& entry, LogPosition record_end);
+  void advance(LogPosition record_end) { appended_ = std::max(appended_, record_end); }
+  // The offsets that were given to messages under way are free again: these will not come.
+  void reset_next();
+  // If the queue has no message, its next one gets at least the offset `end`. None may be under
+  // way.
+  void continue_at(std::string_view topic, std::int32_t queue_id, QueueOffset end);
+
+  // Writes new entries to the files. All queues are tried, and the first error is returned.
+  Result<void> write_back();
+  // The same in parts, for the queues that have waited longest. limit_memory() follows the last.
+  Result<void> write_back_some(std::size_t queues_max);
+  void limit_memory();
+  std::size_t dirty_count() const { return dirty_.size(); }  // queues that may have such entries
+  // What has to be synced so that everything appended so far is on disk; any thread may do it.
+  // Files are named and opened one at a time (docs/adr/0008-several-syncs.md).
+  struct SyncWork {
+    LogPosition up_to;
+    std::vector<std::string> files;
+    std::vector<std::string> directories;
+    std::vector<std::string> trash;  // directories of large topics that were removed
+    Result<void> run(io::FileSystem& fs) const;
+  };
+  // Writes back and hands over the work. After work.run() has succeeded: complete_sync().
+  Result<SyncWork> begin_sync();
+  void complete_sync(const SyncWork& work) { durable_ = std::max(durable_, work.up_to); }
+  LogPosition durable_up_to() const { return durable_; }
+  Result<void> trim(LogPosition log_begin);
+  // Offsets that have been given to messages under way stay theirs. The files of a topic with many
+  // queues are only moved away, and the next SyncWork deletes them.
+  Result<void> remove_topic(std::string_view topic);
+  // Removes the topic's queues whose entries are of an earlier topic of that name: the first one's
+  // record ends at or before `begin`.
+  Result<void> remove_before(std::string_view topic, LogPosition begin);
+
+  std::size_t queue_count() const { return queue_count_; }
+  // The same with the gaps between the queues of each topic.
+  std::size_t place_count() const { return place_count_; }
+  std::size_t open_files() const { return open_files_.size(); }
+  std::size_t memory_bytes() const;
+
+ private:
+  struct TopicQueues {
+    std::vector<std::unique_ptr<ConsumeQueue>> by_id;
+  };
+  void forget();
+  std::string trash_directory() const { return directory_ + ".removed"; }
+  Result<void> move_to_trash(const std::string& directory);
+  std::string queue_directory(std::string_view topic, std::int32_t queue_id) const;
+  ConsumeQueue& make(TopicQueues& topic_queues, std::string_view topic, std::int32_t queue_id);
+  Result<void> remove_queue(TopicQueues& topic_queues, std::string_view topic,
+                            std::int32_t queue_id);
+  void begin_anew(std::string_view topic, std::int32_t queue_id, ConsumeQueue& queue,
+                  const QueueEntry& entry);
+
+  io::FileSystem& fs_;
+  const std::string directory_;
+  const std::int64_t file_bytes_;
+  OpenFiles open_files_;
+  StringMap<TopicQueues> topics_;
+  std::vector<ConsumeQueue*> dirty_;  // may hold queues that are clean again
+  std::vector<ConsumeQueue*> unsynced_;
+  std::vector<std::string> trash_;  // for the next SyncWork
+  std::uint64_t trashed_ = 0;       // gives them their names
+  std::size_t queue_count_ = 0, place_count_ = 0;
+  std::size_t appends_unweighed_ = 0;  // since limit_memory() has last looked at all queues
+  LastFound<TopicQueues> last_found_;
+  LogPosition appended_, durable_;
+};
+
+}  // namespace gantry::index
