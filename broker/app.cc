@@ -38,7 +38,7 @@
 #include "broker/messaging/client/consumer_reports.h"
 #include "broker/messaging/messaging.h"
 #include "config/host_facts.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/remoting_server.h"
 #include "net/socket_threads.h"
 #include "replog/file_size.h"

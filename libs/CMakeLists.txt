@@ -1,6 +1,6 @@
 add_subdirectory(base)
 add_subdirectory(errors)
-add_subdirectory(log)
+add_subdirectory(logging)
 add_subdirectory(room)
 add_subdirectory(json)
 add_subdirectory(secrets)

@@ -13,7 +13,7 @@
 #include "http/http_server.h"
 #include "http/metrics_endpoint.h"
 #include "io/file_system.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "metrics/metrics.h"
 #include "namesrv/kvconfig/kv_config.h"
 #include "namesrv/long_work.h"
@@ -329,7 +329,7 @@ Result<config::Reread> NamesrvApp::Impl::reread(const config::NamesrvConfig& rea
 
 void NamesrvApp::Impl::apply(const config::NamesrvConfig& config) {
   on_shard_->routes.set_options(route_options(config));
-  if (const auto level = log::parse_level(config.log_level)) log::set_level(*level);
+  if (const auto level = logging::parse_level(config.log_level)) logging::set_level(*level);
   if (config.scan_not_active_broker_interval_ms != scan_interval_ms_) {
     arm_scan_timer(config.scan_not_active_broker_interval_ms);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "namesrv/min_broker_id_notifier.h"
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/codes.h"
 
 namespace gantry::namesrv {

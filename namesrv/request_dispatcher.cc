@@ -5,7 +5,7 @@
 #include <array>
 #include <string>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "namesrv/route/route_table.h"
 #include "namesrv/settings/settings.h"
 #include "rpc/size_limits.h"

@@ -11,7 +11,7 @@
 #include "http/http_server.h"
 #include "http/metrics_endpoint.h"
 #include "kube/pods.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "metrics/metrics.h"
 #include "operator/autoscaling/lag_watch.h"
 #include "operator/autoscaling/scaler.h"

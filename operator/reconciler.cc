@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "errors/cause.h"
 #include "json/fields.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "operator/broker_sets/cluster_report.h"
 #include "operator/resources/group_kind.h"
 #include "operator/resources/topic_kind.h"

@@ -10,7 +10,7 @@
 #include "http/health.h"
 #include "http/http_server.h"
 #include "http/metrics_endpoint.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "metrics/metrics.h"
 #include "sidecar/events/event_loop.h"
 #include "sidecar/external_address/external_address_loop.h"

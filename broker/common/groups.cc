@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
 

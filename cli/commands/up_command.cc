@@ -16,7 +16,7 @@
 #include "cli/demo/demo_shop.h"
 #include "config/broker_config.h"
 #include "config/namesrv_config.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "namesrv/app.h"
 #include "process/open_files.h"
 #include "process/threads.h"
@@ -95,11 +95,11 @@ Outcome prepare(const UpOptions& options) {
                 fmt::format("{}: {}", options.data, error.message()),
                 "Name a directory that can be written, with --data.");
   }
-  const auto level = log::parse_level(options.log_level);
+  const auto level = logging::parse_level(options.log_level);
   if (!level) return bad_usage("--log-level: " + level.error().message);
-  log::Options log_options;
+  logging::Options log_options;
   log_options.level = *level;
-  log::init_logging(std::move(log_options));
+  logging::init_logging(std::move(log_options));
   process::raise_open_files_limit();
   const auto enough = process::check_threads(broker::BrokerApp::kThreads +
                                              namesrv::NamesrvApp::kThreads + Console::kThreads);

@@ -11,7 +11,7 @@
 #include "cli/console/console_logins.h"
 #include "cli/console/console_questions.h"
 #include "http/http_server.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::cli {
 

@@ -5,7 +5,7 @@
 #include "cli/common/json_output.h"
 #include "cli/common/wait.h"
 #include "cli/console/console.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::cli {
 namespace {
@@ -60,7 +60,8 @@ Outcome serve_console(Context& context, const ConsoleArguments& arguments) {
       !brokers && (!arguments.is_shared() || brokers.error().code == ExitCode::kUsage)) {
     return std::unexpected(brokers.error());
   }
-  log::init_logging({.level = arguments.is_shared() ? log::Level::kInfo : log::Level::kWarn});
+  logging::init_logging(
+      {.level = arguments.is_shared() ? logging::Level::kInfo : logging::Level::kWarn});
   Console console(context, *std::move(options));
   const auto address = console.listen();
   if (!address) {

@@ -15,7 +15,7 @@
 #include "http/router.h"
 #include "http/socket_loop.h"
 #include "http/worker_pool.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::http {
 namespace {

@@ -18,7 +18,7 @@
 #include <system_error>
 
 #include "base/clock.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::http {
 namespace {

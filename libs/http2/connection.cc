@@ -7,7 +7,7 @@
 #include <array>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::http2 {
 namespace {

@@ -16,4 +16,4 @@ gantry_library(NAME index
     queue_store.cc
     queue_view.cc
     tag_search.cc
-  DEPS base log protocol io runtime replog)
+  DEPS base logging protocol io runtime replog)

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "base/bytes.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::index {
 namespace {

@@ -12,7 +12,7 @@
 #include "index/key_index_reader.h"
 #include "index/key_index_runs.h"
 #include "index/key_index_worker.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::index {
 namespace {

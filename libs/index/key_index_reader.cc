@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::index {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "index/apache_index.h"
 #include "index/key_index_merge.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::index {
 namespace {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/open_files.h"
 
 namespace gantry::index {

@@ -5,7 +5,7 @@
 #include <array>
 #include <functional>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::index {
 namespace {

@@ -3,7 +3,7 @@ gantry_library(NAME kube
   SRCS api_client.cc api_error.cc events.cc lease_keeper.cc namespaces.cc
        objects.cc object_copy.cc pods.cc retry.cc secrets.cc service_account.cc services.cc
        stateful_sets.cc token_file.cc volumes.cc watch_reader.cc
-  DEPS base log json
+  DEPS base logging json
   LINK Threads::Threads)
 
 # As in libs/http: PRIVATE, so that httplib's classes reach api_client.cc only.

@@ -12,7 +12,7 @@
 #include "json/fields.h"
 #include "json/parse.h"
 #include "kube/events.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::kube {
 namespace {

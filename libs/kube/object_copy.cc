@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "kube/watch_reader.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::kube {
 namespace {

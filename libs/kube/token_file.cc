@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "kube/service_account.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::kube {
 namespace {

@@ -4,4 +4,4 @@ gantry_library(NAME net
                     far_commands.cc far_stream.cc frame_endpoint.cc frame_input.cc frame_link.cc frame_set.cc free_port.cc host_port.cc listener.cc name_lookup.cc
                     name_resolver.cc output_queue.cc packed_command.cc refuse_requests.cc remoting_client.cc remoting_server.cc
                     socket.cc socket_lane.cc socket_stream.cc socket_threads.cc socket_worker.cc stream_server.cc tcp_connection.cc tcp_frame_channel.cc
-               DEPS base log protocol runtime LINK Boost::headers)
+               DEPS base logging protocol runtime LINK Boost::headers)

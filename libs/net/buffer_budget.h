@@ -13,7 +13,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::net {
 

@@ -5,7 +5,7 @@
 #include <atomic>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/command_reader.h"
 #include "net/far_commands.h"
 #include "net/socket_lane.h"

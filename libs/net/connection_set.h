@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/buffer_budget.h"
 #include "net/byte_stream.h"
 #include "net/command_input.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/tcp_frame_channel.h"
 
 namespace gantry::net {

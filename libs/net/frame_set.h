@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/buffer_budget.h"
 #include "net/frame_channel.h"
 #include "net/socket.h"

@@ -9,7 +9,7 @@
 #include <chrono>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::net {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/stream_server.h"
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/listener.h"
 #include "net/socket_lane.h"
 #include "net/socket_stream.h"

@@ -7,7 +7,7 @@
 #include <limits>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/socket.h"
 
 namespace gantry::net {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::net {
 namespace {

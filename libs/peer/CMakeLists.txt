@@ -7,5 +7,5 @@ target_link_libraries(gantry_peer_proto PUBLIC protobuf::libprotobuf)
 
 gantry_library(NAME peer
   SRCS codec.cc formation.cc hello.cc proof.cc removal.cc tcp_transport.cc
-  DEPS base log io runtime net raft replog
+  DEPS base logging io runtime net raft replog
   LINK gantry_peer_proto OpenSSL::Crypto)

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/connection.h"
 
 namespace gantry::peer {

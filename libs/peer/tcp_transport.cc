@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/shard.h"
 
 namespace gantry::peer {

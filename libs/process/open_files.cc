@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::process {
 namespace {

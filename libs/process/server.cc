@@ -7,7 +7,7 @@
 #include <cstdio>
 #include <tuple>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::process {
 namespace {
@@ -48,10 +48,10 @@ int Server::print(const std::string& text) const {
 
 sigset_t Server::begin(const std::string& log_level, const std::string& log_format) const {
   const sigset_t signals = block_signals();
-  log::Options options;
-  if (const auto level = log::parse_level(log_level)) options.level = *level;
-  if (const auto format = log::parse_format(log_format)) options.format = *format;
-  log::init_logging(std::move(options));
+  logging::Options options;
+  if (const auto level = logging::parse_level(log_level)) options.level = *level;
+  if (const auto format = logging::parse_format(log_format)) options.format = *format;
+  logging::init_logging(std::move(options));
   return signals;
 }
 

@@ -20,4 +20,4 @@ gantry_library(NAME replog
     store_clock.cc
     tail_cache.cc
     write_mark.cc zero_ahead.cc
-  DEPS base log io runtime protocol raft)
+  DEPS base logging io runtime protocol raft)

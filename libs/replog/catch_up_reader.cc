@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "base/bytes.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/record.h"
 #include "replog/recovery_scan.h"
 

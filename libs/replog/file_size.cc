@@ -5,7 +5,7 @@
 #include <bit>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "replog/log_files.h"
 
 namespace gantry::replog {

@@ -7,7 +7,7 @@
 #include <cstdlib>
 
 #include "base/bytes.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::replog {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstring>
 
 #include "base/bytes.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "replog/log.h"
 
 namespace gantry::replog {

@@ -2,7 +2,7 @@
 // The part of Log that runs once: opening, recovery, the first record of the term.
 #include <fmt/core.h>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "replog/log.h"
 
 namespace gantry::replog {

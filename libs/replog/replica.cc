@@ -7,7 +7,7 @@
 #include <cassert>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::replog {
 namespace {

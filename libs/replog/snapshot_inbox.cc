@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::replog {
 namespace {

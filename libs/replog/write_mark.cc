@@ -4,7 +4,7 @@
 #include <fmt/core.h>
 
 #include "base/crc32.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::replog {
 

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <mutex>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::room {
 namespace {

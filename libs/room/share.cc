@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "errors/cause.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::room {
 

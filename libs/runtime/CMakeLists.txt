@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_library(NAME runtime
                SRCS asio_impl.cc open_files.cc overtime.cc process_limits.cc shard.cc time_slice.cc timer.cc worker.cc
-               DEPS base log LINK Boost::headers Threads::Threads)
+               DEPS base logging LINK Boost::headers Threads::Threads)
 # Asio is compiled once, in asio_impl.cc; every user of its headers must agree on these.
 target_compile_definitions(gantry_runtime PUBLIC BOOST_ASIO_SEPARATE_COMPILATION
                                                  BOOST_ASIO_NO_DEPRECATED)

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/time_slice.h"
 #include "runtime/timer.h"
 #include "runtime/turn_hooks.h"

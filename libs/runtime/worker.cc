@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::runtime {
 namespace {

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-gantry_library(NAME secrets SRCS file_watch.cc secret_text.cc DEPS base log)
+gantry_library(NAME secrets SRCS file_watch.cc secret_text.cc DEPS base logging)

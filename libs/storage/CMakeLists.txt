@@ -4,4 +4,4 @@ gantry_library(NAME storage
        known_group.cc log_options.cc member.cc other_engines.cc parts.cc queue_ends.cc real_target.cc record_step.cc recovery.cc
        storage.cc store_time.cc timer_index.cc topic_begins.cc topic_records.cc
        transaction_records.cc write_back.cc
-  DEPS base log config io runtime protocol raft replog index state)
+  DEPS base logging config io runtime protocol raft replog index state)

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "state/apache_config.h"
 #include "storage/apache_pops.h"
 #include "storage/apache_timers.h"

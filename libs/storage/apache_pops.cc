@@ -13,7 +13,7 @@
 #include <tuple>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/pop_checkpoint.h"
 #include "protocol/properties.h"
 #include "storage/record_facts.h"

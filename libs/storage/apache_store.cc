@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "base/bytes.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/record.h"
 #include "state/apache_config.h"
 

@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/properties.h"
 #include "protocol/timer_bodies.h"
 #include "storage/record_facts.h"

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/tags.h"
 #include "replog/internal_topic.h"
 #include "storage/record_facts.h"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::storage {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::storage {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "storage/known_group.h"
 
 namespace gantry::storage {

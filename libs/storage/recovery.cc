@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "replog/internal_topic.h"
 #include "storage/apache_timers.h"
 #include "storage/known_group.h"

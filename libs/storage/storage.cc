@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "storage/apache_import.h"
 #include "storage/known_group.h"
 #include "storage/log_options.h"

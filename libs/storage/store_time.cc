@@ -5,7 +5,7 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "state/commands.h"
 
 namespace gantry::storage {

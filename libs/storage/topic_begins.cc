@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::storage {
 namespace {

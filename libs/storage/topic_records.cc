@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::storage {
 namespace {

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::storage {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "tls/offloaded_handshake.h"
 #include "tls/session.h"
 

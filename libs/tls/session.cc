@@ -9,7 +9,7 @@
 #include <new>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/loop.h"
 
 namespace gantry::tls {

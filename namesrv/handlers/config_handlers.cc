@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "namesrv/handlers/handlers.h"
 #include "namesrv/settings/settings.h"
 

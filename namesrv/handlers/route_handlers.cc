@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "config/namesrv_config.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "namesrv/handlers/handlers.h"
 #include "namesrv/kvconfig/kv_config.h"
 #include "namesrv/long_work.h"

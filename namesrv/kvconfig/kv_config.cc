@@ -8,7 +8,7 @@
 
 #include "errors/cause.h"
 #include "io/file_system.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "room/estimates.h"
 
 namespace gantry::namesrv {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::namesrv {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/ascii.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "namesrv/route/route_table.h"
 #include "protocol/command.h"
 

@@ -9,7 +9,7 @@
 #include "client/broker.h"
 #include "config/source.h"
 #include "errors/cause.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "operator/broker_sets/messages_left.h"
 #include "protocol/topic_config.h"
 

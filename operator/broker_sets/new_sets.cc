@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "operator/resources/topic_kind.h"
 #include "protocol/access_bodies.h"
 #include "protocol/group_topics.h"

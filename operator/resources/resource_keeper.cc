@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "errors/cause.h"
 #include "json/fields.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::ops {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/clock.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::sidecar {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "kube/retry.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::sidecar {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/clock.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "sidecar/common/pause.h"
 
 namespace gantry::sidecar {

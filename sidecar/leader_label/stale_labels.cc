@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "sidecar/membership/set_plan.h"
 
 namespace gantry::sidecar {

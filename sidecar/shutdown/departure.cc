@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sidecar/shutdown/departure.h"
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::sidecar {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdlib>
 
 #include "http2/grpc_server.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/turn_hooks.h"
 
 namespace gantry {
@@ -92,7 +92,7 @@ void step(FuzzedDataProvider& input, Client& client, StillLoop& loop) {
 }
 
 void run(FuzzedDataProvider input) {
-  log::set_level(log::Level::kOff);
+  logging::set_level(logging::Level::kOff);
   Client client;
   StillLoop loop;
   net::BufferBudget budget(input.ConsumeIntegralInRange<std::size_t>(10'000, 500'000));

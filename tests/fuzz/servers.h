@@ -9,7 +9,7 @@
 #include <string>
 
 #include "broker/app.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "namesrv/app.h"
 #include "net/remoting_client.h"
 #include "secrets/secret_text.h"
@@ -28,7 +28,7 @@ class Servers {
     constexpr int kInputsMax = 2000;
     static std::unique_ptr<Servers> servers;
     static int inputs = 0;
-    log::set_level(log::Level::kOff);
+    logging::set_level(logging::Level::kOff);
     if (inputs++ % kInputsMax == 0) {
       servers.reset();
       servers = std::make_unique<Servers>();

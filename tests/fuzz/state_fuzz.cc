@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "state/state_machine.h"
 
 namespace gantry::state {
@@ -30,7 +30,7 @@ void play(FuzzedDataProvider& input) {
 }  // namespace gantry::state
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  gantry::log::set_level(gantry::log::Level::kOff);
+  gantry::logging::set_level(gantry::logging::Level::kOff);
   FuzzedDataProvider input(data, size);
   gantry::state::play(input);
   return 0;

@@ -12,7 +12,7 @@
 #include <fstream>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "secrets/secret_text.h"
 #include "sim/sim_loop.h"
 #include "sim/world.h"
@@ -82,7 +82,7 @@ struct Contexts {
 
 // They outlive their files.
 Contexts make_contexts() {
-  log::set_level(log::Level::kOff);
+  logging::set_level(logging::Level::kOff);
   const tls::KeyPair authority = tls::make_authority(30).value();
   const tls::KeyPair own = tls::issue(authority, {"set"}, 30).value();
   const std::string path = std::filesystem::temp_directory_path() / secrets::random_secret();

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "tests/sim/expected_queues.h"
 
 namespace gantry::simtest {
@@ -28,16 +28,16 @@ protocol::TopicConfig topic_config(std::string name, int queues) {
 Cluster::Cluster(std::uint64_t seed_value, ClusterOptions cluster_options)
     : world(seed_value), network(world), options(cluster_options), seed(seed_value) {
   // Log lines show the simulated time in place of the real one.
-  log::init_logging({.level = log::level(), .sink = [this](std::string_view line) {
-                       fmt::print("{:>6} ms{}\n", world.now_us() / 1000,
-                                  line.substr(line.find(' ')));
-                     }});
+  logging::init_logging({.level = logging::level(), .sink = [this](std::string_view line) {
+                           fmt::print("{:>6} ms{}\n", world.now_us() / 1000,
+                                      line.substr(line.find(' ')));
+                         }});
   for (int i = 0; i < options.nodes; ++i) add_node();
 }
 
 Cluster::~Cluster() {
   for (auto& node : nodes_) node->kill();
-  log::init_logging({.level = log::level()});
+  logging::init_logging({.level = logging::level()});
 }
 
 Node& Cluster::add_node() {

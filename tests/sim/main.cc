@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/scenario.h"
 
@@ -166,7 +166,7 @@ int main(int argc, char** argv) {
   app.add_flag("--verbose", options.verbose, "A line for each seed");
   app.add_flag("--logs", options.logs, "What the members log");
   CLI11_PARSE(app, argc, argv);
-  log::set_level(options.logs ? log::Level::kDebug : log::Level::kOff);
+  logging::set_level(options.logs ? logging::Level::kDebug : logging::Level::kOff);
 
   Totals totals;
   const auto began = std::chrono::steady_clock::now();

@@ -11,23 +11,23 @@
 #include <string_view>
 #include <vector>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::testing {
 
 class LogLines {
  public:
   LogLines() {
-    log::Options options;
-    options.level = log::Level::kDebug;
+    logging::Options options;
+    options.level = logging::Level::kDebug;
     options.sink = [this](std::string_view line) {
       const std::lock_guard lock(mutex_);
       lines_.emplace_back(line);
       changed_.notify_all();
     };
-    log::init_logging(std::move(options));
+    logging::init_logging(std::move(options));
   }
-  ~LogLines() { log::init_logging({}); }
+  ~LogLines() { logging::init_logging({}); }
   LogLines(const LogLines&) = delete;
   LogLines& operator=(const LogLines&) = delete;
 

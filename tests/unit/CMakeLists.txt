@@ -8,7 +8,7 @@ gantry_precompile(NAME gantry_test_headers HEADERS ${GANTRY_COMMON_HEADERS} <gmo
                   LINK fmt::fmt GTest::gmock)
 add_subdirectory(base)
 add_subdirectory(errors)
-add_subdirectory(log)
+add_subdirectory(logging)
 add_subdirectory(room)
 add_subdirectory(metrics)
 add_subdirectory(config)

@@ -69,7 +69,7 @@ suite_clients() {
 }
 
 # ThreadSanitizer: the unit tests of multithreaded code, and whole brokers that are killed.
-threaded_tests=(log_test shard_test net_test tls_test http_test replog_test key_index_test broker_rig_test)
+threaded_tests=(logging_test shard_test net_test tls_test http_test replog_test key_index_test broker_rig_test)
 build_races() { build tsan "${threaded_tests[@]}" gantry-broker gantry-namesrv; }
 suite_races() {
   build_races || return

@@ -7,7 +7,7 @@
 #include "broker/control/registration/namesrv_registrar.h"
 #include "broker/control/registration/store_host.h"
 #include "config/source.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {
@@ -71,7 +71,7 @@ void take_effect(BrokerContext& context, config::BrokerConfig changed) {
   const config::BrokerConfig before = context.swap_config(std::move(changed));
   const config::BrokerConfig& now = context.config;
   if (now.log_level != before.log_level) {
-    if (const auto level = log::parse_level(now.log_level)) log::set_level(*level);
+    if (const auto level = logging::parse_level(now.log_level)) logging::set_level(*level);
   }
   if (now.namesrv_addr != before.namesrv_addr) context.registrar->set_addresses(now.namesrv_addr);
   if (now.broker_permission != before.broker_permission ||

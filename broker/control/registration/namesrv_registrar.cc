@@ -7,7 +7,7 @@
 #include <array>
 
 #include "broker/common/topic_slices.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/name_server_headers.h"
 #include "protocol/register_broker.h"
 #include "protocol/route_data.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "broker/control/replication/group_peers.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "broker/control/replication/group_peers.h"
 #include "broker/control/replication/member_rules.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

@@ -25,7 +25,7 @@
 #include "base/lifetime.h"
 #include "broker/common/context.h"
 #include "broker/control/replication/stop_permits.h"
-#include "log/news.h"
+#include "logging/news.h"
 #include "peer/hello.h"
 #include "replog/replica.h"
 
@@ -93,7 +93,7 @@ class GroupMembers final : private storage::RoleObserver {
   BrokerContext& context_;
   storage::Storage& storage_;
   GroupPeers& peers_;
-  log::News news_;  // of refusals, by request
+  logging::News news_;  // of refusals, by request
   StopPermits permits_;
   std::vector<HandedOver> handing_over_;
   std::unique_ptr<runtime::Timer> hand_over_timer_;

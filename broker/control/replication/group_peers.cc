@@ -12,7 +12,7 @@
 
 #include "broker/common/memory_shares.h"
 #include "broker/control/security/security.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "net/connection.h"
 #include "runtime/process_limits.h"
 #include "tls/layers.h"

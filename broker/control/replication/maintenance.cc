@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/control/registration/namesrv_registrar.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

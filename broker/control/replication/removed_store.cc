@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "broker/control/replication/group_peers.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "peer/removal.h"
 
 namespace gantry::broker {

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/control/security/first_user.h"
 
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

@@ -17,7 +17,7 @@
 #include "access/signature.h"
 #include "broker/common/topic_check.h"
 #include "broker/frontend/remoting/requests.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 

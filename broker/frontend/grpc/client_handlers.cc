@@ -8,7 +8,7 @@
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
 #include "broker/messaging/lite/lites.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker::grpc {
 namespace {

@@ -6,7 +6,7 @@
 #include "broker/common/memory_shares.h"
 #include "broker/frontend/grpc/handles.h"
 #include "broker/frontend/grpc/service.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker::grpc {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "broker/frontend/http/scrape.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

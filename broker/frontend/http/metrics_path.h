@@ -9,7 +9,7 @@
 #include <string>
 
 #include "broker/frontend/http/metric_set.h"
-#include "log/news.h"
+#include "logging/news.h"
 #include "metrics/metrics.h"
 #include "runtime/shard.h"
 

@@ -6,7 +6,7 @@
 
 #include "broker/control/replication/member_relay.h"
 #include "broker/frontend/remoting/requests.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

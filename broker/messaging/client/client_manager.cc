@@ -10,7 +10,7 @@
 #include "broker/common/memory_shares.h"
 #include "broker/messaging/client/client_footprint.h"
 #include "broker/messaging/send/topic_resolver.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/process_limits.h"
 #include "state/footprint.h"
 #include "state/name_rules.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/messaging/client/client_manager.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "room/share.h"
 
 namespace gantry::broker {

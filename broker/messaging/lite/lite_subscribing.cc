@@ -10,7 +10,7 @@
 #include "broker/common/memory_shares.h"
 #include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/pop/pop_service.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {

@@ -7,7 +7,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/send/message_returns.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/group_topics.h"
 
 namespace gantry::broker {

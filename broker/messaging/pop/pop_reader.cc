@@ -14,7 +14,7 @@
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/offset/consumer_offsets.h"
 #include "errors/cause.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
 #include "protocol/properties.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/common/memory_shares.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/lite.h"
 #include "runtime/process_limits.h"
 #include "storage/record_step.h"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "io/file_system.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::broker {
 namespace {

@@ -11,7 +11,7 @@
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/send/destination.h"
 #include "broker/messaging/send/message_appender.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 #include "storage/real_target.h"

@@ -11,7 +11,7 @@
 #include "broker/messaging/lite/lite_places.h"
 #include "broker/messaging/schedule/timer_times.h"
 #include "broker/messaging/send/destination.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 #include "storage/apache_timers.h"

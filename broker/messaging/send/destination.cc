@@ -5,7 +5,7 @@
 
 #include "broker/common/retry_topics.h"
 #include "broker/common/stats.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/group_topics.h"
 
 namespace gantry::broker {

@@ -9,7 +9,7 @@
 
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/send/message_sender.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/properties.h"
 
 namespace gantry::broker {

@@ -4,7 +4,7 @@
 #include <fmt/core.h>
 
 #include "broker/common/retry_topics.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
 #include "state/topic_rules.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "broker/messaging/send/message_appender.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 #include "storage/transaction_records.h"

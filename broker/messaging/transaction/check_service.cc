@@ -8,7 +8,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/retention/log_user.h"
 #include "broker/messaging/send/destination.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 #include "storage/transaction_records.h"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/saturating.h"
-#include "log/log.h"
+#include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 #include "storage/transaction_records.h"

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "tests/unit/broker/broker_rig.h"
 
 namespace gantry::broker::test {
@@ -21,7 +21,7 @@ using ::testing::IsEmpty;
 
 class ConfigChange : public ::testing::Test {
  protected:
-  ~ConfigChange() override { log::set_level(level_); }
+  ~ConfigChange() override { logging::set_level(level_); }
   void start_with(const std::string& name, const std::string& text) {
     rig.config_file = (rig.directory() / name).string();
     std::ofstream(rig.config_file) << text;
@@ -39,7 +39,7 @@ class ConfigChange : public ::testing::Test {
   BrokerRig rig;
 
  private:
-  const log::Level level_ = log::level();
+  const logging::Level level_ = logging::level();
 };
 
 TEST_F(ConfigChange, IsWrittenToAPropertiesFileAndNothingElseIsTouched) {
@@ -74,7 +74,7 @@ TEST_F(ConfigChange, ALinkToTheFileStays) {
 TEST_F(ConfigChange, LogLevelIsLive) {
   start_with("broker.conf", "");
   ASSERT_EQ(change("logLevel=debug\n").code, 0);
-  EXPECT_EQ(log::level(), log::Level::kDebug);
+  EXPECT_EQ(logging::level(), logging::Level::kDebug);
   EXPECT_EQ(stored(), "logLevel=debug\n");
 }
 

@@ -74,11 +74,11 @@ TEST_F(StateComparisonTest, EqualStatesAreCountedOnly) {
 }
 
 TEST_F(StateComparisonTest, ADifferenceIsCountedAndLoggedAsAnError) {
-  const std::int64_t errors = log::error_count();
+  const std::int64_t errors = logging::error_count();
   compare();
   leader_says(1);
   expect(1, 1);
-  EXPECT_EQ(log::error_count(), errors + 1);
+  EXPECT_EQ(logging::error_count(), errors + 1);
   EXPECT_EQ(log_.count(fmt::format("error group: {} at position {} of the log (digest {:016x}, the "
                                    "leader's {:016x}): remove this member",
                                    kDiffers, own_.position.v, own_.digest, own_.digest ^ 1)),

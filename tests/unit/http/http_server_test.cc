@@ -23,7 +23,7 @@
 #include "http/http_client.h"
 #include "http/metrics_endpoint.h"
 #include "http/token.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::http {
 namespace {
@@ -205,14 +205,14 @@ TEST_F(HttpServerTest, refuses_other_odd_requests) {
 }
 
 TEST_F(HttpServerTest, a_failing_handler_is_answered_with_500_and_tells_nothing) {
-  log::init_logging({.sink = [](std::string_view) {}});
+  logging::init_logging({.sink = [](std::string_view) {}});
   start();
-  const std::int64_t errors = log::error_count();
+  const std::int64_t errors = logging::error_count();
   const std::string answer = get("/throws");
   EXPECT_THAT(answer, StartsWith("HTTP/1.1 500 "));
   EXPECT_THAT(answer, Not(HasSubstr("secret")));
-  EXPECT_EQ(log::error_count(), errors + 1);
-  log::init_logging({});
+  EXPECT_EQ(logging::error_count(), errors + 1);
+  logging::init_logging({});
 }
 
 TEST_F(HttpServerTest, a_connection_serves_one_request) {

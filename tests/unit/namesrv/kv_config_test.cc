@@ -6,7 +6,7 @@
 
 #include "fakes.h"
 #include "io/file_system.h"
-#include "log/log.h"
+#include "logging/log.h"
 
 namespace gantry::namesrv {
 namespace {
@@ -58,10 +58,10 @@ TEST(KvCodec, SaysWhatIsWrong) {
 class KvFileTest : public ::testing::Test {
  protected:
   KvFileTest() {
-    log::init_logging(
+    logging::init_logging(
         {.sink = [this](std::string_view line) { lines += std::string(line) + "\n"; }});
   }
-  ~KvFileTest() override { log::init_logging({}); }
+  ~KvFileTest() override { logging::init_logging({}); }
 
   void write(const std::string& file, std::string_view bytes) {
     ASSERT_TRUE(io::write_file_atomically(fs, file, bytes));

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "log/log.h"
+#include "logging/log.h"
 #include "secrets/secret_text.h"
 
 namespace gantry::secrets {
@@ -43,13 +43,13 @@ TEST_F(RenewedTest, FollowsItsFileOncePerInterval) {
 TEST_F(RenewedTest, KeepsItsValueWhileTheFileIsUselessAndSaysSoOnce) {
   std::ofstream(path) << "old";
   const auto lines = follow().value();
-  const std::int64_t errors = log::error_count();
+  const std::int64_t errors = logging::error_count();
   std::ofstream(path) << "\n";
   for (int i = 0; i < 3; ++i) {
     now_us += FileWatch::kIntervalUs;
     EXPECT_EQ(lines.get(), Lines{"old"});
   }
-  EXPECT_EQ(log::error_count(), errors + 1);
+  EXPECT_EQ(logging::error_count(), errors + 1);
   std::ofstream(path) << "mended";
   now_us += FileWatch::kIntervalUs;
   EXPECT_EQ(lines.get(), Lines{"mended"});

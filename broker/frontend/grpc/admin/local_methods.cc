@@ -33,7 +33,7 @@ wire::Message message_of(Service& service, const wire::AdminSendRequest& request
 
 void change_log_level(AdminService& admin, const AdminCall& call,
                       const wire::LogLevelRequest& request) {
-  using enum log::Level;
+  using enum logging::Level;
   constexpr std::array kLevels = {kTrace, kDebug, kInfo, kWarn, kError};
   const auto number = static_cast<std::size_t>(request.level());
   if (number >= kLevels.size()) {
@@ -42,13 +42,13 @@ void change_log_level(AdminService& admin, const AdminCall& call,
   }
   BrokerContext& context = admin.messaging.context;
   config::BrokerConfig changed = context.config;
-  changed.log_level = log::to_string(kLevels[number]);
+  changed.log_level = logging::to_string(kLevels[number]);
   context.swap_config(std::move(changed));
   wire::LogLevelResponse response;
   response.set_remark(fmt::format("the log level is {} until the configuration is read again",
                                   context.config.log_level));
   kLog.warn("{}", response.remark());  // an empty request means trace
-  log::set_level(kLevels[number]);
+  logging::set_level(kLevels[number]);
   call.answer(frame_of(response));
 }
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "log/log.h"
+#include "logging/log.h"
 
-namespace gantry::log {
+namespace gantry::logging {
 
 struct Line {
   Level level = Level::kInfo;
@@ -24,4 +24,4 @@ void append_text(std::string& out, const Line& line);
 // `{"time":"…","level":"info","module":"raft","thread":7,"msg":"became leader term=3"}`
 void append_json(std::string& out, const Line& line);
 
-}  // namespace gantry::log
+}  // namespace gantry::logging

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "log/news.h"
+#include "logging/news.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-namespace gantry::log {
+namespace gantry::logging {
 namespace {
 
 class NewsClock final : public Clock {
@@ -89,4 +89,4 @@ TEST_F(NewsTest, ASubjectOfAnyLengthIsOneSubject) {
 }
 
 }  // namespace
-}  // namespace gantry::log
+}  // namespace gantry::logging

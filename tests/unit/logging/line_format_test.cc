@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "log/line_format.h"
+#include "logging/line_format.h"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 #include <string>
 
-namespace gantry::log {
+namespace gantry::logging {
 namespace {
 
 // 2001-02-03T04:05:06.789Z
@@ -70,4 +70,4 @@ TEST(LineFormat, json_keeps_utf8_and_replaces_what_is_not) {
 }
 
 }  // namespace
-}  // namespace gantry::log
+}  // namespace gantry::logging

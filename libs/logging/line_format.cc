@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "log/line_format.h"
+#include "logging/line_format.h"
 
 #include <fmt/core.h>
 
@@ -8,7 +8,7 @@
 
 #include "base/unsafe_text.h"
 
-namespace gantry::log {
+namespace gantry::logging {
 namespace {
 
 void append_time(std::string& out, std::int64_t wall_us) {
@@ -109,4 +109,4 @@ void append_json(std::string& out, const Line& line) {
   out += '}';
 }
 
-}  // namespace gantry::log
+}  // namespace gantry::logging

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "log/news.h"
+#include "logging/news.h"
 
 #include <algorithm>
 #include <functional>
 
-namespace gantry::log {
+namespace gantry::logging {
 namespace {
 
 // Subjects may be what a stranger says of itself.
@@ -45,4 +45,4 @@ bool News::line_allowed(std::int64_t now_us) {
   return true;
 }
 
-}  // namespace gantry::log
+}  // namespace gantry::logging

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "log/log.h"
+#include "logging/log.h"
 
 #include <spdlog/details/log_msg.h>
 #include <spdlog/formatter.h>
@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "log/line_format.h"
+#include "logging/line_format.h"
 
-namespace gantry::log {
+namespace gantry::logging {
 namespace internal {
 std::atomic<Level> threshold{Level::kInfo};
 }  // namespace internal
@@ -205,4 +205,4 @@ std::optional<std::int64_t> RateLimit::admit() {
   return std::nullopt;
 }
 
-}  // namespace gantry::log
+}  // namespace gantry::logging

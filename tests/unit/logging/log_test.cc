@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "log/log.h"
+#include "logging/log.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-namespace gantry::log {
+namespace gantry::logging {
 namespace {
 
 using testing::ElementsAre;
@@ -43,19 +43,19 @@ struct Costly {
 };
 
 }  // namespace
-}  // namespace gantry::log
+}  // namespace gantry::logging
 
 template <>
-struct fmt::formatter<gantry::log::Costly> {
+struct fmt::formatter<gantry::logging::Costly> {
   constexpr auto parse(fmt::format_parse_context& context) { return context.begin(); }
   template <class Context>
-  auto format(const gantry::log::Costly& value, Context& context) const {
+  auto format(const gantry::logging::Costly& value, Context& context) const {
     ++*value.formatted;
     return context.out();
   }
 };
 
-namespace gantry::log {
+namespace gantry::logging {
 namespace {
 
 TEST_F(LogTest, writes_levels_from_the_threshold_up) {
@@ -179,4 +179,4 @@ TEST(LogStderr, text_goes_to_stderr_with_a_newline) {
 }
 
 }  // namespace
-}  // namespace gantry::log
+}  // namespace gantry::logging

@@ -25,7 +25,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 
-namespace gantry::log {
+namespace gantry::logging {
 
 enum class Level : int { kTrace, kDebug, kInfo, kWarn, kError, kOff };
 enum class Format { kText, kJson };
@@ -134,9 +134,9 @@ class Logger {
   std::string_view module_;
 };
 
-}  // namespace gantry::log
+}  // namespace gantry::logging
 
 namespace gantry {
-using log::Logger;
-using log::RateLimit;
+using logging::Logger;
+using logging::RateLimit;
 }  // namespace gantry

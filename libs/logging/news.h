@@ -19,7 +19,7 @@
 
 #include "base/clock.h"
 
-namespace gantry::log {
+namespace gantry::logging {
 
 class News {
  public:
@@ -51,8 +51,8 @@ class News {
   std::int64_t lines_ = kLinesMax, counted_us_ = 0;
 };
 
-}  // namespace gantry::log
+}  // namespace gantry::logging
 
 namespace gantry {
-using log::News;
+using logging::News;
 }  // namespace gantry
