@@ -1,7 +1,7 @@
 add_subdirectory(base)
 add_subdirectory(errors)
 add_subdirectory(logging)
-add_subdirectory(room)
+add_subdirectory(memory)
 add_subdirectory(json)
 add_subdirectory(secrets)
 add_subdirectory(metrics)

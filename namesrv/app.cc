@@ -14,6 +14,7 @@
 #include "http/metrics_endpoint.h"
 #include "io/file_system.h"
 #include "logging/log.h"
+#include "memory/memory_watch.h"
 #include "metrics/metrics.h"
 #include "namesrv/kvconfig/kv_config.h"
 #include "namesrv/long_work.h"
@@ -26,7 +27,6 @@
 #include "namesrv/settings/settings.h"
 #include "net/buffer_budget.h"
 #include "net/remoting_server.h"
-#include "room/memory_watch.h"
 #include "runtime/process_limits.h"
 #include "runtime/shard.h"
 #include "tls/layers.h"
@@ -135,7 +135,7 @@ struct OnShard {
   }
 
   const std::int64_t memory_bytes = runtime::process_limits().memory_bytes;
-  room::MemoryWatch memory{static_cast<std::size_t>(memory_bytes), system_clock()};
+  memory::MemoryWatch memory{static_cast<std::size_t>(memory_bytes), system_clock()};
   RouteTable routes;
   KvConfig kv;
   Settings settings;
@@ -243,7 +243,7 @@ Result<void> NamesrvApp::Impl::listen_on_shard(KvNamespaces kv) {
   arm_scan_timer(config_.scan_not_active_broker_interval_ms);
   on_shard_->tick_timer = shard().every(kTick, [this] { tick(); });
   on_shard_->memory_timer =
-      shard().every(room::MemoryWatch::kPeriod, [this] { on_shard_->watch_memory(); });
+      shard().every(memory::MemoryWatch::kPeriod, [this] { on_shard_->watch_memory(); });
   tick();
   return {};
 }

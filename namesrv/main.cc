@@ -8,10 +8,10 @@
 #include "config/namesrv_config.h"
 #include "config/source.h"
 #include "io/file_system.h"
+#include "memory/process_memory.h"
 #include "namesrv/app.h"
 #include "process/open_files.h"
 #include "process/server.h"
-#include "room/process_memory.h"
 
 namespace {
 
@@ -59,7 +59,7 @@ int main(int argc, char** argv) {
       load, &NamesrvConfig::bind_address,
       [](NamesrvConfig config) {
         gantry::process::raise_open_files_limit();
-        gantry::room::return_large_blocks_at_once();
+        gantry::memory::return_large_blocks_at_once();
         return std::make_unique<NamesrvApp>(std::move(config));
       },
       &NamesrvApp::remoting_port);

@@ -19,7 +19,7 @@
 #include "base/clock.h"
 #include "base/lifetime.h"
 #include "broker/common/session_id.h"
-#include "room/pool.h"
+#include "memory/pool.h"
 #include "runtime/loop.h"
 
 namespace gantry::broker {
@@ -53,7 +53,7 @@ class Backlog {
 
   struct Waiting {
     Held held;
-    room::Pool::Claim claim;
+    memory::Pool::Claim claim;
   };
   struct Line {
     std::list<Waiting> waiting;  // never empty
@@ -71,7 +71,7 @@ class Backlog {
   const Clock& clock_;
   const std::function<bool(const Held&)> must_wait_;
   const std::function<void(Held)> run_;
-  room::Pool pool_{kBytesMax};
+  memory::Pool pool_{kBytesMax};
   std::map<SessionId, Line> lines_;
   std::deque<SessionId> turns_;  // some may have ended
   bool is_posted_ = false;
@@ -83,7 +83,7 @@ class Backlog {
 template <class Held>
 void Backlog<Held>::add(Held held) {
   const SessionId session = held.request.session;
-  room::Pool::Claim claim = pool_.claim(held.memory());
+  memory::Pool::Claim claim = pool_.claim(held.memory());
   if (has(session) && (!claim || lines_.at(session).waiting.size() >= kPerSessionMax)) {
     run_oldest(session);
     if (!claim) claim = pool_.claim(held.memory());

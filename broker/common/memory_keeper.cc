@@ -12,7 +12,7 @@ MemoryKeeper::MemoryKeeper(BrokerContext& context, net::BufferBudget& buffers,
       cache_share_(storage::tail_cache_bytes(context.config, memory_bytes)),
       buffer_share_(buffers.bytes_max()),
       watch_(static_cast<std::size_t>(memory_bytes), context.clock),
-      timer_(context.loop.every(room::MemoryWatch::kPeriod, [this] { look(); })) {}
+      timer_(context.loop.every(memory::MemoryWatch::kPeriod, [this] { look(); })) {}
 
 void MemoryKeeper::look() {
   watch_.look();

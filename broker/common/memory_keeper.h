@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shrinks the tail cache and the buffers of connections when the broker nears its memory limit, and
-// lets them grow again afterwards (room/memory_watch.h). Log shard only.
+// lets them grow again afterwards (memory/memory_watch.h). Log shard only.
 #pragma once
 
 #include <cstddef>
 #include <memory>
 
 #include "broker/common/context.h"
-#include "room/memory_watch.h"
+#include "memory/memory_watch.h"
 
 namespace gantry::broker {
 
@@ -21,7 +21,7 @@ class MemoryKeeper {
   replog::Log& log_;
   net::BufferBudget& buffers_;
   const std::size_t cache_share_, buffer_share_;
-  room::MemoryWatch watch_;
+  memory::MemoryWatch watch_;
   const std::unique_ptr<runtime::Timer> timer_;
 };
 

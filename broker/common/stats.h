@@ -15,7 +15,7 @@
 #include "base/string_hash.h"
 #include "broker/common/rpc_latency.h"
 #include "broker/common/stats_item.h"
-#include "room/share.h"
+#include "memory/share.h"
 
 namespace gantry::broker {
 
@@ -147,7 +147,7 @@ class BrokerStats {
   GroupTopicStats& new_group_topic();  // for key_
   bool has_room_for_item();
 
-  room::Share item_share_{"rates of topics and groups"}, group_share_{"counters of groups"};
+  memory::Share item_share_{"rates of topics and groups"}, group_share_{"counters of groups"};
   GroupTopicStats uncounted_;  // for those without room
   std::array<StringMap<StatsItem>, 7> items_;
   StatsItem puts_, found_, missed_, transferred_;

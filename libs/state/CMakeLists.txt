@@ -10,5 +10,5 @@ gantry_library(NAME state
        lite_table.cc name_rules.cc offset_manager.cc offset_table.cc pop_codec.cc pop_table.cc proposals.cc proto_codec.cc
        snapshot_codec.cc snapshot_draft.cc snapshot_load.cc snapshot_store.cc state_machine.cc system_topics.cc tables.cc topic_rules.cc
        transaction_table.cc user_codec.cc user_table.cc
-  DEPS access base io logging protocol raft room
+  DEPS access base io logging protocol raft memory
   LINK gantry_state_proto ZLIB::ZLIB)

@@ -5,16 +5,16 @@
 #include <cstdint>
 #include <string>
 
-#include "room/estimates.h"
+#include "memory/estimates.h"
 
 namespace gantry::state {
 namespace {
 
-using room::key_bytes;
-using room::text_bytes;
+using memory::key_bytes;
+using memory::text_bytes;
 
 // Where a topic begins, its counters, and its entries among the queues and in the order of names.
-constexpr std::size_t kBesideTopicBytes = 640 + room::kNodeBytes;
+constexpr std::size_t kBesideTopicBytes = 640 + memory::kNodeBytes;
 // A topic's name is also in its config and in the keys of these three.
 constexpr std::size_t kTopicNameCopies = 4;
 // The longest name of a group, as the key of its subscriptions.
@@ -22,7 +22,7 @@ constexpr std::size_t kGroupKeyBytes = 360;
 
 std::size_t attribute_bytes(const auto& attributes) {
   std::size_t bytes = 0;
-  for (const auto& [key, value] : attributes) bytes += room::pair_bytes(key, value);
+  for (const auto& [key, value] : attributes) bytes += memory::pair_bytes(key, value);
   return bytes;
 }
 
@@ -38,7 +38,7 @@ std::size_t footprint(const protocol::TopicConfig& topic) {
 
 std::size_t footprint(const protocol::SubscriptionGroupConfig& group) {
   std::size_t bytes = key_bytes(group.group_name) + sizeof(group) + text_bytes(group.group_name) +
-                      room::kNodeBytes + attribute_bytes(group.attributes);
+                      memory::kNodeBytes + attribute_bytes(group.attributes);
   if (const auto& policy = group.group_retry_policy.customized) {
     bytes += policy->next_ms.size() * sizeof(std::int64_t);
   }
@@ -54,7 +54,7 @@ std::size_t footprint(const protocol::SubscriptionData& subscription) {
   std::size_t bytes = key_bytes(subscription.topic) + sizeof(subscription) +
                       text_bytes(subscription.topic) + text_bytes(subscription.sub_string) +
                       text_bytes(subscription.expression_type) +
-                      subscription.code_set.size() * room::kNodeBytes;
+                      subscription.code_set.size() * memory::kNodeBytes;
   for (const std::string& tag : subscription.tags_set) bytes += key_bytes(tag);
   return bytes;
 }
@@ -80,7 +80,7 @@ std::size_t footprint(const access::User& user) {
 }
 
 std::size_t footprint_of_ban(std::string_view group, std::string_view topic) {
-  return key_bytes(group) + room::kNodeBytes + key_bytes(topic);
+  return key_bytes(group) + memory::kNodeBytes + key_bytes(topic);
 }
 
 }  // namespace gantry::state

@@ -9,10 +9,10 @@
 #include <string_view>
 
 #include "access/policy.h"
+#include "memory/share.h"
 #include "protocol/query_assignment.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/topic_config.h"
-#include "room/share.h"
 #include "state/subscription_table.h"
 
 namespace gantry::state {
@@ -32,11 +32,11 @@ std::size_t footprint_of_ban(std::string_view group, std::string_view topic);
 
 // What the tables may take, in bytes.
 struct TableShares {
-  std::size_t topics = room::kUnlimited;
-  std::size_t groups = room::kUnlimited;
-  std::size_t subscriptions = room::kUnlimited;
+  std::size_t topics = memory::kUnlimited;
+  std::size_t groups = memory::kUnlimited;
+  std::size_t subscriptions = memory::kUnlimited;
   // For each of these: users with their rules, read bans, and request modes.
-  std::size_t settings = room::kUnlimited;
+  std::size_t settings = memory::kUnlimited;
   // How many queues the store has a place for. They stay when their topic gets fewer.
   std::function<std::size_t()> stored_queues = [] { return std::size_t{0}; };
 };

@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <string_view>
 
+#include "memory/estimates.h"
 #include "protocol/lite.h"
-#include "room/estimates.h"
 
 namespace gantry::state {
 
@@ -34,7 +34,7 @@ inline OffsetLoad load_of(std::string_view group, std::string_view topic, std::s
   constexpr std::size_t kPerTopicBytes = 384, kPerQueueBytes = 256;
   if (queues == 0) return {};
   if (protocol::is_lite_queue(topic)) return {.of_lites = queues};
-  const std::size_t names = room::text_bytes(group) + room::text_bytes(topic);
+  const std::size_t names = memory::text_bytes(group) + memory::text_bytes(topic);
   return {.bytes = kPerTopicBytes + names + queues * (kPerQueueBytes + 2 * names)};
 }
 

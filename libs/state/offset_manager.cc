@@ -228,7 +228,7 @@ void OffsetManager::clone(std::string_view source_group, std::string_view target
   for (const std::string& name :
        topic.empty() ? topics_of(source_group) : std::vector{std::string(topic)}) {
     const std::size_t copied = queues(source_group, name).size();
-    more += load_of(target_group, name, room::growth(queues(target_group, name).size(), copied));
+    more += load_of(target_group, name, memory::growth(queues(target_group, name).size(), copied));
   }
   if (auto admitted = admit(more); !admitted) return finish(done, std::move(admitted));
   append(clone_offsets_command(stamp(), source_group, target_group, topic),

@@ -21,9 +21,9 @@
 
 #include "base/clock.h"
 #include "base/types.h"
+#include "memory/share.h"
+#include "memory/shortage.h"
 #include "replog/command_log.h"
-#include "room/share.h"
-#include "room/shortage.h"
 #include "state/commands.h"
 #include "state/queue_tree.h"
 #include "state/state_machine.h"
@@ -149,8 +149,8 @@ class OffsetManager final : public StateMachine::Listener {
   bool leading_ = false;
   QueueTree<Entry> overlay_;  // dirty, or on their way into the table
   QueueTree<QueueOffset> pull_offsets_;
-  room::Share share_{"offsets"}, lite_share_{"offsets of lite topics"};
-  room::Ceiling pull_ceiling_;
+  memory::Share share_{"offsets"}, lite_share_{"offsets of lite topics"};
+  memory::Ceiling pull_ceiling_;
   OffsetLoad new_in_overlay_, reserved_;  // on their way into the table
   std::size_t dirty_ = 0;
   std::size_t pending_in_overlay_ = 0;

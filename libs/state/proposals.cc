@@ -68,7 +68,7 @@ const Config* find(const Table& table, const Overlay<Config>& overlay, std::stri
 
 template <class Config>
 std::size_t growth_of(const Config* before, const Config& after) {
-  return room::growth(before == nullptr ? 0 : footprint(*before), footprint(after));
+  return memory::growth(before == nullptr ? 0 : footprint(*before), footprint(after));
 }
 
 // Calls `done` when all of several appends have reported.
@@ -93,7 +93,7 @@ struct Proposals::Overlays {
   Overlay<protocol::TopicConfig> topics;
   Overlay<protocol::SubscriptionGroupConfig> groups;
   Overlay<GroupSubscriptions> subscriptions;
-  std::map<const room::Share*, std::size_t> setting_bytes;
+  std::map<const memory::Share*, std::size_t> setting_bytes;
   std::int32_t raising_to = 0;  // a feature level that is on its way; 0: none
 
   // What takes change `id` of `names` out of the view again, then calls `done`. Harmless once the
@@ -137,7 +137,7 @@ void Proposals::limit(TableShares shares) {
   topic_share_.set_bytes_max(shares.topics);
   group_share_.set_bytes_max(shares.groups);
   subscription_share_.set_bytes_max(shares.subscriptions);
-  for (room::Share* share : {&user_share_, &ban_share_, &mode_share_}) {
+  for (memory::Share* share : {&user_share_, &ban_share_, &mode_share_}) {
     share->set_bytes_max(shares.settings);
   }
   stored_queues_ = std::move(shares.stored_queues);
@@ -197,7 +197,7 @@ void Proposals::append(EncodedCommand command, Done done) {
       [done = std::move(done)](Result<void> result) mutable { finish(done, std::move(result)); });
 }
 
-void Proposals::append_setting(EncodedCommand command, room::Share& share, std::size_t used,
+void Proposals::append_setting(EncodedCommand command, memory::Share& share, std::size_t used,
                                std::size_t more, Done done) {
   if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
   std::size_t& on_their_way = overlays_->setting_bytes[&share];

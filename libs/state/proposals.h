@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "memory/share.h"
 #include "replog/command_log.h"
-#include "room/share.h"
 #include "state/commands.h"
 #include "state/footprint.h"
 #include "state/offset_manager.h"
@@ -115,15 +115,17 @@ class Proposals {
   // Appends a command that changes nothing in the view.
   void append(EncodedCommand command, Done done);
   // The same for one that adds `more` bytes to a table which takes `used`.
-  void append_setting(EncodedCommand command, room::Share& share, std::size_t used,
+  void append_setting(EncodedCommand command, memory::Share& share, std::size_t used,
                       std::size_t more, Done done);
 
   StateMachine& machine_;
   replog::CommandLog& log_;
   OffsetManager& offsets_;
   Clock& clock_;
-  room::Share topic_share_{"topics"}, group_share_{"groups"}, subscription_share_{"subscriptions"};
-  room::Share user_share_{"users and rules"}, ban_share_{"read bans"}, mode_share_{"request modes"};
+  memory::Share topic_share_{"topics"}, group_share_{"groups"},
+      subscription_share_{"subscriptions"};
+  memory::Share user_share_{"users and rules"}, ban_share_{"read bans"},
+      mode_share_{"request modes"};
   std::function<std::size_t()> stored_queues_ = TableShares().stored_queues;
   Term term_;
   bool leading_ = false;

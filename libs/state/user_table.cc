@@ -64,7 +64,7 @@ void UserTable::put(access::User user) {
 std::size_t UserTable::growth_by(const UserChange& change) const {
   const std::string password = change.password.value_or("");
   const access::User* const known = find(change.name);
-  if (known != nullptr) return room::growth(known->password.size(), password.size());
+  if (known != nullptr) return memory::growth(known->password.size(), password.size());
   return footprint(access::User{.name = change.name, .password = password, .rules = {}});
 }
 
@@ -76,7 +76,7 @@ std::size_t UserTable::growth_by(const RulesChange& change) const {
   for (const access::Rule& rule : change.put) {
     const auto at = std::ranges::lower_bound(rules, key_of(rule), {}, key_of);
     const bool replaces = at != rules.end() && key_of(*at) == key_of(rule);
-    bytes += room::growth(replaces ? footprint(*at) : 0, footprint(rule));
+    bytes += memory::growth(replaces ? footprint(*at) : 0, footprint(rule));
   }
   return bytes;
 }

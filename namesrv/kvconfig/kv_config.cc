@@ -9,7 +9,7 @@
 #include "errors/cause.h"
 #include "io/file_system.h"
 #include "logging/log.h"
-#include "room/estimates.h"
+#include "memory/estimates.h"
 
 namespace gantry::namesrv {
 namespace {
@@ -46,8 +46,8 @@ Result<KvNamespaces> load_one(io::FileSystem& fs, const std::string& path) {
 std::size_t footprint(const KvNamespaces& namespaces) {
   std::size_t bytes = 0;
   for (const auto& [name, table] : namespaces) {
-    bytes += room::key_bytes(name) + sizeof(table);
-    for (const auto& [key, value] : table) bytes += room::pair_bytes(key, value);
+    bytes += memory::key_bytes(name) + sizeof(table);
+    for (const auto& [key, value] : table) bytes += memory::pair_bytes(key, value);
   }
   return bytes;
 }
@@ -141,9 +141,9 @@ void KvConfig::put(std::string name_space, std::string key, std::string value, D
     return done(std::move(fits));
   }
   const std::string* const known = get(name_space, key);
-  std::size_t more = room::growth(known == nullptr ? 0 : room::pair_bytes(key, *known),
-                                  room::pair_bytes(key, value));
-  if (list(name_space) == nullptr) more += room::key_bytes(name_space) + sizeof(KvTable);
+  std::size_t more = memory::growth(known == nullptr ? 0 : memory::pair_bytes(key, *known),
+                                    memory::pair_bytes(key, value));
+  if (list(name_space) == nullptr) more += memory::key_bytes(name_space) + sizeof(KvTable);
   if (auto admitted = share_.admit(bytes_ + waiting_bytes_, more); !admitted) {
     return done(std::move(admitted));
   }

@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "memory/share.h"
 #include "namesrv/persist/persisted_value.h"
-#include "room/share.h"
 
 namespace gantry::io {
 class FileSystem;
@@ -51,7 +51,7 @@ class KvConfig {
 
  private:
   PersistedValue<KvNamespaces> namespaces_;
-  room::Share share_{"keys and values", kBytesMax};
+  memory::Share share_{"keys and values", kBytesMax};
   std::size_t bytes_ = 0, waiting_bytes_ = 0;  // of the table, and of what is on its way there
 };
 

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "base/string_hash.h"
+#include "memory/share.h"
 #include "namesrv/route/rival_claims.h"
 #include "namesrv/route/route_cache.h"
 #include "namesrv/route/route_view.h"
@@ -25,7 +26,6 @@
 #include "protocol/register_broker.h"
 #include "protocol/route_data.h"
 #include "protocol/topic_list.h"
-#include "room/share.h"
 
 namespace gantry::namesrv {
 
@@ -40,7 +40,7 @@ struct RouteTableOptions {
   bool support_acting_master = false;
   bool delete_topic_with_broker_registration = false;
   std::size_t route_cache_bytes_max = 64U << 20U;
-  std::size_t topic_bytes_max = room::kUnlimited, broker_bytes_max = room::kUnlimited;
+  std::size_t topic_bytes_max = memory::kUnlimited, broker_bytes_max = memory::kUnlimited;
 };
 
 // The smallest broker id of a broker set changed: whom to tell, and what (code 905).
@@ -261,7 +261,7 @@ class RouteTable {
   LiveTable live_;
   RouteCache cache_;
   RivalClaims rivals_;
-  room::Share topic_share_{"topics"}, broker_share_{"brokers"};
+  memory::Share topic_share_{"topics"}, broker_share_{"brokers"};
   std::size_t topic_bytes_ = 0;
 };
 

@@ -3,14 +3,14 @@
 #include <iterator>
 #include <string>
 
+#include "memory/estimates.h"
 #include "namesrv/route/route_table.h"
-#include "room/estimates.h"
 
 namespace gantry::namesrv {
 namespace {
 
-using room::key_bytes;
-using room::text_bytes;
+using memory::key_bytes;
+using memory::text_bytes;
 
 constexpr std::size_t kTopicBytes = 96;     // without its name and brokers
 constexpr std::size_t kOnBrokerBytes = 48;  // one broker of a topic
@@ -19,7 +19,7 @@ constexpr std::size_t kEntryBytes = 384;    // a broker set or a registration, w
 std::size_t bytes_of(const protocol::TopicQueueMappingInfo& info) {
   return key_bytes(info.broker_name) + sizeof(info) + text_bytes(info.topic) +
          text_bytes(info.scope) + text_bytes(info.broker_name) +
-         info.curr_id_map.size() * room::kNodeBytes;
+         info.curr_id_map.size() * memory::kNodeBytes;
 }
 
 std::size_t bytes_of(const std::vector<std::string>& texts) {
@@ -63,7 +63,7 @@ Result<void> RouteTable::put_queues(std::string_view topic, Broker& broker,
 Result<void> RouteTable::put_mapping(Topic& topic, const protocol::TopicQueueMappingInfo& info) {
   const auto known = topic.mappings.find(info.broker_name);
   const std::size_t before = known == topic.mappings.end() ? 0 : bytes_of(known->second);
-  GANTRY_TRY(topic_share_.admit(topic_bytes_, room::growth(before, bytes_of(info))));
+  GANTRY_TRY(topic_share_.admit(topic_bytes_, memory::growth(before, bytes_of(info))));
   topic_bytes_ = topic_bytes_ - before + bytes_of(info);
   topic.mappings.insert_or_assign(info.broker_name, info);
   return {};
@@ -99,7 +99,7 @@ void RouteTable::remove_from_topic(Topics::value_type& topic, const Broker& brok
 std::size_t RouteTable::broker_bytes() const {
   std::size_t bytes = 0;
   for (const auto& [cluster, names] : clusters_) {
-    bytes += key_bytes(cluster) + room::kNodeBytes;
+    bytes += key_bytes(cluster) + memory::kNodeBytes;
     for (const std::string& name : names) bytes += key_bytes(name);
   }
   for (const auto& [name, broker] : brokers_) {
@@ -128,10 +128,10 @@ Result<void> RouteTable::room_for(const protocol::RegisterBrokerHeader& header,
   if (live != live_.end() && broker != brokers_.end() &&
       live->second.broker_name == header.broker_name) {
     const Live& known = live->second;
-    more = room::growth(text_bytes(known.ha_server_addr) + text_bytes(known.external_addr) +
-                            text_bytes(broker->second.data.zone_name.value_or("")) +
-                            bytes_of(known.filter_servers),
-                        texts);
+    more = memory::growth(text_bytes(known.ha_server_addr) + text_bytes(known.external_addr) +
+                              text_bytes(broker->second.data.zone_name.value_or("")) +
+                              bytes_of(known.filter_servers),
+                          texts);
   } else {
     more = 2 * kEntryBytes + texts +
            4 * (key_bytes(header.cluster_name) + key_bytes(header.broker_name) +

@@ -9,7 +9,7 @@ gantry_precompile(NAME gantry_test_headers HEADERS ${GANTRY_COMMON_HEADERS} <gmo
 add_subdirectory(base)
 add_subdirectory(errors)
 add_subdirectory(logging)
-add_subdirectory(room)
+add_subdirectory(memory)
 add_subdirectory(metrics)
 add_subdirectory(config)
 add_subdirectory(process)

@@ -14,7 +14,7 @@
 #include "base/lifetime.h"
 #include "base/string_hash.h"
 #include "broker/frontend/grpc/call.h"
-#include "room/shortage.h"
+#include "memory/shortage.h"
 #include "runtime/loop.h"
 
 namespace gantry::broker::grpc {
@@ -71,7 +71,7 @@ class Leases {
 
   Service& service_;
   const std::size_t count_max_;
-  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
   std::size_t count_ = 0;
   StringMap<ByReceipt> consumers_;            // by group and client
   StringMap<std::weak_ptr<Holder>> holders_;  // by client

@@ -15,11 +15,11 @@
 #include "broker/messaging/pull/pull_service.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/transaction/transaction_ender.h"
+#include "memory/shortage.h"
 #include "metrics/rocketmq_metrics.h"
 #include "net/remoting_server.h"
 #include "protocol/codes.h"
 #include "protocol/version.h"
-#include "room/shortage.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
 
@@ -152,7 +152,7 @@ void collect_own(const ScrapeTurn& turn) {
   turn.sink.sample(kRotten, {}, number(stats.rotten_reads));
   turn.sink.sample(kDamaged, {}, number(storage.recovery().damaged.size()));
   turn.sink.sample(kTail, {}, number(log.tail_cache().bytes()));
-  turn.sink.sample(kShort, {}, room::Shortage::exists() ? 1 : 0);
+  turn.sink.sample(kShort, {}, memory::Shortage::exists() ? 1 : 0);
   turn.sink.sample(kQueues, {}, number(storage.queues().queue_count()));
   turn.sink.sample(kTimers, {}, number(storage.timers().entries()));
   turn.sink.sample(kDiskFull, {}, log.disk_full() ? 1 : 0);

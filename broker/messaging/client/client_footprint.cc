@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "room/estimates.h"
-#include "room/share.h"
+#include "memory/estimates.h"
+#include "memory/share.h"
 #include "state/footprint.h"
 
 namespace gantry::broker {
@@ -18,25 +18,26 @@ std::size_t growth_by_member(const Group* online, std::string_view group,
   const std::size_t after = footprint(group, client);
   if (online == nullptr) return after;
   const auto known = online->channels.find(client.id);
-  return room::growth(known == online->channels.end() ? 0 : footprint(group, known->second), after);
+  return memory::growth(known == online->channels.end() ? 0 : footprint(group, known->second),
+                        after);
 }
 
 }  // namespace
 
 std::size_t footprint(std::string_view group, const ClientChannel& client) {
-  return 2 * room::key_bytes(group) + sizeof(ConsumerGroup) + room::kNodeBytes + sizeof(client) +
-         room::text_bytes(client.client_id) + room::text_bytes(client.address);
+  return 2 * memory::key_bytes(group) + sizeof(ConsumerGroup) + memory::kNodeBytes +
+         sizeof(client) + memory::text_bytes(client.client_id) + memory::text_bytes(client.address);
 }
 
 std::size_t footprint_of_id(std::string_view client_id) {
-  return 3 * room::key_bytes(client_id) + sizeof(ClientChannel);
+  return 3 * memory::key_bytes(client_id) + sizeof(ClientChannel);
 }
 
 std::size_t footprint(const protocol::HeartbeatData& heartbeat) {
-  std::size_t bytes = 2 * room::text_bytes(heartbeat.client_id);
-  for (const std::string& group : heartbeat.producer_groups) bytes += room::key_bytes(group);
+  std::size_t bytes = 2 * memory::text_bytes(heartbeat.client_id);
+  for (const std::string& group : heartbeat.producer_groups) bytes += memory::key_bytes(group);
   for (const protocol::ConsumerData& consumer : heartbeat.consumers) {
-    bytes += sizeof(consumer) + room::text_bytes(consumer.group_name);
+    bytes += sizeof(consumer) + memory::text_bytes(consumer.group_name);
     for (const auto& subscription : consumer.subscriptions) bytes += state::footprint(subscription);
   }
   return bytes;
@@ -59,8 +60,8 @@ std::size_t growth_by(const ClientManager& known, const ClientChannel& client,
       const bool is_repeated = !topics.insert(subscription.topic).second;
       const auto* const old =
           online == nullptr || is_repeated ? nullptr : online->subscription(subscription.topic);
-      bytes +=
-          room::growth(old == nullptr ? 0 : state::footprint(*old), state::footprint(subscription));
+      bytes += memory::growth(old == nullptr ? 0 : state::footprint(*old),
+                              state::footprint(subscription));
     }
   }
   return bytes;

@@ -82,9 +82,9 @@ ClientManager::ClientManager(BrokerContext& context)
     : context_(context),
       start_ms_(context.clock.wall_ms() - context.clock.steady_us() / 1000),
       share_("clients and their subscriptions",
-             client_bytes(runtime::process_limits().memory_bytes), room::Holds::kOfConnections),
+             client_bytes(runtime::process_limits().memory_bytes), memory::Holds::kOfConnections),
       waiting_share_("heartbeats that wait for their turn", share_.bytes_max(),
-                     room::Holds::kOfConnections) {
+                     memory::Holds::kOfConnections) {
   context_.storage.add_role_observer(*this);
   expiry_timer_ = context_.loop.every(kExpiryPeriod, [this] { expire(); });
   keeper_timer_ = context_.loop.every(kKeeperPeriod, [this] {

@@ -21,9 +21,9 @@
 #include "broker/common/topic_check.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/client/subscription_keeper.h"
+#include "memory/share.h"
 #include "protocol/client_connection.h"
 #include "protocol/heartbeat.h"
-#include "room/share.h"
 
 namespace gantry::broker {
 
@@ -157,7 +157,7 @@ class ClientManager final : private storage::RoleObserver {
   std::unordered_map<SessionId, std::string> client_id_of_;
   std::unique_ptr<SubscriptionKeeper> keeper_;
   std::deque<Heartbeat> long_heartbeats_;  // the first one is under way
-  room::Share share_, waiting_share_;
+  memory::Share share_, waiting_share_;
   std::size_t bytes_ = 0;          // of the tables, with the growth by long_heartbeats_
   std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
   std::set<std::string> groups_to_notify_;

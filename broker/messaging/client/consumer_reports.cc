@@ -6,7 +6,7 @@
 
 #include "broker/common/memory_shares.h"
 #include "broker/messaging/client/client_manager.h"
-#include "room/estimates.h"
+#include "memory/estimates.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -60,7 +60,7 @@ void ConsumerReports::take(const Key& key, Result<protocol::ConsumerRunningInfo>
   if (report) {
     Topics topics = own_topics(*std::move(report));
     std::size_t bytes = 0;
-    for (const auto& [topic, status] : topics) bytes += room::key_bytes(topic) + sizeof(status);
+    for (const auto& [topic, status] : topics) bytes += memory::key_bytes(topic) + sizeof(status);
     if (share_.admit(round_->bytes, bytes)) {
       round_->bytes += bytes;
       round_->answers.emplace(key, std::move(topics));

@@ -16,8 +16,8 @@
 #include "base/lifetime.h"
 #include "broker/common/context.h"
 #include "broker/messaging/client/client_session.h"
+#include "memory/share.h"
 #include "protocol/consumer_running_info.h"
-#include "room/share.h"
 
 namespace gantry::broker {
 
@@ -62,7 +62,7 @@ class ConsumerReports {
   Topics own_topics(protocol::ConsumerRunningInfo info) const;
 
   BrokerContext& context_;
-  room::Share share_;  // for each round
+  memory::Share share_;  // for each round
   std::optional<Round> round_;
   std::map<Key, Topics> reports_;
   std::optional<std::int64_t> begun_us_;

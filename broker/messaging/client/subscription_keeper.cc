@@ -5,7 +5,7 @@
 
 #include "broker/messaging/client/client_manager.h"
 #include "logging/log.h"
-#include "room/share.h"
+#include "memory/share.h"
 
 namespace gantry::broker {
 namespace {
@@ -109,7 +109,7 @@ void SubscriptionKeeper::write(const std::string& name, const ConsumerGroup& onl
       name, std::move(entry), lifetime_.guard([this, name, heard](const Result<void>& done) {
         // Not the leader any more: the next one hears of the clients itself.
         if (done || !proposals_.leading()) return;
-        if (room::is_refusal(done.error())) return;  // the next heartbeat tries again
+        if (memory::is_refusal(done.error())) return;  // the next heartbeat tries again
         kLog.warn("the subscriptions of group {} are not replicated now: {}", name,
                   done.error().message);
         if (done.error().code == ErrorCode::kInvalidArgument) return;

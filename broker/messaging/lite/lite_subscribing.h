@@ -14,8 +14,8 @@
 #include "broker/common/refusal.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/lite/lite_news.h"
+#include "memory/shortage.h"
 #include "protocol/lite.h"
-#include "room/shortage.h"
 
 namespace gantry::broker {
 
@@ -53,7 +53,7 @@ class LiteSubscribing {
   BrokerContext& context_;
   LiteNews& news_;
   std::map<LiteConsumer, Alive> alive_;
-  room::Ceiling subscription_ceiling_, consumer_ceiling_{room::Holds::kOfConnections};
+  memory::Ceiling subscription_ceiling_, consumer_ceiling_{memory::Holds::kOfConnections};
   std::int64_t began_us_ = 0;  // of this term
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;

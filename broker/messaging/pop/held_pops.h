@@ -14,8 +14,8 @@
 #include "base/string_hash.h"
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/pull/message_filter.h"
-#include "room/pool.h"
-#include "room/shortage.h"
+#include "memory/pool.h"
+#include "memory/shortage.h"
 
 namespace gantry::broker {
 
@@ -31,7 +31,7 @@ struct HeldPop {
   std::int64_t deadline_ms = 0;  // by the monotonic clock
   std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
   bool was_held = false;
-  room::Pool::Claim stall{};  // while it waits for the disk or for room
+  memory::Pool::Claim stall{};  // while it waits for the disk or for room
 
   // A topic, or whatever comes for a consumer of lite topics.
   std::string waits_for() const {
@@ -89,7 +89,7 @@ class HeldPops {
   void take_if(Pred&& pred, std::vector<HeldPop>& out);
 
   const std::size_t bytes_max_;
-  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
   std::size_t bytes_ = 0;
   std::size_t size_ = 0;
   FilterBudget budget_ = FilterBudget::for_commit();

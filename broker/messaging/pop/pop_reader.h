@@ -14,7 +14,7 @@
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/queue_reader.h"
-#include "room/shortage.h"
+#include "memory/shortage.h"
 
 namespace gantry::broker {
 
@@ -57,7 +57,7 @@ class PopReader {
   const PopQueues& queues_;
   QueueReader reader_;
   const std::size_t leases_max_;  // of all groups and queues
-  room::Ceiling ceiling_;
+  memory::Ceiling ceiling_;
   std::uint32_t next_queue_ = 0;  // where to look first
 };
 

@@ -116,7 +116,7 @@ class PopService final : private storage::CommitObserver {
   PopAlarms alarms_;
   PopAges ages_;
   HeldPops held_;
-  room::Pool stalled_;
+  memory::Pool stalled_;
   Woken<HeldPop> woken_;
   Backlog<HeldPop> backlog_;
   UncommittedAnswers uncommitted_;

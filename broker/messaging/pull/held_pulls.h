@@ -17,9 +17,9 @@
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_request.h"
 #include "broker/messaging/pull/queue_reader.h"
+#include "memory/pool.h"
+#include "memory/shortage.h"
 #include "protocol/codes.h"
-#include "room/pool.h"
-#include "room/shortage.h"
 
 namespace gantry::broker {
 
@@ -42,7 +42,7 @@ struct HeldPull {
   bool was_held = false;
   std::uint8_t futile_fetches = 0;         // in a row, without getting past `read_from`
   QueueOffset read_from = request.offset;  // what lies between them is not wanted
-  room::Pool::Claim stall{};               // while it waits for the disk or for room
+  memory::Pool::Claim stall{};             // while it waits for the disk or for room
 
   // What `done` keeps beside itself: a request to be answered, and when it came.
   static constexpr std::size_t kDoneBytes = 96;
@@ -95,7 +95,7 @@ class HeldPulls {
   void take_from(Queue& queue, Pred&& pred, std::vector<HeldPull>& out);
 
   const std::size_t bytes_max_;
-  room::Ceiling ceiling_{room::Holds::kOfConnections};
+  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
   std::size_t bytes_ = 0;
   StringMap<Topic> topics_;
   std::size_t size_ = 0;

@@ -57,7 +57,7 @@ class PullService final : private storage::CommitObserver {
   BrokerContext& context_;
   QueueReader reader_;
   HeldPulls held_;
-  room::Pool stalled_;
+  memory::Pool stalled_;
   Woken<HeldPull> woken_;
   Backlog<HeldPull> backlog_;
   // Their answers are large, and clients have not taken enough of the earlier ones.

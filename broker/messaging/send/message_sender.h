@@ -15,8 +15,8 @@
 #include "broker/messaging/send/send_request.h"
 #include "broker/messaging/send/target.h"
 #include "broker/messaging/send/topic_resolver.h"
+#include "memory/shortage.h"
 #include "protocol/message_id.h"
-#include "room/shortage.h"
 
 namespace gantry::broker {
 
@@ -63,7 +63,7 @@ class MessageSender {
   TopicResolver topics_;
   protocol::UniqueIdGenerator ids_;
   const std::size_t open_transactions_max_, lites_max_;
-  room::Ceiling transaction_ceiling_, lite_ceiling_;
+  memory::Ceiling transaction_ceiling_, lite_ceiling_;
   BrokerProperties broker_properties_;
   // Scratch of one send.
   std::string properties_, message_ids_, uniq_key_, dlq_topic_, recall_handle_;

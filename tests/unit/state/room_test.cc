@@ -6,8 +6,8 @@
 #include <string>
 
 #include "fakes.h"
+#include "memory/share.h"
 #include "random_log.h"
-#include "room/share.h"
 #include "state/footprint.h"
 #include "state/proposals.h"
 
@@ -23,7 +23,7 @@ class RoomTest : public ::testing::Test {
   bool is_refused(Propose&& propose) {
     const auto refused = std::make_shared<bool>(false);
     propose([refused](const Result<void>& done) {
-      *refused = !done && room::is_refusal(done.error());
+      *refused = !done && memory::is_refusal(done.error());
     });
     return *refused;
   }

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <memory>
 
-namespace gantry::room {
+namespace gantry::memory {
 
 class ProcessMemory {
  public:
@@ -24,4 +24,4 @@ std::unique_ptr<ProcessMemory> this_process();
 // price is a page fault for each page of each large block.
 void return_large_blocks_at_once();
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "room/share.h"
+#include "memory/share.h"
 
 #include <fmt/core.h>
 
@@ -10,7 +10,7 @@
 #include "errors/cause.h"
 #include "logging/log.h"
 
-namespace gantry::room {
+namespace gantry::memory {
 
 Result<void> Share::admit_up_to(std::size_t usual_max, std::size_t used, std::size_t more) {
   static constexpr Logger kLog("room");
@@ -32,4 +32,4 @@ Result<void> Share::admit_up_to(std::size_t usual_max, std::size_t used, std::si
 
 bool is_refusal(const Error& error) { return cause_in(error.message) == Cause::kNoRoom; }
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "room/memory_watch.h"
+#include "memory/memory_watch.h"
 
 #include <algorithm>
 #include <utility>
@@ -7,7 +7,7 @@
 #include "errors/cause.h"
 #include "logging/log.h"
 
-namespace gantry::room {
+namespace gantry::memory {
 namespace {
 
 constexpr Logger kLog("room");
@@ -72,4 +72,4 @@ std::size_t MemoryWatch::up_to(std::size_t mark, std::size_t held, std::size_t l
   return std::min(full, std::max(least, mark - std::min(mark, others)));
 }
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace gantry::room {
+namespace gantry::memory {
 
 // Memory is short as long as one of these exists. Any thread.
 class Shortage {
@@ -57,4 +57,4 @@ class Ceiling {
   mutable std::size_t level_ = 0;
 };
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

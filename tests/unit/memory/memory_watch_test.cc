@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "room/memory_watch.h"
+#include "memory/memory_watch.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,10 +7,10 @@
 
 #include <cstring>
 
-#include "room/pool.h"
-#include "room/share.h"
+#include "memory/pool.h"
+#include "memory/share.h"
 
-namespace gantry::room {
+namespace gantry::memory {
 namespace {
 
 using ::testing::HasSubstr;
@@ -170,4 +170,4 @@ TEST(ProcessMemoryTest, EachLookSeesThePagesThatWereTouched) {
 }
 
 }  // namespace
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -17,10 +17,10 @@
 #include <optional>
 
 #include "base/clock.h"
-#include "room/process_memory.h"
-#include "room/shortage.h"
+#include "memory/process_memory.h"
+#include "memory/shortage.h"
 
-namespace gantry::room {
+namespace gantry::memory {
 
 class MemoryWatch {
  public:
@@ -55,4 +55,4 @@ class MemoryWatch {
   std::optional<Shortage> shortage_;
 };
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace gantry::room {
+namespace gantry::memory {
 
 // What a map or set adds to each of its values.
 inline constexpr std::size_t kNodeBytes = 48;
@@ -28,4 +28,4 @@ constexpr std::size_t pair_bytes(std::string_view key, std::string_view value) {
   return key_bytes(key) + sizeof(std::string) + text_bytes(value);
 }
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "room/process_memory.h"
+#include "memory/process_memory.h"
 
 #include <malloc.h>
 #include <unistd.h>
@@ -9,7 +9,7 @@
 
 #include "logging/log.h"
 
-namespace gantry::room {
+namespace gantry::memory {
 namespace {
 
 constexpr Logger kLog("room");
@@ -46,4 +46,4 @@ void return_large_blocks_at_once() {
   mallopt(M_TRIM_THRESHOLD, 2 * kLargeBytes);  // the ratio that glibc itself keeps
 }
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "room/shortage.h"
+#include "memory/shortage.h"
 
-namespace gantry::room {
+namespace gantry::memory {
 
 inline constexpr std::size_t kUnlimited = std::numeric_limits<std::size_t>::max();
 
@@ -52,4 +52,4 @@ constexpr std::size_t growth(std::size_t before, std::size_t after) {
   return after > before ? after - before : 0;
 }
 
-}  // namespace gantry::room
+}  // namespace gantry::memory

@@ -7,9 +7,9 @@
 #include <cstddef>
 #include <memory>
 
-#include "room/shortage.h"
+#include "memory/shortage.h"
 
-namespace gantry::room {
+namespace gantry::memory {
 
 class Pool {
  public:
@@ -32,4 +32,4 @@ class Pool {
   Ceiling ceiling_{Holds::kOfConnections};
 };
 
-}  // namespace gantry::room
+}  // namespace gantry::memory
