@@ -81,8 +81,8 @@ struct Heard {
 struct Introduction {
   MemberId from;
   Membership group;
-  // It has proved that it belongs to the group (libs/peer); or this member belongs to none, and was
-  // configured to ask there.
+  // It has proved that it belongs to the group (libs/raft_transport); or this member belongs to
+  // none, and was configured to ask there.
   bool trusted = false;
 };
 

@@ -30,7 +30,7 @@ gantry_fuzzer(NAME remoting_json_fuzz SRCS remoting_json_fuzz.cc
               DEPS protocol LINK nlohmann_json::nlohmann_json)
 gantry_fuzzer(NAME remoting_binary_fuzz SRCS remoting_binary_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME remoting_body_fuzz SRCS remoting_body_fuzz.cc DEPS protocol)
-gantry_fuzzer(NAME peer_codec_fuzz SRCS peer_codec_fuzz.cc DEPS peer raft)
+gantry_fuzzer(NAME peer_codec_fuzz SRCS peer_codec_fuzz.cc DEPS raft_transport raft)
 gantry_fuzzer(NAME properties_fuzz SRCS properties_fuzz.cc DEPS config)
 gantry_fuzzer(NAME batch_fuzz SRCS batch_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME compression_fuzz SRCS compression_fuzz.cc DEPS protocol)

@@ -43,8 +43,8 @@ GroupMembers::~GroupMembers() {
   storage_.remove_role_observer(*this);
 }
 
-Result<peer::Hello> GroupMembers::candidate(const raft::MemberId& uuid,
-                                            const std::string& address) {
+Result<raft_transport::Hello> GroupMembers::candidate(const raft::MemberId& uuid,
+                                                      const std::string& address) {
   if (uuid.empty() && address.empty()) {
     return make_error(ErrorCode::kInvalidArgument, "a uuid or an address is needed");
   }
@@ -74,7 +74,7 @@ Result<peer::Hello> GroupMembers::candidate(const raft::MemberId& uuid,
 }
 
 // Whether the history of its store is part of ours, or empty.
-Result<void> GroupMembers::check_candidate(const peer::Hello& hello) const {
+Result<void> GroupMembers::check_candidate(const raft_transport::Hello& hello) const {
   const raft::Membership& ours = core().membership();
   const std::uint32_t level = static_cast<std::uint32_t>(storage_.state().feature_level());
   if (hello.feature_level < level) {

@@ -26,7 +26,7 @@
 #include "broker/common/context.h"
 #include "broker/control/replication/stop_permits.h"
 #include "logging/news.h"
-#include "peer/hello.h"
+#include "raft_transport/hello.h"
 #include "replog/replica.h"
 
 namespace gantry::broker {
@@ -71,8 +71,8 @@ class GroupMembers final : private storage::RoleObserver {
   };
 
   const raft::Core& core() const { return storage_.replica().core(); }
-  Result<peer::Hello> candidate(const raft::MemberId& uuid, const std::string& address);
-  Result<void> check_candidate(const peer::Hello& hello) const;
+  Result<raft_transport::Hello> candidate(const raft::MemberId& uuid, const std::string& address);
+  Result<void> check_candidate(const raft_transport::Hello& hello) const;
   Result<void> check_address(const raft::Membership& group, const raft::Member& member) const;
   Result<Plan> plan_join(const raft::MemberId& uuid, const std::string& address);
   Result<Plan> plan_promotion(const raft::MemberId& uuid) const;

@@ -68,7 +68,7 @@ Result<void> GroupPeers::listen(const std::string& client_address, std::uint16_t
   http_port_ = http_port;
   // Only an empty store forms a set. Later on, members may be two or four for a while.
   if (!config_.raft_initial_members.empty() && storage_.log().end().v == 0) {
-    GANTRY_TRY(peer::check_initial_members(config_.raft_initial_members));
+    GANTRY_TRY(raft_transport::check_initial_members(config_.raft_initial_members));
   }
   GANTRY_TRY(load_secrets());
   const bool alone = config_.raft_initial_members.empty() && storage_.alone();
@@ -94,10 +94,10 @@ Result<void> GroupPeers::load_secrets() {
 }
 
 bool GroupPeers::all_voters_proven() const {
-  const std::vector<peer::Peer> peers = transport_.peers();
+  const std::vector<raft_transport::Peer> peers = transport_.peers();
   return std::ranges::all_of(known_.members, [&](const raft::Member& member) {
     return !member.voter || member.id == self().member_uuid ||
-           std::ranges::any_of(peers, [&](const peer::Peer& peer) {
+           std::ranges::any_of(peers, [&](const raft_transport::Peer& peer) {
              return peer.proven && peer.hello.member_uuid == member.id;
            });
   });
@@ -134,7 +134,7 @@ Result<void> GroupPeers::open() {
   GANTRY_TRY(set_address(*port));
   if (!started_) return {};
   kLog.info("members of the broker set can connect now address={}", raft_address_);
-  peer::Hello hello = transport_.self();
+  raft_transport::Hello hello = transport_.self();
   hello.address = raft_address_;
   transport_.start(std::move(hello));
   return {};
@@ -160,7 +160,7 @@ Result<void> GroupPeers::start() {
   const raft::Membership& group = storage_.replica().core().membership();
   if (group.members.size() != 1 || !group.recoveries.empty()) GANTRY_TRY(open());
   started_ = true;
-  peer::Hello hello;
+  raft_transport::Hello hello;
   hello.cluster = config_.broker_cluster_name;
   hello.broker_name = config_.broker_name;
   hello.member_uuid = storage_.log().member_uuid();
@@ -180,12 +180,12 @@ Result<void> GroupPeers::start() {
   if (storage_.replica().formed()) return {};
   update_seeds();
   if (storage_.log().end().v > 0) return {};  // it is joining: only empty stores form a set
-  formation_ =
-      std::make_unique<peer::Formation>(config_.raft_initial_members, storage_.log().member_uuid(),
-                                        // Not from inside the transport's callback.
-                                        [this](const raft::Membership& membership) {
-                                          shard_.post([this, membership] { formed(membership); });
-                                        });
+  formation_ = std::make_unique<raft_transport::Formation>(
+      config_.raft_initial_members, storage_.log().member_uuid(),
+      // Not from inside the transport's callback.
+      [this](const raft::Membership& membership) {
+        shard_.post([this, membership] { formed(membership); });
+      });
   peers_changed();
   return {};
 }
@@ -237,7 +237,7 @@ void GroupPeers::log_given_up(const raft::Membership& newer) const {
 void GroupPeers::introduce_peers() {
   const bool joining = !storage_.replica().formed();
   std::vector<raft::Introduction> introductions;
-  for (peer::Peer& peer : transport_.peers()) {
+  for (raft_transport::Peer& peer : transport_.peers()) {
     if (!peer.hello.formed) continue;
     const bool trusted = peer.proven || (joining && !peer.dialled.empty());
     introductions.push_back(
@@ -248,7 +248,7 @@ void GroupPeers::introduce_peers() {
 
 void GroupPeers::note_arrivals() {
   const auto before = std::exchange(arrived_us_, {});
-  for (const peer::Peer& peer : transport_.peers()) {
+  for (const raft_transport::Peer& peer : transport_.peers()) {
     const auto known = before.find(peer.hello.member_uuid);
     arrived_us_[peer.hello.member_uuid] =
         known != before.end() ? known->second : clock_.steady_us();
@@ -277,17 +277,17 @@ void GroupPeers::on_group_changed() {
   if (invited_.size() != invited) update_seeds();
 }
 
-std::optional<peer::Hello> GroupPeers::hello_of(const raft::MemberId& uuid) const {
+std::optional<raft_transport::Hello> GroupPeers::hello_of(const raft::MemberId& uuid) const {
   if (uuid == transport_.self().member_uuid) return transport_.self();
-  for (peer::Peer& peer : transport_.peers()) {
+  for (raft_transport::Peer& peer : transport_.peers()) {
     if (peer.hello.member_uuid == uuid) return std::move(peer.hello);
   }
   return std::nullopt;
 }
 
-std::optional<peer::Hello> GroupPeers::hello_at(const std::string& address) const {
+std::optional<raft_transport::Hello> GroupPeers::hello_at(const std::string& address) const {
   if (transport_.own_addresses().contains(address)) return transport_.self();
-  for (peer::Peer& peer : transport_.peers()) {
+  for (raft_transport::Peer& peer : transport_.peers()) {
     if (peer.dialled == address || peer.hello.address == address) return std::move(peer.hello);
   }
   return std::nullopt;
@@ -310,16 +310,16 @@ replog::StoreClock::Median GroupPeers::median_wall() const {
 }
 
 std::int64_t GroupPeers::clock_ahead_ms(const raft::MemberId& uuid) const {
-  for (const peer::Peer& peer : transport_.peers()) {
+  for (const raft_transport::Peer& peer : transport_.peers()) {
     if (peer.hello.member_uuid == uuid) return peer.clock_ahead_ms;
   }
   return 0;
 }
 
-std::vector<peer::Hello> GroupPeers::strangers() const {
-  std::vector<peer::Hello> result;
+std::vector<raft_transport::Hello> GroupPeers::strangers() const {
+  std::vector<raft_transport::Hello> result;
   std::set<raft::MemberId> seen;
-  for (peer::Peer& peer : transport_.peers()) {
+  for (raft_transport::Peer& peer : transport_.peers()) {
     if (known_.find(peer.hello.member_uuid) != nullptr) continue;
     if (config_.set_removed_store_aside && peer.hello.formed) {
       const auto arrived = arrived_us_.find(peer.hello.member_uuid);
@@ -331,9 +331,9 @@ std::vector<peer::Hello> GroupPeers::strangers() const {
   return result;
 }
 
-std::vector<peer::Hello> GroupPeers::trusted_hellos() const {
-  std::vector<peer::Hello> result;
-  for (peer::Peer& peer : transport_.peers()) {
+std::vector<raft_transport::Hello> GroupPeers::trusted_hellos() const {
+  std::vector<raft_transport::Hello> result;
+  for (raft_transport::Peer& peer : transport_.peers()) {
     if (peer.proven || known_.find(peer.hello.member_uuid) != nullptr) {
       result.push_back(std::move(peer.hello));
     }

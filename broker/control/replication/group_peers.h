@@ -16,8 +16,8 @@
 #include "base/lifetime.h"
 #include "base/result.h"
 #include "config/broker_config.h"
-#include "peer/formation.h"
-#include "peer/tcp_transport.h"
+#include "raft_transport/formation.h"
+#include "raft_transport/tcp_transport.h"
 #include "runtime/shard.h"
 #include "storage/storage.h"
 
@@ -42,10 +42,10 @@ class GroupPeers final : private storage::RoleObserver {
   // After the store is closed. The leader's address stays as it is now.
   void close();
   replog::PeerTransport& transport() { return transport_; }
-  const peer::Hello& self() const { return transport_.self(); }
+  const raft_transport::Hello& self() const { return transport_.self(); }
   // What a connected member, or one that wants to be, says of itself.
-  std::optional<peer::Hello> hello_of(const raft::MemberId& uuid) const;
-  std::optional<peer::Hello> hello_at(const std::string& address) const;
+  std::optional<raft_transport::Hello> hello_of(const raft::MemberId& uuid) const;
+  std::optional<raft_transport::Hello> hello_at(const std::string& address) const;
   // Of the clocks of this member and of those that are connected.
   replog::StoreClock::Median median_wall() const;
   // How far the clock of a connected member is ahead of this one's, if it was not set since it
@@ -59,14 +59,14 @@ class GroupPeers final : private storage::RoleObserver {
     std::erase_if(watchers_, [&](const auto& entry) { return entry.first == watcher; });
   }
   // Connected, but not members. One that may still set its store aside is left out for a moment.
-  std::vector<peer::Hello> strangers() const;
+  std::vector<raft_transport::Hello> strangers() const;
   // Of those that know the secret, or that are members as far as this one knows.
-  std::vector<peer::Hello> trusted_hellos() const;
+  std::vector<raft_transport::Hello> trusted_hellos() const;
   // Dials `address` for a minute, so that who serves there can be joined.
   void invite(const std::string& address);
   // Why a dialled address is no peer, as far as known; empty: nothing is known.
   std::string problem_at(const std::string& address) const;
-  peer::TransportStats stats() const { return transport_.stats(); }
+  raft_transport::TransportStats stats() const { return transport_.stats(); }
   // Only who knows the secret of the broker set is talked to.
   bool proofs_required() const { return transport_.requires_proofs(); }
 
@@ -95,14 +95,14 @@ class GroupPeers final : private storage::RoleObserver {
   const config::BrokerConfig& config_;
   const Security& security_;
   Clock& clock_;
-  peer::TcpTransport transport_;
+  raft_transport::TcpTransport transport_;
   std::unique_ptr<runtime::Timer> secrets_timer_;
   std::string client_address_, http_address_, raft_address_;
   std::uint16_t http_port_ = 0;
   bool open_ = false;                                               // listens
   std::map<std::string, std::unique_ptr<runtime::Timer>> invited_;  // addresses, until when
   std::map<raft::MemberId, std::int64_t> arrived_us_;               // of all who are connected
-  std::unique_ptr<peer::Formation> formation_;
+  std::unique_ptr<raft_transport::Formation> formation_;
   std::optional<std::string> last_leader_address_;  // from close() on
   raft::Membership known_;                          // what the transport was told
   bool started_ = false;

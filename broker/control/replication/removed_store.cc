@@ -9,7 +9,7 @@
 
 #include "broker/control/replication/group_peers.h"
 #include "logging/log.h"
-#include "peer/removal.h"
+#include "raft_transport/removal.h"
 
 namespace gantry::broker {
 namespace {
@@ -47,7 +47,8 @@ void RemovalWatch::look() {
   // A member that is removed while it runs is about to end.
   const raft::Core& core = context_.storage.replica().core();
   if (core.has_caught_up() || !core.leader().empty()) return;
-  const auto group = peer::membership_after_removal(peers_.self(), peers_.trusted_hellos());
+  const auto group =
+      raft_transport::membership_after_removal(peers_.self(), peers_.trusted_hellos());
   if (!group) return;
   const auto removed = std::exchange(removed_, nullptr);
   const std::string store = without_last_slash(context_.config.store_path_root_dir);
@@ -78,7 +79,7 @@ Result<void> RemovalWatch::check_room() const {
   if (!space) return std::unexpected(space.error());
   const replog::Log& log = context_.storage.log();
   std::int64_t log_bytes = log.end() - log.begin();
-  for (const peer::Hello& hello : peers_.trusted_hellos()) {
+  for (const raft_transport::Hello& hello : peers_.trusted_hellos()) {
     log_bytes = std::max(log_bytes, std::min(hello.log_bytes, space->total_bytes));
   }
   const std::int64_t needed = log_bytes + 2 * log.file_bytes();

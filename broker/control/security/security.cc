@@ -18,12 +18,12 @@ Result<void> put(Result<T> read, T& to) {
   return {};
 }
 
-Result<peer::Secrets> read_raft_secrets(const std::string& path) {
+Result<raft_transport::Secrets> read_raft_secrets(const std::string& path) {
   constexpr std::size_t kFileBytesMax = 64 << 10;
   secrets::forbid_core_files();
   const auto text = io::read_file(io::posix_file_system(), path, kFileBytesMax);
   if (!text) return make_error(text.error().code, "raftSecretFile: " + text.error().message);
-  auto parsed = peer::Secrets::parse(*text);
+  auto parsed = raft_transport::Secrets::parse(*text);
   if (!parsed) parsed.error().message.insert(0, "raftSecretFile: " + path + ": ");
   return parsed;
 }
@@ -68,7 +68,8 @@ Result<Security> Security::read(const config::BrokerConfig& config) {
   GANTRY_TRY(put(http::follow_tokens(config.http_token_file), security.http_tokens));
   if (const std::string& path = config.raft_secret_file; !path.empty()) {
     const auto read = [path] { return read_raft_secrets(path); };
-    GANTRY_TRY(put(secrets::Renewed<peer::Secrets>::from({path}, read), security.raft_secrets));
+    GANTRY_TRY(
+        put(secrets::Renewed<raft_transport::Secrets>::from({path}, read), security.raft_secrets));
   }
   GANTRY_TRY(read_certificates(config, security));
   return security;

@@ -112,7 +112,7 @@ void collect_peers(const GroupPeers& peers, const LeaderGate& gate, Sink& sink) 
   static constexpr MetricSpec kWaiting{
       .name = "gantry_stale_route_waiting",
       .help = "Requests that wait until the next leader may decide"};
-  const peer::TransportStats stats = peers.stats();
+  const raft_transport::TransportStats stats = peers.stats();
   sink.sample(kConnected, {}, static_cast<double>(stats.connected_peers));
   sink.sample(kBytes, {{"direction", "in"}}, static_cast<double>(stats.bytes_in));
   sink.sample(kBytes, {{"direction", "out"}}, static_cast<double>(stats.bytes_out));

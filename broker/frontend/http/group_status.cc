@@ -120,7 +120,7 @@ std::string members_json(const BrokerContext& context, const GroupPeers& peers,
   for (const raft::Member& member : core.membership().members) {
     json["members"].push_back(member_json(context, peers, member));
   }
-  for (const peer::Hello& hello : peers.strangers()) {
+  for (const raft_transport::Hello& hello : peers.strangers()) {
     json["candidates"].push_back(
         {{"uuid", hello.member_uuid}, {"address", hello.address}, {"formed", hello.formed}});
   }
@@ -130,7 +130,7 @@ std::string members_json(const BrokerContext& context, const GroupPeers& peers,
 std::string raft_json(const BrokerContext& context, const GroupPeers& peers) {
   const raft::Core& core = context.storage.replica().core();
   const replog::Log& log = context.storage.log();
-  const peer::TransportStats transport = peers.stats();
+  const raft_transport::TransportStats transport = peers.stats();
   Json json = {{"self", core.self()},
                {"role", raft::to_string(core.role())},
                {"term", core.term().v},

@@ -13,16 +13,16 @@
 #include "state/commands.h"
 #include "tests/support/log_lines.h"
 #include "tests/unit/broker/broker_rig.h"
-#include "tests/unit/peer/peer_test_util.h"
+#include "tests/unit/raft_transport/peer_test_util.h"
 
 namespace gantry::broker::test {
 namespace {
 
 using gantry::testing::LogLines;
-using peer::member_id;
-using peer::Station;
 using protocol::Command;
 using protocol::RequestCode;
+using raft_transport::member_id;
+using raft_transport::Station;
 using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 using ::testing::Matches;

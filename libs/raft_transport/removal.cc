@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/removal.h"
+#include "raft_transport/removal.h"
 
 #include <algorithm>
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 bool follows(const raft::Membership& later, const raft::Membership& earlier) {
@@ -37,4 +37,4 @@ std::optional<raft::Membership> membership_after_removal(const Hello& own,
   return found->membership;
 }
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/tcp_transport.h"
+#include "raft_transport/tcp_transport.h"
 
 #include <fmt/core.h>
 
@@ -11,7 +11,7 @@
 #include "logging/log.h"
 #include "runtime/shard.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 constexpr Logger kLog("peer");
 // More than connecting takes; store times and the expiry of queue locks suffer from it.
@@ -446,4 +446,4 @@ TransportStats TcpTransport::stats() const {
   return stats;
 }
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

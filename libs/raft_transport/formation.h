@@ -22,10 +22,10 @@
 #include <vector>
 
 #include "base/result.h"
-#include "peer/tcp_transport.h"
 #include "raft/membership.h"
+#include "raft_transport/tcp_transport.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 // At least one address, an odd number of them, each host:port, none twice.
 Result<void> check_initial_members(const std::vector<std::string>& addresses);
@@ -67,4 +67,4 @@ class Formation {
   std::string waiting_for_;
 };
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/hello.h"
+#include "raft_transport/hello.h"
 
 #include <fmt/core.h>
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 std::string speaker(const Hello& hello) {
@@ -83,4 +83,4 @@ bool gives_up(const Hello& theirs, const Hello& own) {
          theirs.membership.gave_up(own.member_uuid);
 }
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -14,7 +14,7 @@
 
 #include "base/result.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 enum class Side : std::uint8_t { kDialled, kListened };
 inline Side other(Side side) { return side == Side::kDialled ? Side::kListened : Side::kDialled; }
@@ -42,4 +42,4 @@ class Secrets {
 std::string digest_of(std::string_view hello);
 std::string make_nonce();
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/codec.h"
+#include "raft_transport/codec.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include "message_samples.h"
 #include "peer.pb.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 constexpr std::size_t kKinds = std::variant_size_v<decltype(raft::Message::body)>;
@@ -303,4 +303,4 @@ TEST(PeerHello, GroupsThatARecoveryHasPartedAreRefused) {
 }
 
 }  // namespace
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/proof.h"
+#include "raft_transport/proof.h"
 
 #include <fmt/core.h>
 #include <openssl/crypto.h>
@@ -10,7 +10,7 @@
 
 #include <algorithm>
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 constexpr std::size_t kNonceBytes = 32;
@@ -82,4 +82,4 @@ std::string make_nonce() {
   return nonce;
 }
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

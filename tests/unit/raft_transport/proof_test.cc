@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Proofs between members: what they hold for, and whom a transport takes for a peer by them.
-#include "peer/proof.h"
+#include "raft_transport/proof.h"
 
 #include <gtest/gtest.h>
 
 #include "peer_test_util.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 constexpr auto kSecret = "0123456789abcdef";
@@ -155,4 +155,4 @@ TEST_F(PeerProofs, WhoWasGivenUpHearsOfIt) {
 }
 
 }  // namespace
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

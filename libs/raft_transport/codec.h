@@ -10,10 +10,10 @@
 #include <variant>
 
 #include "base/result.h"
-#include "peer/hello.h"
 #include "raft/message.h"
+#include "raft_transport/hello.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 // Why the sender does not talk to the receiver; it closes the connection behind it.
 struct Refusal {
@@ -21,7 +21,7 @@ struct Refusal {
   bool operator==(const Refusal&) const = default;
 };
 
-// That the sender knows the secret (peer::Secrets).
+// That the sender knows the secret (raft_transport::Secrets).
 struct Proof {
   std::string mac;
   bool operator==(const Proof&) const = default;
@@ -39,4 +39,4 @@ Result<Decoded> decode(std::string_view header, std::size_t body_bytes);
 
 bool valid_member_id(std::string_view id);
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

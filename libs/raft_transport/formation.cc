@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/formation.h"
+#include "raft_transport/formation.h"
 
 #include <fmt/core.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 #include "logging/log.h"
 #include "net/connection.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 constexpr Logger kLog("peer");
@@ -166,4 +166,4 @@ std::string Formation::other_group(const Entry& entry, const raft::Membership& w
                      entry.address);
 }
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -5,7 +5,7 @@
 
 #include "peer_test_util.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 raft::Message beat(std::int64_t term) {
@@ -513,4 +513,4 @@ TEST_F(PeerRules, BytesNeedAMessageThatTakesThem) {
 }
 
 }  // namespace
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

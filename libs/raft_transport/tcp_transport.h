@@ -23,10 +23,10 @@
 #include "base/result.h"
 #include "logging/news.h"
 #include "net/frame_endpoint.h"
-#include "peer/codec.h"
-#include "peer/hello.h"
-#include "peer/proof.h"
 #include "raft/message.h"
+#include "raft_transport/codec.h"
+#include "raft_transport/hello.h"
+#include "raft_transport/proof.h"
 #include "replog/peer_transport.h"
 #include "runtime/loop.h"
 
@@ -34,7 +34,7 @@ namespace gantry::runtime {
 class Shard;
 }
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 // A connection whose hello was accepted.
 struct Peer {
@@ -177,4 +177,4 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   std::unique_ptr<net::FrameEndpoint> endpoint_;
 };
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

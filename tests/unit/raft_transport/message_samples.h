@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "peer/hello.h"
 #include "raft/message.h"
+#include "raft_transport/hello.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 class Samples {
  public:
@@ -181,4 +181,4 @@ class Samples {
   std::mt19937_64 random_;
 };
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/removal.h"
+#include "raft_transport/removal.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 // A letter for each member, a capital one for a learner.
@@ -57,4 +57,4 @@ TEST(Removal, AnotherSetRemovesNobody) {
 }
 
 }  // namespace
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -5,9 +5,9 @@
 #include <optional>
 #include <span>
 
-#include "peer/hello.h"
+#include "raft_transport/hello.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 // A membership without `own`, if most of its voters say that it is their newest one. The next
 // change would have needed one of them, so `own` has not joined since. The two memberships must
@@ -18,4 +18,4 @@ namespace gantry::peer {
 std::optional<raft::Membership> membership_after_removal(const Hello& own,
                                                          std::span<const Hello> others);
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -7,14 +7,14 @@
 #include <optional>
 #include <thread>
 
-#include "peer/formation.h"
 #include "peer_test_util.h"
 #include "protocol/record.h"
+#include "raft_transport/formation.h"
 #include "replog/log.h"
 #include "replog/replica.h"
 #include "tests/support/memory_file_system.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 constexpr std::int64_t kFileBytes = 8192;
@@ -406,4 +406,4 @@ INSTANTIATE_TEST_SUITE_P(FlushModes, GroupTest,
                          });
 
 }  // namespace
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

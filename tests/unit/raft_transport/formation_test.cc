@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/formation.h"
+#include "raft_transport/formation.h"
 
 #include <gtest/gtest.h>
 
 #include <optional>
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 const raft::MemberId kOne(32, '1');
@@ -176,4 +176,4 @@ TEST(FormationList, IsChecked) {
 }
 
 }  // namespace
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

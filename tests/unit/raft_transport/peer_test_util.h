@@ -16,11 +16,11 @@
 #include <vector>
 
 #include "net/frame_endpoint.h"
-#include "peer/tcp_transport.h"
+#include "raft_transport/tcp_transport.h"
 #include "runtime/shard.h"
 #include "tests/support/log_lines.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 using gantry::testing::LogLines;
 
@@ -193,4 +193,4 @@ class Stranger final : public net::FrameHandler {
   std::unique_ptr<net::FrameEndpoint> endpoint_;
 };
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

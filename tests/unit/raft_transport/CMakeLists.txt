@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-gantry_test(NAME peer_test LABEL unit
+gantry_test(NAME raft_transport_test LABEL unit
   SRCS codec_test.cc formation_test.cc group_test.cc proof_test.cc removal_test.cc transport_test.cc
-  DEPS peer replog raft net protocol runtime io logging)
+  DEPS raft_transport replog raft net protocol runtime io logging)

@@ -8,7 +8,7 @@
 #include "base/result.h"
 #include "raft/membership.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 
 // Of frames and their headers. Another version is refused: what a field means has changed.
 inline constexpr std::uint32_t kProtocolVersion = 1;
@@ -48,4 +48,4 @@ Result<void> check_hello(const Hello& own, const Hello& theirs);
 // that.
 bool gives_up(const Hello& theirs, const Hello& own);
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "peer/codec.h"
+#include "raft_transport/codec.h"
 
 #include <fmt/core.h>
 
@@ -9,7 +9,7 @@
 
 #include "peer.pb.h"
 
-namespace gantry::peer {
+namespace gantry::raft_transport {
 namespace {
 
 constexpr std::size_t kMemberIdDigits = 32;
@@ -514,4 +514,4 @@ Result<Decoded> decode(std::string_view header, std::size_t body_bytes) {
   return bad("a frame of no known kind");
 }
 
-}  // namespace gantry::peer
+}  // namespace gantry::raft_transport
