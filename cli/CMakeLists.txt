@@ -74,7 +74,7 @@ gantry_library(NAME cli
     top/top_command.cc
     top/top_data.cc
     top/top_view.cc
-  DEPS access backup base errors logging json config http io runtime protocol net client process replog state members
+  DEPS access backup base errors logging json config http io runtime protocol net client process replog state membership_client
        secrets tls broker_app namesrv_app
   LINK CLI11::CLI11 yaml-cpp)
 if(GANTRY_SANITIZE)

@@ -35,7 +35,7 @@ gantry_library(NAME operator_app
     resources/resource_keeper.cc
     resources/topic_kind.cc
     resources/user_kind.cc
-  DEPS access base errors logging json metrics config http members kube protocol client secrets tls
+  DEPS access base errors logging json metrics config http membership_client kube protocol client secrets tls
   LINK OpenSSL::SSL Threads::Threads gantry_scaler_proto)
 target_include_directories(gantry_operator_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_operator_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

@@ -30,7 +30,7 @@ gantry_library(NAME sidecar_app
     shutdown/departure_rules.cc
     shutdown/drain.cc
     shutdown/turn.cc
-  DEPS base errors logging json metrics config http kube members secrets tls
+  DEPS base errors logging json metrics config http kube membership_client secrets tls
   LINK Threads::Threads)
 target_include_directories(gantry_sidecar_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_sidecar_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

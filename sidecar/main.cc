@@ -94,7 +94,8 @@ int run_drain(const Server& server, const DrainArguments& arguments) {
     if (!given) return Server::kUsageError;
     sidecar = *given;
   }
-  Turn turn(sidecar, gantry::members::SetClient(*broker), std::chrono::seconds(arguments.wait_s));
+  Turn turn(sidecar, gantry::membership_client::SetClient(*broker),
+            std::chrono::seconds(arguments.wait_s));
   const DepartureAnswer may = turn.wait_for(Leaving::kDrains);
   if (!sidecar.empty()) say((may.go ? "may go: " : "goes, the time is over: ") + may.why);
   if (may.drain) {

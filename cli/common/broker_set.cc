@@ -10,7 +10,7 @@
 #include "cli/common/wait.h"
 #include "client/broker.h"
 #include "http/http_client.h"
-#include "members/set_client.h"
+#include "membership_client/set_client.h"
 #include "protocol/member_headers.h"
 
 namespace gantry::cli {
@@ -34,7 +34,7 @@ BrokerSet BrokerSet::of(Context& context, const BrokerNode& node, std::string ht
       http::send({.host_port = http_address, .path = "/v1/members", .timeout = kReachedWithin});
   BrokerSet direct(context, std::move(http_address));
   if (answer) {
-    const auto set = members::parse_set(answer->body);
+    const auto set = membership_client::parse_set(answer->body);
     if (set && set->broker_name == node.name) return direct;
   }
   BrokerSet relayed = direct;
@@ -113,14 +113,14 @@ Result<std::string> BrokerSet::ask_member(const std::string& http_address,
   const auto answer = send({.host_port = http_address, .path = path});
   if (!answer) return std::unexpected(answer.error());
   if (answer->status != 200)
-    return make_error(ErrorCode::kUnavailable, members::why_refused(*answer));
+    return make_error(ErrorCode::kUnavailable, membership_client::why_refused(*answer));
   return answer->body;
 }
 
 Result<SetState> BrokerSet::view_of_one() const {
   const auto text = ask_member(http_address_, "/v1/members");
   if (!text) return std::unexpected(text.error());
-  return members::parse_set(*text);
+  return membership_client::parse_set(*text);
 }
 
 std::expected<SetState, Failure> BrokerSet::view() const {
@@ -130,7 +130,7 @@ std::expected<SetState, Failure> BrokerSet::view() const {
     if (!member.leader || member.http_address == http_address_ || !member.connected) continue;
     const auto text = ask_member(member.http_address, "/v1/members");
     if (!text) break;
-    if (auto of_leader = members::parse_set(*text)) return std::move(*of_leader);
+    if (auto of_leader = membership_client::parse_set(*text)) return std::move(*of_leader);
   }
   return std::move(*view);
 }
@@ -156,7 +156,7 @@ std::expected<std::string, Failure> BrokerSet::ask_while(const std::function<boo
   if (!answer) return fail(answer.error());
   if (answer->status == 200) return answer->body;
   return fail(answer->status == 404 ? ExitCode::kNotFound : ExitCode::kFailed,
-              Cause::kChangeRefused, members::why_refused(*answer));
+              Cause::kChangeRefused, membership_client::why_refused(*answer));
 }
 
 namespace {

@@ -12,12 +12,12 @@
 #include "cli/common/context.h"
 #include "cli/common/failure.h"
 #include "http/http_client.h"
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 
 namespace gantry::cli {
 
-using members::SetMember;
-using members::SetState;
+using membership_client::SetMember;
+using membership_client::SetState;
 
 class BrokerSet {
  public:

@@ -66,15 +66,16 @@ void check_settings(const BrokerFacts& leader, const std::string& subject, Findi
   }
 }
 
-void check_members(const members::SetState& set, const std::string& subject, Findings& out) {
-  for (const members::SetMember& member : set.members) {
+void check_members(const membership_client::SetState& set, const std::string& subject,
+                   Findings& out) {
+  for (const membership_client::SetMember& member : set.members) {
     if (!member.voter || member.self || (member.follows && member.connected)) continue;
     out.push_back({kWarning, "member-behind", subject,
                    fmt::format("Member {} {}, so the set can spare one member fewer.",
                                member.address, member.connected ? "is catching up" : "is away"),
                    "gantry cluster status --broker " + set.broker_name});
   }
-  const auto voters = std::ranges::count(set.members, true, &members::SetMember::voter);
+  const auto voters = std::ranges::count(set.members, true, &membership_client::SetMember::voter);
   if (voters < 3) {
     out.push_back({kAdvice, "no-failover", subject,
                    "It has fewer than three voters, so it stops when one member fails.",

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "cli/common/context.h"
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 #include "protocol/client_connection.h"
 
 namespace gantry::cli {
@@ -22,7 +22,7 @@ struct BrokerFacts {
   double disk_percent = 0;
   std::optional<std::int64_t> clock_ahead_ms{};  // of our own clock, to about half a second
   std::map<std::string, std::string, std::less<>> settings{};
-  std::optional<members::SetState> set{};  // only leaders of Gantry tell it
+  std::optional<membership_client::SetState> set{};  // only leaders of Gantry tell it
 };
 
 struct TopicFacts {

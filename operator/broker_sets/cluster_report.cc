@@ -15,13 +15,13 @@
 #include "http/http_client.h"
 #include "json/fields.h"
 #include "json/parse.h"
-#include "members/set_client.h"
+#include "membership_client/set_client.h"
 
 namespace gantry::ops {
 namespace {
 
 using Json = nlohmann::json;
-using members::SetMember;
+using membership_client::SetMember;
 
 constexpr std::chrono::milliseconds kAnswerMax{3000};
 
@@ -60,12 +60,12 @@ Condition condition(std::string type, const std::string& problems, bool good, st
           .message = problems.empty() ? otherwise : numbered(cause, problems)};
 }
 
-std::ptrdiff_t serving_voters(const members::SetState& set) {
+std::ptrdiff_t serving_voters(const membership_client::SetState& set) {
   return std::ranges::count_if(set.members,
                                [](const SetMember& m) { return m.voter && m.follows; });
 }
 
-std::ptrdiff_t voters(const members::SetState& set) {
+std::ptrdiff_t voters(const membership_client::SetState& set) {
   return std::ranges::count_if(set.members, &SetMember::voter);
 }
 
@@ -88,7 +88,7 @@ SetReport ask(const BrokerSet& set, client::Connections& connections) {
   if (http_address.empty()) return report;  // another broker than Gantry's
   report.version = text_at(page(http_address, "/v1/node"), "/version");
   report.lag = number_at(page(http_address, "/v1/lag"), "/messages");
-  if (auto state = members::SetClient(http_address).own_state(kAnswerMax)) {
+  if (auto state = membership_client::SetClient(http_address).own_state(kAnswerMax)) {
     report.members = *std::move(state);
   }
   return report;
@@ -99,7 +99,7 @@ std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
   for (const SetReport& report : sets) {
     if (report.set.leader.empty()) add_problem(away, report.set.problem);
     if (!report.members) continue;
-    const members::SetState& set = *report.members;
+    const membership_client::SetState& set = *report.members;
     for (const SetMember& member : set.members) {
       if (!member.follows) {
         add_problem(degraded, fmt::format("member {} of {} {}", member.address, report.set.name,

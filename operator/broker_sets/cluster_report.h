@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "client/connections.h"
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 #include "operator/broker_sets/broker_sets.h"
 #include "operator/resources/custom_resource.h"
 
@@ -23,7 +23,7 @@ struct SetReport {
   double out_per_second = 0;
   double disk_used = 0;               // of the volume with the log, from 0 to 1
   std::optional<std::int64_t> lag{};  // messages that groups have not consumed
-  std::optional<members::SetState> members{};
+  std::optional<membership_client::SetState> members{};
 };
 
 SetReport ask(const BrokerSet& set, client::Connections& connections);

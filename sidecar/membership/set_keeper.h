@@ -15,7 +15,7 @@
 
 #include "kube/api_client.h"
 #include "kube/pods.h"
-#include "members/set_client.h"
+#include "membership_client/set_client.h"
 #include "metrics/metrics.h"
 #include "sidecar/common/broker_client.h"
 #include "sidecar/common/pulse.h"
@@ -27,7 +27,7 @@
 
 namespace gantry::sidecar {
 
-using members::SetClient;
+using membership_client::SetClient;
 
 class SetKeeper {
  public:

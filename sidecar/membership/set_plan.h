@@ -19,12 +19,12 @@
 #include <vector>
 
 #include "kube/stateful_sets.h"
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 
 namespace gantry::sidecar {
 
-using members::SetMember;
-using members::SetState;
+using membership_client::SetMember;
+using membership_client::SetState;
 
 // The sidecar looks at this many pods of a StatefulSet. The chart's Role names the same number.
 inline constexpr int kPodsMax = 8;

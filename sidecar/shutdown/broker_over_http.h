@@ -6,12 +6,12 @@
 #include <string>
 #include <utility>
 
-#include "members/set_client.h"
+#include "membership_client/set_client.h"
 #include "sidecar/shutdown/departure_rules.h"
 
 namespace gantry::sidecar {
 
-using members::SetClient;
+using membership_client::SetClient;
 
 class BrokerOverHttp final : public OwnBroker {
  public:

@@ -14,13 +14,13 @@
 #include <string>
 
 #include "base/clock.h"
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 #include "sidecar/membership/wanted_set.h"
 
 namespace gantry::sidecar {
 
-using members::SetMember;
-using members::SetState;
+using membership_client::SetMember;
+using membership_client::SetState;
 
 // What the hook is about to do.
 enum class Leaving : std::uint8_t {
@@ -34,7 +34,7 @@ struct DepartureAnswer {
   std::string why{};  // for people
 };
 
-// The broker in this pod. See members::SetClient, which has the same calls.
+// The broker in this pod. See membership_client::SetClient, which has the same calls.
 class OwnBroker {
  public:
   virtual ~OwnBroker() = default;

@@ -5,15 +5,15 @@
 #include <optional>
 #include <utility>
 
-#include "members/set_client.h"
+#include "membership_client/set_client.h"
 #include "sidecar/common/broker_client.h"
 #include "sidecar/common/pause.h"
 
 namespace gantry::sidecar {
 namespace {
 
-using members::SetClient;
-using members::SetMember;
+using membership_client::SetClient;
+using membership_client::SetMember;
 
 using std::chrono::microseconds;
 using std::chrono::milliseconds;

@@ -113,18 +113,18 @@ void Pod::carry_out(const sidecar::SetStep& step, const std::string& pod_uid) {
                 "the next step is planned anew");
 }
 
-Result<members::SetState> Pod::own_state() {
+Result<membership_client::SetState> Pod::own_state() {
   if (!node_.up()) return make_error(ErrorCode::kUnavailable, "the broker does not run");
   return kubernetes_.api.state(node_);
 }
 
-Result<members::SetState> Pod::state() {
+Result<membership_client::SetState> Pod::state() {
   const auto leader = kubernetes_.api.leader_of(node_);
   if (!leader) return std::unexpected(leader.error());
   return kubernetes_.api.state(**leader);
 }
 
-Result<members::SetState> Pod::state_at(const members::SetMember& member) {
+Result<membership_client::SetState> Pod::state_at(const membership_client::SetMember& member) {
   const int ordinal = sidecar::ordinal_at(member.address, kubernetes_.wanted.name).value();
   Pod& pod = *kubernetes_.pods[static_cast<std::size_t>(ordinal)];
   if (!pod.node_.up()) return make_error(ErrorCode::kUnavailable, "the broker does not run");

@@ -45,9 +45,9 @@ class Pod final : private sidecar::OwnBroker {
  private:
   enum class Phase : std::uint8_t { kNone, kRuns, kWaitsToDrain, kDrains, kWaitsToStop };
 
-  Result<members::SetState> state() override;
-  Result<members::SetState> own_state() override;
-  Result<members::SetState> state_at(const members::SetMember& member) override;
+  Result<membership_client::SetState> state() override;
+  Result<membership_client::SetState> own_state() override;
+  Result<membership_client::SetState> state_at(const membership_client::SetMember& member) override;
   Result<void> remove(const std::string& uuid) override;
   Result<void> may_stop(const std::string& uuid) override;
   Result<void> waits(const std::string& uuid) override;

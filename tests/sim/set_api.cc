@@ -12,17 +12,17 @@ const raft::Core& core_of(Node& node) { return node.storage().replica().core(); 
 
 }  // namespace
 
-members::SetState SetApi::state(Node& node) {
+membership_client::SetState SetApi::state(Node& node) {
   const raft::Core& core = core_of(node);
-  members::SetState set{.self = core.self(), .leader = core.leader()};
+  membership_client::SetState set{.self = core.self(), .leader = core.leader()};
   for (const raft::Member& member : core.membership().members) {
     const Node* const other = cluster_.by_uuid(member.id);
-    members::SetMember shown{.uuid = member.id,
-                             .address = member.address,
-                             .voter = member.voter,
-                             .leader = member.id == core.leader(),
-                             .self = other == &node,
-                             .connected = other != nullptr && other->up()};
+    membership_client::SetMember shown{.uuid = member.id,
+                                       .address = member.address,
+                                       .voter = member.voter,
+                                       .leader = member.id == core.leader(),
+                                       .self = other == &node,
+                                       .connected = other != nullptr && other->up()};
     shown.follows = shown.leader;
     if (const auto it = core.progress().find(member.id);
         core.leading() && it != core.progress().end()) {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "broker/control/replication/stop_permits.h"
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 #include "tests/sim/cluster.h"
 
 namespace gantry::simtest {
@@ -18,7 +18,7 @@ class SetApi {
   explicit SetApi(Cluster& cluster) : cluster_(cluster) {}
 
   // As that member knows it.
-  members::SetState state(Node& node);
+  membership_client::SetState state(Node& node);
   // Whom `node` takes for the leader, if that one does lead.
   Result<Node*> leader_of(Node& node);
 

@@ -9,7 +9,7 @@
 
 #include "http/http_server.h"
 
-namespace gantry::members::test {
+namespace gantry::membership_client::test {
 
 // Members m0, m1, … at b-0, b-1, …; m0 leads, the last one is the broker that is asked.
 class FakeMembers {
@@ -97,4 +97,4 @@ class FakeMembers {
   http::HttpServer server_;
 };
 
-}  // namespace gantry::members::test
+}  // namespace gantry::membership_client::test

@@ -36,6 +36,6 @@ struct FakeStatefulSet {
   }
 };
 
-using members::test::FakeMembers;
+using membership_client::test::FakeMembers;
 
 }  // namespace gantry::sidecar::test

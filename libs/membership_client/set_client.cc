@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "members/set_client.h"
+#include "membership_client/set_client.h"
 
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -8,7 +8,7 @@
 #include "json/fields.h"
 #include "json/parse.h"
 
-namespace gantry::members {
+namespace gantry::membership_client {
 namespace {
 
 using Json = nlohmann::json;
@@ -95,4 +95,4 @@ Result<void> SetClient::tell_waiting(const std::string& text) const {
                 body.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
-}  // namespace gantry::members
+}  // namespace gantry::membership_client

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 
 #include <nlohmann/json.hpp>
 
-namespace gantry::members {
+namespace gantry::membership_client {
 namespace {
 
 using Json = nlohmann::json;
@@ -57,4 +57,4 @@ Result<SetState> parse_set(std::string_view body) {
   }
 }
 
-}  // namespace gantry::members
+}  // namespace gantry::membership_client

@@ -9,9 +9,9 @@
 
 #include "base/result.h"
 #include "http/http_client.h"
-#include "members/set_state.h"
+#include "membership_client/set_state.h"
 
-namespace gantry::members {
+namespace gantry::membership_client {
 
 // What a broker says when it does not do what it was asked for.
 std::string why_refused(const http::Response& answer);
@@ -50,4 +50,4 @@ class SetClient {
   const std::string host_port_;
 };
 
-}  // namespace gantry::members
+}  // namespace gantry::membership_client

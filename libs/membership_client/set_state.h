@@ -10,7 +10,7 @@
 
 #include "base/result.h"
 
-namespace gantry::members {
+namespace gantry::membership_client {
 
 struct SetMember {
   std::string uuid{};
@@ -46,4 +46,4 @@ struct SetState {
 // Of the answer to GET /v1/members. Errors: not such an answer.
 Result<SetState> parse_set(std::string_view body);
 
-}  // namespace gantry::members
+}  // namespace gantry::membership_client

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "members/set_client.h"
+#include "membership_client/set_client.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/support/fake_members.h"
 
-namespace gantry::members {
+namespace gantry::membership_client {
 namespace {
 
 using ::testing::HasSubstr;
@@ -54,4 +54,4 @@ TEST(SetClient, TellsRefusalsFromAnswersForAMoment) {
 }
 
 }  // namespace
-}  // namespace gantry::members
+}  // namespace gantry::membership_client
