@@ -126,7 +126,7 @@ class Serving final : private storage::RoleObserver {
   }
   Result<std::uint16_t> listen();
   void introduce_parts();
-  void note_answer(const rpc::Answered& answered);
+  void note_answer(const remoting::Answered& answered);
   std::unique_ptr<runtime::Timer> sample_stats();
   Result<void> begin();
   void on_close(net::ConnectionId id) {
@@ -149,9 +149,10 @@ class Serving final : private storage::RoleObserver {
   ConnectionDirectory connections_;
   BrokerStats stats_;
   // Answers that come later refer to it, so it outlives all parts.
-  const rpc::ExchangeHooks hooks_{[this](net::ConnectionId id) { return connections_.find(id); },
-                                  [this](const rpc::Answered& answered) { note_answer(answered); },
-                                  *ground_.surroundings.clock};
+  const remoting::ExchangeHooks hooks_{
+      [this](net::ConnectionId id) { return connections_.find(id); },
+      [this](const remoting::Answered& answered) { note_answer(answered); },
+      *ground_.surroundings.clock};
   net::BufferBudget buffers_{net::client_buffer_bytes(runtime::process_limits().memory_bytes)};
   const std::unique_ptr<net::SocketThreads> socket_threads_ = make_socket_threads();
   Listener main_listener_{*this, false}, fast_listener_{*this, true};
@@ -205,7 +206,7 @@ class Serving final : private storage::RoleObserver {
       buffers_,
       [this] { return peers_.leader_client_address(); }};
   const std::unique_ptr<runtime::Timer> sample_timer_ = sample_stats();
-  rpc::ListQueue lists_{shard_, hooks_};
+  remoting::ListQueue lists_{shard_, hooks_};
   const RequestTable requests_{
       context_,
       request_filters(),
@@ -296,7 +297,7 @@ std::vector<std::int32_t> Serving::request_codes() const {
   return codes;
 }
 
-void Serving::note_answer(const rpc::Answered& answered) {
+void Serving::note_answer(const remoting::Answered& answered) {
   stats_.rpc.record({answered.request_code, answered.response_code, false,
                      answered.oneway ? RpcLatency::Result::kOneway : RpcLatency::Result::kSuccess},
                     answered.us);

@@ -7,7 +7,7 @@ gantry_library(NAME namesrv_app
                     kvconfig/kv_config.cc persist/file_writer.cc
                     route/rival_claims.cc route/route_table.cc route/route_table_query.cc
                     route/route_table_room.cc settings/settings.cc
-               DEPS access base errors logging metrics config http io runtime net memory rpc protocol tls
+               DEPS access base errors logging metrics config http io runtime net memory remoting protocol tls
                LINK nlohmann_json::nlohmann_json)
 target_include_directories(gantry_namesrv_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_namesrv_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

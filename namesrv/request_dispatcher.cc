@@ -8,7 +8,7 @@
 #include "logging/log.h"
 #include "namesrv/route/route_table.h"
 #include "namesrv/settings/settings.h"
-#include "rpc/size_limits.h"
+#include "remoting/size_limits.h"
 
 namespace gantry::namesrv {
 namespace {
@@ -60,7 +60,7 @@ bool taken_at_this_port(Services& /*services*/, const Row& row, Exchange& exchan
 }
 
 bool small_enough(Services& /*services*/, const Row& row, Exchange& exchange) {
-  return rpc::admit_size(exchange, row.traits.is_registration);
+  return remoting::admit_size(exchange, row.traits.is_registration);
 }
 
 // Why the request is not taken for that of a broker or an administrator; empty: it is.
@@ -125,11 +125,11 @@ RequestDispatcher::RequestDispatcher(Services& services, metrics::Registry& regi
     : services_(services),
       registry_(registry),
       hooks_{std::move(find),
-             [this](const rpc::Answered& answered) {
+             [this](const remoting::Answered& answered) {
                count(answered.request_code, answered.oneway ? kNoAnswer : answered.response_code);
              },
              services.clock},
-      lists_(loop == nullptr ? nullptr : std::make_unique<rpc::ListQueue>(*loop, hooks_)),
+      lists_(loop == nullptr ? nullptr : std::make_unique<remoting::ListQueue>(*loop, hooks_)),
       table_(services, kFilters,
              {route_handlers(), kv_handlers(), config_handlers(), admin_handlers()}, lists_.get()),
       gauges_(std::make_unique<Gauges>(registry)) {}

@@ -39,9 +39,9 @@ class RequestDispatcher final : public net::ConnectionHandler {
 
   Services& services_;
   metrics::Registry& registry_;
-  const rpc::ExchangeHooks hooks_;
-  const std::unique_ptr<rpc::ListQueue> lists_;
-  const rpc::RequestTable<Services, RequestTraits> table_;
+  const remoting::ExchangeHooks hooks_;
+  const std::unique_ptr<remoting::ListQueue> lists_;
+  const remoting::RequestTable<Services, RequestTraits> table_;
   std::map<std::pair<std::int32_t, std::int32_t>, std::shared_ptr<metrics::Counter>> counters_;
   std::unique_ptr<Gauges> gauges_;
 };

@@ -7,17 +7,17 @@
 
 #include "namesrv/route/route_view.h"
 #include "namesrv/services.h"
-#include "rpc/exchange.h"
-#include "rpc/request_table.h"
+#include "remoting/exchange.h"
+#include "remoting/request_table.h"
 
 namespace gantry::namesrv {
 
-using rpc::answered;
-using rpc::body_response;
-using rpc::error_response;
-using rpc::Exchange;
-using rpc::response;
-using rpc::typed;
+using remoting::answered;
+using remoting::body_response;
+using remoting::error_response;
+using remoting::Exchange;
+using remoting::response;
+using remoting::typed;
 
 struct RequestTraits {
   // Also taken at the external port. There nobody may say where brokers are.
@@ -28,7 +28,7 @@ struct RequestTraits {
   bool is_registration = false;
 };
 inline constexpr RequestTraits kReads{.changes = false};
-using Row = rpc::Row<Services, RequestTraits>;
+using Row = remoting::Row<Services, RequestTraits>;
 constexpr Row a_list(Row row) {
   row.is_list = true;
   return row;

@@ -172,7 +172,7 @@ Result<Command> answer_to(Services& s, const Registration& registration) {
   if (result.min_broker_id_change) tell(s, *result.min_broker_id_change);
 
   // Brokers of RocketMQ do not look at the remark of a success; Gantry's log it.
-  Command answer = rpc::success_with_remark(warning_of(result));
+  Command answer = remoting::success_with_remark(warning_of(result));
   if (result.outcome == RegisterOutcome::kFenced) return answer;
   protocol::RegisterBrokerResponse fields;
   fields.master_addr = result.master_addr;

@@ -166,9 +166,9 @@ void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::
 
 void Relay::on_call(Exchange& exchange) {
   const auto header = protocol::read_fields<CallHeader>(exchange.request());
-  if (!header) return exchange.reply(rpc::error_response(header.error()));
+  if (!header) return exchange.reply(remoting::error_response(header.error()));
   auto address = net::parse_host_port(header->address);
-  if (!address) return exchange.reply(rpc::error_response(address.error()));
+  if (!address) return exchange.reply(remoting::error_response(address.error()));
   const Method* const method = find_method(header->method);
   if (method == nullptr || method->kind == Method::Kind::kManyRequests) {
     return exchange.reply(ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
@@ -206,7 +206,7 @@ void Relay::on_request(net::Connection& connection, protocol::CommandView& reque
   auto reply = lifetime_.guard(
       [this, id = connection.id(), opaque = request.opaque](const Result<wire::Telemetry>& answer) {
         Command response = answer ? body_response(answer->SerializeAsString())
-                                  : rpc::error_response(answer.error());
+                                  : remoting::error_response(answer.error());
         response.opaque = opaque;
         if (const auto open = dialled_.find(id); open != dialled_.end())
           open->second->send(response);

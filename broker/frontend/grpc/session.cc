@@ -8,7 +8,7 @@
 #include "broker/frontend/grpc/settings.h"
 #include "protocol/json_writer.h"
 #include "protocol/properties.h"
-#include "rpc/exchange.h"
+#include "remoting/exchange.h"
 
 namespace gantry::broker::grpc {
 namespace {
@@ -35,7 +35,7 @@ Command running_info(const wire::Settings& settings, std::int64_t since_ms,
     json.raw(subscription.to_json());
   json.end_array().key("mqTable").raw("{}").key("statusTable").raw("{}");
   if (!stack.empty()) json.key("jstack").value(stack);
-  return rpc::body_response(json.end_object().take());
+  return remoting::body_response(json.end_object().take());
 }
 
 // The answer to code 309.
@@ -46,7 +46,7 @@ Command consume_result(const wire::Status& status, std::int64_t ms) {
   protocol::JsonWriter json;
   json.begin_object().key("autoCommit").value(true).key("order").value(false);
   json.key("consumeResult").value(result).key("remark").value(status.message());
-  return rpc::body_response(json.key("spentTimeMills").value(ms).end_object().take());
+  return remoting::body_response(json.key("spentTimeMills").value(ms).end_object().take());
 }
 
 }  // namespace

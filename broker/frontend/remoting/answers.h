@@ -11,34 +11,34 @@
 #include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
-#include "rpc/exchange.h"
+#include "remoting/exchange.h"
 
 namespace gantry::broker {
 
 inline protocol::Command response_of(Refusal refusal) {
-  return rpc::response(refusal.code, refusal.cause, std::move(refusal.remark));
+  return remoting::response(refusal.code, refusal.cause, std::move(refusal.remark));
 }
 
-inline void reply(rpc::Exchange& exchange, Refusal refusal) {
+inline void reply(remoting::Exchange& exchange, Refusal refusal) {
   exchange.reply(response_of(std::move(refusal)));
 }
 
 // `body`: the answer's, if it is done.
-inline WhenDone reply_later(const rpc::Exchange& exchange, std::string body = {}) {
+inline WhenDone reply_later(const remoting::Exchange& exchange, std::string body = {}) {
   return [late = exchange.late(), body = std::move(body)](std::optional<Refusal> refusal) mutable {
-    if (!refusal) return late.reply(rpc::body_response(std::move(body)));
+    if (!refusal) return late.reply(remoting::body_response(std::move(body)));
     late.reply(response_of(std::move(*refusal)));
   };
 }
 
 template <class Body>
 protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
-  if (result) return rpc::body_response(result->to_json());
+  if (result) return remoting::body_response(result->to_json());
   return response_of(result.error());
 }
 
 // With what the last run of `answer` returns. The request is gone by then.
-inline void answer_from_log(BrokerContext& context, rpc::Exchange& exchange,
+inline void answer_from_log(BrokerContext& context, remoting::Exchange& exchange,
                             std::move_only_function<protocol::Command(LogLookup&)> answer) {
   look_up(context.storage.log(),
           [late = exchange.late(), answer = std::move(answer)](LogLookup& lookup) mutable {

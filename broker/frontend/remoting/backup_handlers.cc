@@ -15,7 +15,7 @@ using protocol::RequestCode;
 void on_read_log(BrokerContext& context, Exchange& exchange,
                  const protocol::ReadLogHeader& header) {
   const auto answer = [&context, late = exchange.late()](Result<std::string> bytes) {
-    if (!bytes) return late.reply(rpc::error_response(bytes.error()));
+    if (!bytes) return late.reply(remoting::error_response(bytes.error()));
     const replog::Log& log = context.storage.log();
     late.reply(body_response(*std::move(bytes))
                    .with("begin", context.backups->begin().v)

@@ -26,7 +26,7 @@ void on_update_config(BrokerContext& context, Exchange& exchange) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           entries.error().message);
   update_config(context, *std::move(entries), [late = exchange.late()](auto updated) {
-    if (updated) return late.reply(rpc::success_with_remark(*std::move(updated)));
+    if (updated) return late.reply(remoting::success_with_remark(*std::move(updated)));
     late.reply(response_of(std::move(updated.error())));
   });
 }

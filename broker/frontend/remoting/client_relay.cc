@@ -13,7 +13,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "protocol/message_id.h"
 #include "protocol/reset_offset.h"
-#include "rpc/size_limits.h"
+#include "remoting/size_limits.h"
 #include "storage/record_step.h"
 
 namespace gantry::broker {
@@ -142,7 +142,7 @@ void on_consumer_status(BrokerContext& context, Exchange& exchange,
             .with("topic", topic)
             .with("group", group_name),
         kStatusTimeout, [round, finish, client_id](Result<Command> answer) {
-          if (answer && answer->code == 0 && rpc::check_body_size(answer->body)) {
+          if (answer && answer->code == 0 && remoting::check_body_size(answer->body)) {
             if (const auto body = protocol::GetConsumerStatusBody::from_json(answer->body)) {
               round->body.consumer_table[client_id] = body->message_queue_table;
             }

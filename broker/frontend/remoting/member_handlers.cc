@@ -22,7 +22,7 @@ void on_ask_member(BrokerContext& context, Exchange& exchange,
                          exchange.connection().peer().text());
   }
   auto done = [change = std::move(change), late = exchange.late()](Result<http::Response> answer) {
-    if (!answer) return late.reply(rpc::error_response(answer.error()));
+    if (!answer) return late.reply(remoting::error_response(answer.error()));
     if (!change.empty()) kAudit.info("{} status={}", change, answer->status);
     late.reply(body_response(std::move(answer->body)).with("status", std::int64_t{answer->status}));
   };

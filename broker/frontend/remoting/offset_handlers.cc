@@ -35,7 +35,7 @@ void on_update_offset(BrokerContext& context, Exchange& exchange,
                                  exchange.request().is_oneway());
   if (!committed) return reply(exchange, std::move(committed).error());
   const bool reset = *committed == Committed::kResetMeanwhile;
-  exchange.reply(rpc::success_with_remark(reset ? "Offset has been previously reset" : ""));
+  exchange.reply(remoting::success_with_remark(reset ? "Offset has been previously reset" : ""));
 }
 
 void on_max_offset(BrokerContext& context, Exchange& exchange,

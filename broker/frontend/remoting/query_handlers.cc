@@ -20,11 +20,12 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-void answer(const rpc::LateReply& late, const FoundMessages& found) {
+void answer(const remoting::LateReply& late, const FoundMessages& found) {
   protocol::Command response =
-      found.records.empty() ? rpc::response(ResponseCode::kQueryNotFound, Cause::kNoMessage,
-                                            "can not find message, maybe time range not correct")
-                            : body_response(found.records);
+      found.records.empty()
+          ? remoting::response(ResponseCode::kQueryNotFound, Cause::kNoMessage,
+                               "can not find message, maybe time range not correct")
+          : body_response(found.records);
   late.reply(std::move(response)
                  .with("indexLastUpdateTimestamp", found.last.store_time_ms)
                  .with("indexLastUpdatePhyoffset", found.last.position.v));
@@ -97,7 +98,7 @@ void on_query_queue(BrokerContext& context, Exchange& exchange,
   auto contents = queue_contents(context, topic, queue_id, QueueOffset(index), count, group);
   if (!contents) return reply(exchange, std::move(contents).error());
   if (contents->queue_data.empty()) {
-    return exchange.reply(rpc::success_with_remark(
+    return exchange.reply(remoting::success_with_remark(
         fmt::format("Index {} of {}@{} is not exist!", index, queue_id, topic)));
   }
   exchange.reply(body_response(contents->to_json()));

@@ -8,7 +8,7 @@
 
 #include "broker/frontend/remoting/check_message.h"
 #include "protocol/codes.h"
-#include "rpc/size_limits.h"
+#include "remoting/size_limits.h"
 
 namespace gantry::broker {
 namespace {
@@ -96,7 +96,7 @@ void RemotingSession::ask_report(const std::string& group, const std::string& cl
                  .with("jstackEnable", "false"),
              kReportTimeout, [done = std::move(done)](const Result<Command>& answer) mutable {
                if (!answer) return done(std::unexpected(answer.error()));
-               if (const auto fits = rpc::check_body_size(answer->body); !fits)
+               if (const auto fits = remoting::check_body_size(answer->body); !fits)
                  return done(std::unexpected(fits.error()));
                if (answer->code == 0) {
                  return done(protocol::ConsumerRunningInfo::from_json(answer->body));

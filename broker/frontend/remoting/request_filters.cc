@@ -7,7 +7,7 @@
 
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/leader_gate.h"
-#include "rpc/size_limits.h"
+#include "remoting/size_limits.h"
 
 namespace gantry::broker {
 namespace {
@@ -22,7 +22,7 @@ bool served_at_this_port(BrokerContext& /*context*/, const Row& row, Exchange& e
 }
 
 bool small_enough(BrokerContext& /*context*/, const Row& row, Exchange& exchange) {
-  return rpc::admit_size(exchange, row.traits.carries_messages);
+  return remoting::admit_size(exchange, row.traits.carries_messages);
 }
 
 bool may_access(BrokerContext& context, const Row& row, Exchange& exchange) {

@@ -11,8 +11,8 @@
 #include "broker/common/context.h"
 #include "broker/frontend/remoting/request_needs.h"
 #include "protocol/request_headers.h"
-#include "rpc/exchange.h"
-#include "rpc/request_table.h"
+#include "remoting/exchange.h"
+#include "remoting/request_table.h"
 
 namespace gantry::broker {
 
@@ -42,16 +42,16 @@ constexpr RequestTraits anybody_serves(NeedsOf needs) { return {.needs = needs};
 constexpr RequestTraits leader_serves(NeedsOf needs) {
   return {.decides = Decides::kLeader, .needs = needs};
 }
-using rpc::body_response;
-using rpc::Exchange;
-using rpc::LateReply;
-using Row = rpc::Row<BrokerContext, RequestTraits>;
+using remoting::body_response;
+using remoting::Exchange;
+using remoting::LateReply;
+using Row = remoting::Row<BrokerContext, RequestTraits>;
 constexpr Row a_list(Row row) {
   row.is_list = true;
   return row;
 }
-using rpc::typed;
-using RequestTable = rpc::RequestTable<BrokerContext, RequestTraits>;
+using remoting::typed;
+using RequestTable = remoting::RequestTable<BrokerContext, RequestTraits>;
 
 std::span<const Row> send_requests();         // 10, 36, 310, 320, 324, 325
 std::span<const Row> pull_requests();         // 11, 361

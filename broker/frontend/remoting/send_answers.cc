@@ -111,8 +111,8 @@ void SendAnswers::refuse_waiting(std::string_view why) {
     const Waiting answer = waiting_.take();
     net::Connection* connection = context_.connections.find(answer.connection);
     if (connection == nullptr || answer.flush_timeout_sent) continue;
-    protocol::Command response =
-        rpc::response(ResponseCode::kServiceNotAvailable, Cause::kMaybeStored, std::string(why));
+    protocol::Command response = remoting::response(ResponseCode::kServiceNotAvailable,
+                                                    Cause::kMaybeStored, std::string(why));
     response.opaque = answer.opaque;
     connection->send(response);
   }

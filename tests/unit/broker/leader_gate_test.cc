@@ -187,9 +187,9 @@ class LeaderGateTest : public ::testing::Test, private net::ConnectionHandler {
   }
 
   // Shard only.
-  const rpc::ExchangeHooks hooks_{
+  const remoting::ExchangeHooks hooks_{
       [this](net::ConnectionId id) { return rig_.context().connections.find(id); },
-      [](const rpc::Answered&) {}, system_clock()};
+      [](const remoting::Answered&) {}, system_clock()};
   std::string leader_address_, address_;
   std::optional<LeaderGate> gate_;
   std::optional<net::RemotingServer> server_;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rpc/list_queue.h"
+#include "remoting/list_queue.h"
 
 #include <chrono>
 #include <utility>
 
-namespace gantry::rpc {
+namespace gantry::remoting {
 namespace {
 
 constexpr std::int64_t kLongListUs = 2000;
@@ -71,4 +71,4 @@ void ListQueue::serve_one(const Waiting& waiting) {
   waiting.serve(exchange);
 }
 
-}  // namespace gantry::rpc
+}  // namespace gantry::remoting

@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "rpc/exchange.h"
+#include "remoting/exchange.h"
 
-namespace gantry::rpc {
+namespace gantry::remoting {
 
 // Call it before the JSON of a client is decoded, be it a request or a response.
 Result<void> check_body_size(std::string_view body);
@@ -15,4 +15,4 @@ Result<void> check_body_size(std::string_view body);
 // For the request filters of both servers. False: the request has been refused.
 bool admit_size(Exchange& exchange, bool body_has_own_limit);
 
-}  // namespace gantry::rpc
+}  // namespace gantry::remoting

@@ -12,10 +12,10 @@
 #include <map>
 #include <memory>
 
-#include "rpc/exchange.h"
+#include "remoting/exchange.h"
 #include "runtime/loop.h"
 
-namespace gantry::rpc {
+namespace gantry::remoting {
 
 class ListQueue {
  public:
@@ -49,4 +49,4 @@ class ListQueue {
   std::unique_ptr<runtime::Timer> pause_;
 };
 
-}  // namespace gantry::rpc
+}  // namespace gantry::remoting

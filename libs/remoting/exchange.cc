@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rpc/exchange.h"
+#include "remoting/exchange.h"
 
 #include <utility>
 
-namespace gantry::rpc {
+namespace gantry::remoting {
 
 using protocol::Command;
 using protocol::ResponseCode;
@@ -86,4 +86,4 @@ void Exchange::reply_body(std::string_view body) {
   connection_.touch();
 }
 
-}  // namespace gantry::rpc
+}  // namespace gantry::remoting

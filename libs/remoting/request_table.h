@@ -17,10 +17,10 @@
 
 #include "protocol/codes.h"
 #include "protocol/request_fields.h"
-#include "rpc/exchange.h"
-#include "rpc/list_queue.h"
+#include "remoting/exchange.h"
+#include "remoting/list_queue.h"
 
-namespace gantry::rpc {
+namespace gantry::remoting {
 
 template <class Services, class Traits>
 struct Row {
@@ -64,7 +64,7 @@ void typed(Services& services, Exchange& exchange) {
 template <class Services, class Traits>
 class RequestTable {
  public:
-  using Row = rpc::Row<Services, Traits>;
+  using Row = remoting::Row<Services, Traits>;
   // True: go on. False: it has answered, or somebody else will.
   using Filter = bool (*)(Services&, const Row&, Exchange&);
 
@@ -126,4 +126,4 @@ class RequestTable {
   std::vector<const Row*> fast_ = std::vector<const Row*>(kFastCodes);
 };
 
-}  // namespace gantry::rpc
+}  // namespace gantry::remoting

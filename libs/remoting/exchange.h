@@ -15,7 +15,7 @@
 #include "protocol/codes.h"
 #include "protocol/command.h"
 
-namespace gantry::rpc {
+namespace gantry::remoting {
 
 // The outcome of a request. A one-way request has a response code too, but it is not sent.
 struct Answered {
@@ -110,4 +110,4 @@ protocol::Command response(protocol::ResponseCode code, Cause cause, std::string
 protocol::Command success_with_remark(std::string remark);
 protocol::Command body_response(std::string body);
 
-}  // namespace gantry::rpc
+}  // namespace gantry::remoting

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rpc/size_limits.h"
+#include "remoting/size_limits.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 
-namespace gantry::rpc {
+namespace gantry::remoting {
 namespace {
 
 constexpr std::size_t kHeaderBytesMax = 1U << 20;
@@ -43,4 +43,4 @@ bool admit_size(Exchange& exchange, bool body_has_own_limit) {
   return false;
 }
 
-}  // namespace gantry::rpc
+}  // namespace gantry::remoting
