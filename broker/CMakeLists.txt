@@ -166,7 +166,7 @@ gantry_library(NAME broker_app
     messaging/transaction/resume.cc
     messaging/transaction/transaction_ender.cc
     messaging/transaction/transactions.cc
-  DEPS access base errors client logging json metrics config io runtime filter protocol net remoting http http2 raft_transport raft replog memory index state storage secrets tls
+  DEPS access base errors client logging json metrics config io runtime filter protocol net remoting http grpc_server raft_transport raft replog memory index state storage secrets tls
   LINK gantry_wire_proto)
 target_include_directories(gantry_broker_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_broker_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

@@ -58,7 +58,7 @@ class Player {
         servers_.ask(make_request(protocol::RequestCode::kGrpcCall, header), bytes);
     std::vector<Response> responses;
     for (std::string_view frames = answer; !frames.empty();) {
-      if (!parse(http2::take_frame(frames).value(), responses.emplace_back())) std::abort();
+      if (!parse(grpc_server::take_frame(frames).value(), responses.emplace_back())) std::abort();
     }
     if (responses.empty() || responses.front().status().code() == wire::UNSPECIFIED) std::abort();
     return responses;

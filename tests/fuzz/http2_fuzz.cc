@@ -5,7 +5,7 @@
 
 #include <cstdlib>
 
-#include "http2/grpc_server.h"
+#include "grpc_server/grpc_server.h"
 #include "logging/log.h"
 #include "runtime/turn_hooks.h"
 
@@ -97,7 +97,7 @@ void run(FuzzedDataProvider input) {
   StillLoop loop;
   net::BufferBudget budget(input.ConsumeIntegralInRange<std::size_t>(10'000, 500'000));
   int open = 0;
-  const auto serve = [&](const std::shared_ptr<http2::GrpcStream>& call) {
+  const auto serve = [&](const std::shared_ptr<grpc_server::GrpcStream>& call) {
     ++open;
     call->on_end = [&open, call](bool) {
       --open;
@@ -106,12 +106,13 @@ void run(FuzzedDataProvider input) {
     call->on_last_message = [call] { call->finish(); };
     call->on_message = [call](std::string_view message) {
       call->write(std::string(message.size() * 5000, 'x'));
-      if (http2::parse_timeout_ms(message)) call->finish(http2::GrpcStatus::kInternal, message);
+      if (grpc_server::parse_timeout_ms(message))
+        call->finish(grpc_server::GrpcStatus::kInternal, message);
     };
   };
   {
-    http2::GrpcServer server(loop, {.message_bytes_max = 50, .streams_max = 5, .buffers = &budget},
-                             serve);
+    grpc_server::GrpcServer server(
+        loop, {.message_bytes_max = 50, .streams_max = 5, .buffers = &budget}, serve);
     server.adopt(std::make_unique<Wire>(client), {});
     while (input.remaining_bytes() > 0) step(input, client, loop);
   }

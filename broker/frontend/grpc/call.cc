@@ -19,7 +19,7 @@ std::string Caller::key() const {
   return std::string(access::CallSignature::parse(authorization).user) + ' ' + client_id;
 }
 
-Caller caller_of(const http2::GrpcStream& stream) {
+Caller caller_of(const grpc_server::GrpcStream& stream) {
   return {as_utf8(stream.header("x-mq-client-id")), as_utf8(stream.header("authorization")),
           as_utf8(stream.header("x-mq-date-time")), stream.peer()->address};
 }

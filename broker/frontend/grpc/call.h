@@ -11,7 +11,7 @@
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/grpc/values.h"
 #include "broker/frontend/remoting/connection_directory.h"
-#include "http2/grpc_stream.h"
+#include "grpc_server/grpc_stream.h"
 
 namespace gantry::broker::grpc {
 
@@ -28,7 +28,7 @@ struct Caller {
   std::string key() const;
 };
 
-Caller caller_of(const http2::GrpcStream& stream);
+Caller caller_of(const grpc_server::GrpcStream& stream);
 // nullopt: the caller may do what `needs` says.
 std::optional<AccessControl::Denial> deny(const BrokerContext& context, std::string_view method,
                                           const Caller& caller, const Needs& needs);
@@ -48,8 +48,8 @@ class Call {
   std::string request;
   std::int64_t began_us = 0, deadline_us = 0;  // by the monotonic clock
 
-  std::shared_ptr<http2::GrpcStream> stream;  // set if the client is connected to this broker
-  net::ConnectionId via = 0;                  // set if another broker has passed it on
+  std::shared_ptr<grpc_server::GrpcStream> stream;  // set if the client is connected to this broker
+  net::ConnectionId via = 0;                        // set if another broker has passed it on
   const ConnectionDirectory* connections = nullptr;  // with `via`
   std::int32_t hops = 0;
   // What the first broker has chosen. The others do not choose again.

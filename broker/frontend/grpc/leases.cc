@@ -38,7 +38,7 @@ StringMap<std::string> messages_in(std::string_view frames) {
   constexpr std::size_t kIdBytesMax = 128;
   StringMap<std::string> messages;
   wire::ReceiveResponse response;
-  while (const auto frame = http2::take_frame(frames)) {
+  while (const auto frame = grpc_server::take_frame(frames)) {
     if (!parse(*frame, response) || !response.has_message()) continue;
     const wire::SystemProperties& system = response.message().system();
     messages.emplace(system.receipt(), system.message_id().substr(0, kIdBytesMax));
@@ -241,7 +241,7 @@ void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
                     group, kept.caller.client_id, static_cast<int>(status));
         }
         wire::KeepResponse response;
-        if (!parse(http2::take_frame(frames).value_or(""), response)) return;
+        if (!parse(grpc_server::take_frame(frames).value_or(""), response)) return;
         batch->is_client_gone = response.is_client_gone();
         if (status == wire::OK && !batch->is_client_gone) batch->held_us = kept.began_us;
         for (const std::string& receipt : response.over()) forget(kept, group, receipt);

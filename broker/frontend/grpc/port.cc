@@ -16,7 +16,8 @@ constexpr std::size_t kRequestBytesMax = protocol::kFrameBytesMax - (128U << 10)
 }  // namespace
 
 Port::Listener::Listener(runtime::Shard& shard, net::StreamServerOptions of_sockets,
-                         http2::GrpcServerOptions of_calls, http2::GrpcServer::OnCall on_call)
+                         grpc_server::GrpcServerOptions of_calls,
+                         grpc_server::GrpcServer::OnCall on_call)
     : server(shard, of_calls, std::move(on_call)),
       sockets(shard, std::move(of_sockets), [this](auto stream, net::HostPort peer) {
         server.adopt(std::move(stream), std::move(peer));
@@ -27,7 +28,7 @@ Port::Port(BrokerContext& context, runtime::Shard& shard, net::StreamServerOptio
     : context_(context),
       service_(std::make_unique<Service>(context, shard, std::move(leader_address))) {
   context.grpc = service_.get();
-  http2::GrpcServerOptions options{
+  grpc_server::GrpcServerOptions options{
       .message_bytes_max = kRequestBytesMax,
       .idle_max = std::chrono::seconds(context.config.server_channel_max_idle_time_seconds),
       .buffers = &buffers};

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "broker/common/context.h"
-#include "http2/grpc_server.h"
+#include "grpc_server/grpc_server.h"
 #include "net/stream_server.h"
 
 namespace gantry::broker::grpc {
@@ -39,8 +39,8 @@ class Port {
  private:
   struct Listener {
     Listener(runtime::Shard& shard, net::StreamServerOptions of_sockets,
-             http2::GrpcServerOptions of_calls, http2::GrpcServer::OnCall on_call);
-    http2::GrpcServer server;
+             grpc_server::GrpcServerOptions of_calls, grpc_server::GrpcServer::OnCall on_call);
+    grpc_server::GrpcServer server;
     net::StreamServer sockets;
   };
 

@@ -13,8 +13,8 @@
 namespace gantry::broker::grpc {
 namespace {
 
-using http2::GrpcStatus;
-using http2::GrpcStream;
+using grpc_server::GrpcStatus;
+using grpc_server::GrpcStream;
 
 constexpr std::string_view kPath = "/apache.rocketmq.v2.MessagingService/";
 constexpr std::int64_t kTimeoutMaxMs = 30'000, kOwnTimeoutMs = 3000;
@@ -49,7 +49,7 @@ void Service::on_stream(const std::shared_ptr<GrpcStream>& stream) {
 
 void Service::on_request(const Method& method, const std::shared_ptr<GrpcStream>& stream,
                          std::string_view request) {
-  const auto timeout_ms = http2::parse_timeout_ms(stream->header("grpc-timeout"));
+  const auto timeout_ms = grpc_server::parse_timeout_ms(stream->header("grpc-timeout"));
   const CallPtr call = make_call(method, caller_of(*stream), std::string(request),
                                  timeout_ms.value_or(kTimeoutMaxMs));
   call->stream = stream;

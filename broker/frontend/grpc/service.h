@@ -21,7 +21,7 @@ class Service {
   ~Service() { lifetime_.end(); }
 
   // A client has begun a call.
-  void on_stream(const std::shared_ptr<http2::GrpcStream>& stream);
+  void on_stream(const std::shared_ptr<grpc_server::GrpcStream>& stream);
 
   CallPtr make_call(const Method& method, Caller caller, std::string request,
                     std::int64_t timeout_ms) const;
@@ -55,7 +55,7 @@ class Service {
   std::minstd_rand random{std::random_device()()};
 
  private:
-  void on_request(const Method& method, const std::shared_ptr<http2::GrpcStream>& stream,
+  void on_request(const Method& method, const std::shared_ptr<grpc_server::GrpcStream>& stream,
                   std::string_view request);
   void note_waiting(const CallPtr& call);
 

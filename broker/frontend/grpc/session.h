@@ -23,7 +23,7 @@ class Session final : public ClientSession {
   const SessionId id;
   const Caller caller;
   wire::Settings settings;
-  std::shared_ptr<http2::GrpcStream> stream;
+  std::shared_ptr<grpc_server::GrpcStream> stream;
   net::ConnectionId via = 0;    // from the broker that has the stream
   std::int64_t changed_ms = 0;  // of its settings
   std::int64_t heard_us = 0, next_heartbeat_us = 0;

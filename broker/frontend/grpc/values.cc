@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "http2/grpc_frames.h"
+#include "grpc_server/grpc_frames.h"
 #include "protocol/utf8.h"
 
 namespace gantry::broker::grpc {
@@ -146,7 +146,7 @@ bool parse(std::string_view bytes, google::protobuf::MessageLite& message) {
 }
 
 void append_frame(std::string& frames, const google::protobuf::MessageLite& message) {
-  char* const room = http2::append_frame(frames, message.ByteSizeLong());
+  char* const room = grpc_server::append_frame(frames, message.ByteSizeLong());
   message.SerializeWithCachedSizesToArray(reinterpret_cast<std::uint8_t*>(room));
 }
 

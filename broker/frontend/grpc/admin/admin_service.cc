@@ -14,7 +14,7 @@
 namespace gantry::broker::grpc::admin {
 namespace {
 
-using http2::GrpcStatus;
+using grpc_server::GrpcStatus;
 
 constexpr Logger kAudit("audit");
 constexpr std::string_view kPath = "/apache.rocketmq.v2.Admin/";
@@ -141,12 +141,12 @@ void AdminCall::refuse(const Problem& problem) const {
   answer(frame_of(response));
 }
 
-AdminService::AdminService(Service& service, const http2::GrpcServer& port)
+AdminService::AdminService(Service& service, const grpc_server::GrpcServer& port)
     : messaging(service),
       messaging_port(port),
       worker_(service.context.loop.make_worker("grpc-admin")) {}
 
-void AdminService::on_stream(const std::shared_ptr<http2::GrpcStream>& stream) {
+void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& stream) {
   const std::string_view path = stream->header(":path");
   const auto method = std::ranges::find(
       kMethods, path.starts_with(kPath) ? path.substr(kPath.size()) : "", &AdminMethod::name);

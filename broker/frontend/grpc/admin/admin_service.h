@@ -8,13 +8,13 @@
 #include "base/lifetime.h"
 #include "broker/frontend/grpc/admin/cluster.h"
 #include "broker/frontend/grpc/call.h"
-#include "http2/grpc_server.h"
+#include "grpc_server/grpc_server.h"
 
 namespace gantry::broker::grpc::admin {
 
 struct AdminCall {
   std::string_view method;
-  std::shared_ptr<http2::GrpcStream> stream;
+  std::shared_ptr<grpc_server::GrpcStream> stream;
 
   void answer(std::string frame) const;
   void refuse(const Problem& problem) const;
@@ -26,15 +26,15 @@ class AdminService {
   static constexpr std::size_t kRequestBytesMax = 256U << 10;
 
   // `port`: where `service` serves its clients.
-  AdminService(Service& service, const http2::GrpcServer& port);
+  AdminService(Service& service, const grpc_server::GrpcServer& port);
 
-  void on_stream(const std::shared_ptr<http2::GrpcStream>& stream);
+  void on_stream(const std::shared_ptr<grpc_server::GrpcStream>& stream);
   // `work` runs on the worker, and returns the frame of the answer.
   using Work = std::move_only_function<Outcome<std::string>(Cluster&)>;
   void ask_cluster(const AdminCall& call, Work work);
 
   Service& messaging;
-  const http2::GrpcServer& messaging_port;
+  const grpc_server::GrpcServer& messaging_port;
 
  private:
   // Streams stay here, because they belong to the shard.

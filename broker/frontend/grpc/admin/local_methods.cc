@@ -37,7 +37,7 @@ void change_log_level(AdminService& admin, const AdminCall& call,
   constexpr std::array kLevels = {kTrace, kDebug, kInfo, kWarn, kError};
   const auto number = static_cast<std::size_t>(request.level());
   if (number >= kLevels.size()) {
-    return call.stream->finish(http2::GrpcStatus::kInvalidArgument,
+    return call.stream->finish(grpc_server::GrpcStatus::kInvalidArgument,
                                "expected a level from TRACE to ERROR");
   }
   BrokerContext& context = admin.messaging.context;
@@ -88,7 +88,7 @@ void send_message(AdminService& admin, const AdminCall& call,
                            Call&, wire::Code code, const std::string& frames) {
     std::string_view rest = frames;
     wire::SendResponse sent;
-    if (!parse(http2::take_frame(rest).value_or(""), sent) || code != wire::OK) {
+    if (!parse(grpc_server::take_frame(rest).value_or(""), sent) || code != wire::OK) {
       return call.refuse({code, sent.status().message()});
     }
     wire::Answer answer;

@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "http2/grpc_frames.h"
+#include "grpc_server/grpc_frames.h"
 #include "net/connection.h"
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 
 class Connection;
 
@@ -88,4 +88,4 @@ void on_only_request(const std::shared_ptr<GrpcStream>& stream, auto handle) {
   };
 }
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 
 // One byte says whether the message is compressed, and four give its length.
 inline constexpr std::size_t kPrefixBytes = 5;
@@ -33,4 +33,4 @@ std::optional<std::int64_t> parse_timeout_ms(std::string_view text);
 // For the trailer grpc-message.
 std::string percent_encoded(std::string_view text);
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server

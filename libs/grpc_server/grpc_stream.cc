@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "http2/grpc_stream.h"
+#include "grpc_server/grpc_stream.h"
 
 #include <fmt/core.h>
 
 #include <utility>
 
 #include "base/bytes.h"
-#include "http2/connection.h"
+#include "grpc_server/connection.h"
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 namespace {
 
 constexpr std::size_t kHeaderBytesMax = 16U << 10;
@@ -107,4 +107,4 @@ void GrpcStream::end() {
   if (auto ended = std::exchange(on_end, nullptr)) ended(is_complete_);
 }
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server

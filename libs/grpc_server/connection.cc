@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "http2/connection.h"
+#include "grpc_server/connection.h"
 
 #include <nghttp2/nghttp2.h>
 
@@ -9,7 +9,7 @@
 
 #include "logging/log.h"
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 namespace {
 
 constexpr Logger kLog("http2");
@@ -380,4 +380,4 @@ void Connection::drop() {
   close("others need the memory that it holds");
 }
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server

@@ -10,14 +10,14 @@
 #include <unordered_set>
 #include <vector>
 
-#include "http2/grpc_stream.h"
+#include "grpc_server/grpc_stream.h"
 #include "net/buffer_budget.h"
 #include "net/byte_stream.h"
 #include "runtime/loop.h"
 #include "runtime/overtime.h"
 #include "runtime/turn_time.h"
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 
 struct GrpcServerOptions {
   std::size_t message_bytes_max = 4U << 20;
@@ -58,4 +58,4 @@ class GrpcServer final : private runtime::TurnHook {
   std::unique_ptr<runtime::Timer> sweep_timer_;
 };
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "http2/grpc_frames.h"
+#include "grpc_server/grpc_frames.h"
 
 #include <fmt/core.h>
 
@@ -7,7 +7,7 @@
 
 #include "base/bytes.h"
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 
 char* append_frame(std::string& frames, std::size_t message_bytes) {
   const std::size_t at = frames.size();
@@ -61,4 +61,4 @@ std::string percent_encoded(std::string_view text) {
   return out;
 }
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/http2: one HTTP/2 connection and its streams. Bytes are written, and the ends of
-// streams are announced, only at the end of a turn, so handlers may do anything at any time.
+// Private to libs/grpc_server: one HTTP/2 connection and its streams. Bytes are written, and the
+// ends of streams are announced, only at the end of a turn, so handlers may do anything at any
+// time.
 #pragma once
 
 #include <memory>
@@ -8,11 +9,11 @@
 #include <unordered_map>
 #include <vector>
 
-#include "http2/grpc_server.h"
+#include "grpc_server/grpc_server.h"
 
 struct nghttp2_session;
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 
 class Connection final : private net::BufferHolder,
                          public std::enable_shared_from_this<Connection> {
@@ -68,4 +69,4 @@ class Connection final : private net::BufferHolder,
   bool waits_to_write_ = false;
 };
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "http2/grpc_server.h"
+#include "grpc_server/grpc_server.h"
 
 #include <utility>
 
-#include "http2/connection.h"
+#include "grpc_server/connection.h"
 
-namespace gantry::http2 {
+namespace gantry::grpc_server {
 namespace {
 
 // What one connection may bring before the others have their turn.
@@ -55,4 +55,4 @@ void GrpcServer::on_turn_end() {
   }
 }
 
-}  // namespace gantry::http2
+}  // namespace gantry::grpc_server
