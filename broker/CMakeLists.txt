@@ -8,7 +8,6 @@ target_link_libraries(gantry_wire_proto PUBLIC protobuf::libprotobuf)
 gantry_library(NAME broker_app
   SRCS
     app.cc
-    common/groups.cc
     common/log_lookup.cc
     common/memory_keeper.cc
     common/retry_topics.cc
@@ -112,6 +111,7 @@ gantry_library(NAME broker_app
     messaging/client/client_footprint.cc
     messaging/client/client_manager.cc
     messaging/client/consumer_reports.cc
+    messaging/client/groups.cc
     messaging/client/subscription_keeper.cc
     messaging/lite/lite_expiry.cc
     messaging/lite/lite_info.cc

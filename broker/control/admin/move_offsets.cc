@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/common/groups.h"
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/groups.h"
 #include "broker/messaging/offset/offset_by_time.h"
 #include "config/option.h"
 

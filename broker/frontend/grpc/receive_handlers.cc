@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "broker/common/groups.h"
 #include "broker/frontend/grpc/handles.h"
 #include "broker/frontend/grpc/messages.h"
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
+#include "broker/messaging/client/groups.h"
 #include "broker/messaging/lite/lite_info.h"
 #include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"

@@ -7,12 +7,12 @@
 #include <iterator>
 #include <utility>
 
-#include "broker/common/groups.h"
 #include "broker/control/registration/namesrv_registrar.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/client/assignment.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/groups.h"
 #include "protocol/group_topics.h"
 #include "protocol/name_server_headers.h"
 #include "protocol/query_assignment.h"

@@ -6,12 +6,12 @@
 #include <array>
 #include <utility>
 
-#include "broker/common/groups.h"
 #include "broker/control/admin/group_admin.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/table_page.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/groups.h"
 #include "broker/messaging/pull/pull_rules.h"
 #include "protocol/group_bodies.h"
 #include "protocol/topic_list.h"

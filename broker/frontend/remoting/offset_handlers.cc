@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "broker/common/log_lookup.h"
-#include "broker/common/queue_bounds.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/offset/consumer_offsets.h"
 #include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
 
 namespace gantry::broker {
 namespace {

@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "base/saturating.h"
-#include "broker/common/queue_bounds.h"
 #include "broker/common/stats.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/congestion.h"
 #include "broker/frontend/remoting/pop_limits.h"
 #include "broker/frontend/remoting/pop_records.h"
 #include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "protocol/lite.h"
 #include "protocol/pop_receipt.h"

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <tuple>
 
-#include "broker/common/groups.h"
 #include "broker/common/memory_shares.h"
 #include "broker/messaging/client/client_footprint.h"
+#include "broker/messaging/client/groups.h"
 #include "broker/messaging/send/topic_resolver.h"
 #include "logging/log.h"
 #include "runtime/process_limits.h"

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/common/groups.h"
 #include "broker/common/memory_shares.h"
+#include "broker/messaging/client/groups.h"
 #include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "logging/log.h"

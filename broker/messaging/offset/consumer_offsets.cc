@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "broker/common/groups.h"
 #include "broker/common/memory_shares.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/groups.h"
 #include "broker/messaging/client/subscription_keeper.h"
 #include "broker/messaging/offset/recreated_topics.h"
 #include "runtime/process_limits.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/offset/recreated_topics.h"
 
-#include "broker/common/queue_bounds.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/offset/queue_bounds.h"
 
 namespace gantry::broker {
 

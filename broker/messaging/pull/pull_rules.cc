@@ -5,8 +5,8 @@
 
 #include <utility>
 
-#include "broker/common/groups.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/groups.h"
 
 namespace gantry::broker {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "base/saturating.h"
 #include "broker/common/memory_shares.h"
-#include "broker/common/queue_bounds.h"
 #include "broker/common/stats.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/recreated_topics.h"
 #include "protocol/group_topics.h"
 #include "runtime/process_limits.h"

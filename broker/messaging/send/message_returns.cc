@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "base/saturating.h"
-#include "broker/common/groups.h"
 #include "broker/common/log_lookup.h"
-#include "broker/common/stored_record.h"
+#include "broker/messaging/client/groups.h"
+#include "broker/messaging/query/stored_record.h"
 #include "broker/messaging/send/message_appender.h"
 #include "broker/messaging/send/target.h"
 #include "protocol/message_id.h"

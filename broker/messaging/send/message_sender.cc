@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <random>
 
-#include "broker/common/groups.h"
 #include "broker/common/memory_shares.h"
+#include "broker/messaging/client/groups.h"
 #include "broker/messaging/lock/queue_locks.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/schedule/timer_times.h"

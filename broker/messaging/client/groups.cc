@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/common/groups.h"
+#include "broker/messaging/client/groups.h"
 
 #include <utility>
 
