@@ -165,15 +165,10 @@ class Serving final : private storage::RoleObserver {
   StoreHost store_host_{shard_, config_, remoting_port(), config::detect_host().ipv4,
                         [this](const protocol::RecordHost& host) { context_.store_host = host; }};
   ConfigFile config_file_{*ground_.surroundings.files, shard_, ground_.surroundings.inputs};
-  BrokerContext context_{config_,
+  BrokerContext context_{{config_, *ground_.surroundings.clock, *ground_.surroundings.files, shard_,
+                          *storage_, stats_, store_host_.value(), &buffers_},
                          config_file_,
-                         *ground_.surroundings.clock,
-                         *ground_.surroundings.files,
-                         shard_,
-                         *storage_,
                          connections_,
-                         stats_,
-                         store_host_.value(),
                          fmt::format("{}:{}", config_.broker_ip1, remoting_port()),
                          fmt::format("{}:{}", config_.broker_ip1, ground_.http.port()),
                          security_.member,
@@ -194,7 +189,8 @@ class Serving final : private storage::RoleObserver {
   FeatureLevel feature_level_{*storage_, peers_};
   StateComparison comparison_{context_};
   Messaging messaging_{context_};
-  MemoryKeeper memory_{context_, buffers_, runtime::process_limits().memory_bytes};
+  MemoryKeeper memory_{config_,         shard_,   context_.clock,
+                       storage_->log(), buffers_, runtime::process_limits().memory_bytes};
   BackupSource backups_{context_};
   ConsumerReports reports_{context_};
   NamesrvRegistrar registrar_{context_, shard_};
@@ -277,7 +273,6 @@ Result<std::uint16_t> Serving::listen() {
 }
 
 void Serving::introduce_parts() {
-  context_.buffers = &buffers_;
   context_.access = &access_;
   context_.backups = &backups_;
   context_.gate = &gate_;

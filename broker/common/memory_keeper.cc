@@ -5,14 +5,14 @@
 
 namespace gantry::broker {
 
-MemoryKeeper::MemoryKeeper(BrokerContext& context, net::BufferBudget& buffers,
-                           std::int64_t memory_bytes)
-    : log_(context.storage.log()),
+MemoryKeeper::MemoryKeeper(const config::BrokerConfig& config, runtime::Loop& loop, Clock& clock,
+                           replog::Log& log, net::BufferBudget& buffers, std::int64_t memory_bytes)
+    : log_(log),
       buffers_(buffers),
-      cache_share_(storage::tail_cache_bytes(context.config, memory_bytes)),
+      cache_share_(storage::tail_cache_bytes(config, memory_bytes)),
       buffer_share_(buffers.bytes_max()),
-      watch_(static_cast<std::size_t>(memory_bytes), context.clock),
-      timer_(context.loop.every(memory::MemoryWatch::kPeriod, [this] { look(); })) {}
+      watch_(static_cast<std::size_t>(memory_bytes), clock),
+      timer_(loop.every(memory::MemoryWatch::kPeriod, [this] { look(); })) {}
 
 void MemoryKeeper::look() {
   watch_.look();

@@ -6,14 +6,19 @@
 #include <cstddef>
 #include <memory>
 
-#include "broker/common/context.h"
+#include "base/clock.h"
+#include "config/broker_config.h"
 #include "memory/memory_watch.h"
+#include "net/buffer_budget.h"
+#include "runtime/loop.h"
+#include "storage/storage.h"
 
 namespace gantry::broker {
 
 class MemoryKeeper {
  public:
-  MemoryKeeper(BrokerContext& context, net::BufferBudget& buffers, std::int64_t memory_bytes);
+  MemoryKeeper(const config::BrokerConfig& config, runtime::Loop& loop, Clock& clock,
+               replog::Log& log, net::BufferBudget& buffers, std::int64_t memory_bytes);
 
  private:
   void look();

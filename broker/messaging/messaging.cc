@@ -21,7 +21,7 @@ void limit_tables(storage::Storage& storage) {
 
 }  // namespace
 
-Messaging::Messaging(BrokerContext& context) : context_(context) {
+Messaging::Messaging(MessagingContext& context) : context_(context) {
   context_.appender = &appender_;
   context_.locks = &locks_;
   context_.clients = &clients_;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messaging core of a broker: what it does with messages, consumer groups and clients, whatever
-// protocol these speak. Its parts find each other through the BrokerContext, where this class
+// protocol these speak. Its parts find each other through the MessagingContext, where this class
 // introduces them. They need a storage and a runtime::Loop but no socket, so the simulator runs the
 // same core. Log shard only.
 #pragma once
 
-#include "broker/common/context.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_leases.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/lock/queue_locks.h"
@@ -29,7 +29,7 @@ namespace gantry::broker {
 class Messaging final : private storage::RoleObserver {
  public:
   // Between open() and start() of the storage. The context must outlive this object.
-  explicit Messaging(BrokerContext& context);
+  explicit Messaging(MessagingContext& context);
   ~Messaging() override;
 
   // After the storage has started. What only a leader does begins when this member leads.
@@ -45,7 +45,7 @@ class Messaging final : private storage::RoleObserver {
   void on_leading(Term term) override;
   void on_following() override;
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   Lites lites_{context_};
   MessageAppender appender_{context_};
   QueueLocks locks_{context_.config.lock_max_live_time_ms};

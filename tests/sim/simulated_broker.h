@@ -7,8 +7,6 @@
 #include <memory>
 
 #include "broker/common/stats.h"
-#include "broker/control/admin/config_file.h"
-#include "broker/frontend/remoting/connection_directory.h"
 #include "broker/messaging/messaging.h"
 
 namespace gantry::simtest {
@@ -18,26 +16,19 @@ class SimulatedBroker {
   // Between open() and start() of the storage; all arguments outlive this object.
   SimulatedBroker(runtime::Loop& loop, io::FileSystem& files, config::BrokerConfig& config,
                   Clock& clock, storage::Storage& storage)
-      : config_file_(files, loop, {}),
-        context{config,
-                config_file_,
+      : context{config,
                 clock,
                 files,
                 loop,
                 storage,
-                none_,
                 stats_,
-                *protocol::RecordHost::parse("127.0.0.1", 10911),
-                "127.0.0.1:10911",
-                "127.0.0.1:5557"} {}
+                *protocol::RecordHost::parse("127.0.0.1", 10911)} {}
 
  private:
-  broker::ConfigFile config_file_;
-  broker::ConnectionDirectory none_;
   broker::BrokerStats stats_;
 
  public:
-  broker::BrokerContext context;
+  broker::MessagingContext context;
   broker::Messaging messaging{context};
   struct Session {
     std::shared_ptr<broker::ClientSession> session;

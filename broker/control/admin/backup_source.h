@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "io/spool.h"
 
 namespace gantry::broker {

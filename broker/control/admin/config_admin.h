@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "config/changes.h"
 #include "config/source.h"
 

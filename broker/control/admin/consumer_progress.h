@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "protocol/consume_stats.h"
 #include "protocol/consume_time_span.h"
 

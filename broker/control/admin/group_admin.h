@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "protocol/subscription_group_config.h"
 
 namespace gantry::broker {

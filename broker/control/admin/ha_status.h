@@ -4,7 +4,7 @@
 // times are not measured, and 0.
 #pragma once
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "protocol/ha_runtime_info.h"
 
 namespace gantry::broker {

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "protocol/reset_offset.h"
 
 namespace gantry::broker {

@@ -6,8 +6,8 @@
 #include <expected>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "protocol/query_consume_queue.h"
 
 namespace gantry::broker {

@@ -3,8 +3,8 @@
 // formats are RocketMQ's; the exporter gives up on a broker when one it parses is missing.
 #pragma once
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
+#include "broker/control/context.h"
 #include "protocol/kv_table.h"
 
 namespace gantry::broker {

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "protocol/topic_config.h"
 #include "protocol/topic_stats_table.h"
 

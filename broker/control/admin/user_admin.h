@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "protocol/access_bodies.h"
 
 namespace gantry::broker {

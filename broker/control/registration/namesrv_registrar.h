@@ -21,7 +21,7 @@
 
 #include "base/lifetime.h"
 #include "base/not_ready.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/control/registration/registration_parts.h"
 #include "net/remoting_client.h"
 

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/control/replication/stop_permits.h"
 #include "logging/news.h"
 #include "raft_transport/hello.h"

@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/control/replication/group_members.h"
 
 namespace gantry::broker {

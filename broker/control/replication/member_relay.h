@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "http/http_server.h"
 #include "protocol/member_headers.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 
 namespace gantry::broker {
 

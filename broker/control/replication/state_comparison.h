@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "state/state_machine.h"
 
 namespace gantry::broker {

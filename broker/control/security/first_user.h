@@ -7,7 +7,7 @@
 
 #include "access/signature.h"
 #include "base/lifetime.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 
 namespace gantry::broker {
 

@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "broker/control/context.h"
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/grpc/values.h"
 #include "broker/frontend/remoting/connection_directory.h"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "grpc_server/grpc_server.h"
 #include "net/stream_server.h"
 

@@ -9,7 +9,7 @@
 
 #include "base/lifetime.h"
 #include "base/string_hash.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "protocol/route_data.h"
 
 namespace gantry::broker::grpc {

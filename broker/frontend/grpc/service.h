@@ -5,6 +5,7 @@
 
 #include <random>
 
+#include "broker/control/context.h"
 #include "broker/frontend/grpc/clients.h"
 #include "broker/frontend/grpc/leases.h"
 #include "broker/frontend/grpc/methods.h"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/frontend/grpc/call.h"
 #include "broker/frontend/remoting/connection_directory.h"
 #include "broker/messaging/client/client_session.h"

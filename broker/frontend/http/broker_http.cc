@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/control/registration/namesrv_registrar.h"
 #include "broker/control/security/security.h"
 #include "broker/frontend/http/answers.h"

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "broker/control/context.h"
 #include "broker/frontend/http/metric_set.h"
 
 namespace gantry::broker {

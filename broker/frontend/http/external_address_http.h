@@ -7,7 +7,7 @@
 
 #include <functional>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "http/http_server.h"
 #include "runtime/shard.h"
 

@@ -26,7 +26,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/control/replication/group_members.h"
 #include "broker/control/replication/group_peers.h"
 #include "broker/control/replication/maintenance.h"

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/not_ready.h"
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/control/replication/group_peers.h"
 #include "broker/control/replication/maintenance.h"
 

@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <string>
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
+#include "broker/control/context.h"
 #include "metrics/metrics.h"
 
 namespace gantry::net {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 
 namespace gantry::broker {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <utility>
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
+#include "broker/control/context.h"
 #include "remoting/exchange.h"
 
 namespace gantry::broker {

@@ -2,7 +2,7 @@
 // A client that speaks remoting.
 #pragma once
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/frontend/remoting/connection_directory.h"
 #include "broker/messaging/client/client_session.h"
 #include "protocol/client_connection.h"

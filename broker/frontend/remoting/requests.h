@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/common/context.h"
+#include "broker/control/context.h"
 #include "broker/frontend/remoting/request_needs.h"
 #include "protocol/request_headers.h"
 #include "remoting/exchange.h"

@@ -78,7 +78,7 @@ std::vector<std::string> ConsumerGroup::client_ids() const {
   return {ids.begin(), ids.end()};
 }
 
-ClientManager::ClientManager(BrokerContext& context)
+ClientManager::ClientManager(MessagingContext& context)
     : context_(context),
       start_ms_(context.clock.wall_ms() - context.clock.steady_us() / 1000),
       share_("clients and their subscriptions",

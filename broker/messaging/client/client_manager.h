@@ -16,11 +16,11 @@
 #include <vector>
 
 #include "base/string_hash.h"
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/client/subscription_keeper.h"
+#include "broker/messaging/context.h"
 #include "memory/share.h"
 #include "protocol/client_connection.h"
 #include "protocol/heartbeat.h"
@@ -73,7 +73,7 @@ inline constexpr std::size_t kHeartbeatSubscriptionsMax = 10000;
 
 class ClientManager final : private storage::RoleObserver {
  public:
-  explicit ClientManager(BrokerContext& context);
+  explicit ClientManager(MessagingContext& context);
   ~ClientManager() override;
 
   // `done`: whether the broker knew other subscriptions of the client. Runs at once or later,
@@ -147,7 +147,7 @@ class ClientManager final : private storage::RoleObserver {
   // The wall clock as it was at the start, and the time since: who sets it makes nobody silent.
   std::int64_t now_ms() const { return start_ms_ + context_.clock.steady_us() / 1000; }
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   const std::int64_t start_ms_;  // of the monotonic clock
   std::map<std::string, ConsumerGroup, std::less<>> consumers_;
   std::map<std::string, ProducerGroup, std::less<>> producers_;

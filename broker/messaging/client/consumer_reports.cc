@@ -11,7 +11,7 @@
 
 namespace gantry::broker {
 
-ConsumerReports::ConsumerReports(BrokerContext& context)
+ConsumerReports::ConsumerReports(MessagingContext& context)
     : context_(context),
       share_("reports of consumers", report_bytes(runtime::process_limits().memory_bytes)) {}
 

@@ -14,8 +14,8 @@
 #include <string_view>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
 #include "broker/messaging/client/client_session.h"
+#include "broker/messaging/context.h"
 #include "memory/share.h"
 #include "protocol/consumer_running_info.h"
 
@@ -28,7 +28,7 @@ class ConsumerReports {
   static constexpr std::int64_t kIntervalUs = 10'000'000;
   static constexpr std::size_t kAtOnce = 16;
 
-  explicit ConsumerReports(BrokerContext& context);
+  explicit ConsumerReports(MessagingContext& context);
 
   // Does nothing while a round is under way, or if the last one began less than kIntervalUs ago.
   void refresh();
@@ -61,7 +61,7 @@ class ConsumerReports {
   void take(const Key& key, Result<protocol::ConsumerRunningInfo> report);
   Topics own_topics(protocol::ConsumerRunningInfo info) const;
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   memory::Share share_;  // for each round
   std::optional<Round> round_;
   std::map<Key, Topics> reports_;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr Logger kLog("groups");
 
-bool is_created_on_use(const BrokerContext& context, std::string_view group) {
+bool is_created_on_use(const MessagingContext& context, std::string_view group) {
   return (context.config.auto_create_subscription_group || state::is_system_group(group)) &&
          state::validate_group_name(group);
 }
@@ -25,7 +25,7 @@ protocol::SubscriptionGroupConfig default_group(std::string_view name) {
 
 }  // namespace
 
-const protocol::SubscriptionGroupConfig* find_or_create_group(BrokerContext& context,
+const protocol::SubscriptionGroupConfig* find_or_create_group(MessagingContext& context,
                                                               std::string_view group) {
   state::Proposals& proposals = context.storage.proposals();
   if (const auto* found = proposals.find_group(group)) return found;
@@ -45,7 +45,7 @@ const protocol::SubscriptionGroupConfig* find_or_create_group(BrokerContext& con
   return proposals.find_group(group);
 }
 
-Refusal no_group(BrokerContext& context, std::string_view group, std::string remark) {
+Refusal no_group(MessagingContext& context, std::string_view group, std::string remark) {
   Refusal refusal{protocol::ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   std::move(remark)};
   if (!is_created_on_use(context, group)) return refusal;

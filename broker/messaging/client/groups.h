@@ -6,18 +6,18 @@
 #include <string>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "protocol/subscription_group_config.h"
 
 namespace gantry::broker {
 
 // Null: unknown and not to be created (disabled, no room, or the name is not allowed). The pointer
 // is valid until the next change of the state.
-const protocol::SubscriptionGroupConfig* find_or_create_group(BrokerContext& context,
+const protocol::SubscriptionGroupConfig* find_or_create_group(MessagingContext& context,
                                                               std::string_view group);
 
 // What the client hears when that has returned null: `remark`, and why if there was no room.
-Refusal no_group(BrokerContext& context, std::string_view group, std::string remark);
+Refusal no_group(MessagingContext& context, std::string_view group, std::string remark);
 
 }  // namespace gantry::broker

@@ -17,7 +17,7 @@ constexpr std::int64_t kMsPerMinute = 60'000;
 
 }  // namespace
 
-LiteExpiry::LiteExpiry(BrokerContext& context)
+LiteExpiry::LiteExpiry(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kPeriod, [this] { look_on(); })) {}
 
 // A message that comes meanwhile keeps its lite topic alive: it lies behind `before`.

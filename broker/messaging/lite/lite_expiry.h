@@ -6,18 +6,18 @@
 #include <memory>
 #include <string>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 
 namespace gantry::broker {
 
 class LiteExpiry {
  public:
-  explicit LiteExpiry(BrokerContext& context);
+  explicit LiteExpiry(MessagingContext& context);
 
  private:
   void look_on();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::string topic_, lite_;  // where the last look has ended
   std::unique_ptr<runtime::Timer> timer_;
 };

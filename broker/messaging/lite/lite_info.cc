@@ -17,7 +17,7 @@ namespace {
 
 using protocol::ResponseCode;
 
-std::vector<std::string> groups_of(const BrokerContext& context, std::string_view topic) {
+std::vector<std::string> groups_of(const MessagingContext& context, std::string_view topic) {
   std::vector<std::string> groups;
   for (const auto* group : context.storage.state().groups().all()) {
     if (lite_topic_of(*group) == topic) groups.push_back(group->group_name);
@@ -29,8 +29,8 @@ std::int32_t narrow(std::size_t count) { return static_cast<std::int32_t>(count)
 
 }  // namespace
 
-std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(const BrokerContext& context,
-                                                                      std::string_view topic) {
+std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(
+    const MessagingContext& context, std::string_view topic) {
   const auto* const config = context.storage.proposals().find_topic(topic);
   if (config == nullptr) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
@@ -42,7 +42,7 @@ std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(const Brok
 }
 
 std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group(
-    const BrokerContext& context, std::string_view group, std::string_view topic) {
+    const MessagingContext& context, std::string_view group, std::string_view topic) {
   const auto* const config = context.storage.proposals().find_group(group);
   if (config == nullptr) {
     return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
@@ -55,7 +55,7 @@ std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group
                             group, topic.empty() ? "any topic" : topic, bound));
 }
 
-protocol::BrokerLiteInfo broker_lite_info(const BrokerContext& context) {
+protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context) {
   const state::StateMachine& state = context.storage.state();
   protocol::BrokerLiteInfo info;
   info.queues = narrow(state.lites().size());
@@ -79,7 +79,7 @@ protocol::BrokerLiteInfo broker_lite_info(const BrokerContext& context) {
   return info;
 }
 
-std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const BrokerContext& context,
+std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const MessagingContext& context,
                                                                     std::string_view topic) {
   const auto config = find_lite_parent(context, topic);
   if (!config) return std::unexpected(config.error());
@@ -93,7 +93,7 @@ std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const Broker
       .queues = narrow(table.size())};
 }
 
-std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const BrokerContext& context,
+std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const MessagingContext& context,
                                                                 std::string_view topic,
                                                                 std::string_view lite) {
   if (const auto config = find_lite_parent(context, topic); !config) {
@@ -118,7 +118,7 @@ std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const BrokerCont
   return info;
 }
 
-std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const BrokerContext& context,
+std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const MessagingContext& context,
                                                                   std::string_view topic,
                                                                   std::string_view group,
                                                                   std::string_view client,
@@ -146,14 +146,14 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const BrokerCo
   return info;
 }
 
-std::int64_t lite_lag(const BrokerContext& context, std::string_view group, protocol::LiteName name,
-                      const state::LiteTopic& lite) {
+std::int64_t lite_lag(const MessagingContext& context, std::string_view group,
+                      protocol::LiteName name, const state::LiteTopic& lite) {
   const auto committed = context.storage.state().offsets().committed(
       group, protocol::lite_queue(name.topic, name.lite), 0);
   return lite.end() - std::max(lite.begin(), committed.value_or(lite.begin()));
 }
 
-std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const BrokerContext& context,
+std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingContext& context,
                                                                 std::string_view group,
                                                                 std::string_view lite) {
   const auto config = find_lite_group(context, group, {});

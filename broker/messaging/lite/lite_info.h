@@ -6,35 +6,35 @@
 #include <expected>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker {
 
 // A topic of the type LITE, or why it is none.
-std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(const BrokerContext& context,
-                                                                      std::string_view topic);
+std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(
+    const MessagingContext& context, std::string_view topic);
 // A group that consumes lite topics of `topic`, or of any if that is empty.
 std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group(
-    const BrokerContext& context, std::string_view group, std::string_view topic);
+    const MessagingContext& context, std::string_view group, std::string_view topic);
 
-protocol::BrokerLiteInfo broker_lite_info(const BrokerContext& context);
-std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const BrokerContext& context,
+protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context);
+std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const MessagingContext& context,
                                                                     std::string_view topic);
-std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const BrokerContext& context,
+std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const MessagingContext& context,
                                                                 std::string_view topic,
                                                                 std::string_view lite);
-std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const BrokerContext& context,
+std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const MessagingContext& context,
                                                                   std::string_view topic,
                                                                   std::string_view group,
                                                                   std::string_view client,
                                                                   std::size_t max);
 // How many messages of a lite topic the group has not acknowledged.
-std::int64_t lite_lag(const BrokerContext& context, std::string_view group, protocol::LiteName name,
-                      const state::LiteTopic& lite);
+std::int64_t lite_lag(const MessagingContext& context, std::string_view group,
+                      protocol::LiteName name, const state::LiteTopic& lite);
 // Of one lite topic. LiteLags counts all of them.
-std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const BrokerContext& context,
+std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingContext& context,
                                                                 std::string_view group,
                                                                 std::string_view lite);
 

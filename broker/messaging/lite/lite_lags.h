@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker {
@@ -25,7 +25,7 @@ class LiteLags {
   static constexpr int kLitesPerPart = 2000;  // less than a millisecond
   static constexpr std::size_t kCountsMax = 16;
 
-  explicit LiteLags(BrokerContext& context) : context_(context) {}
+  explicit LiteLags(MessagingContext& context) : context_(context) {}
 
   // The result names the `listed_max` lite topics that are furthest behind. `done` runs at once if
   // one part is enough.
@@ -42,7 +42,7 @@ class LiteLags {
   bool count_part(Count& count) const;
   void go_on_later();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::deque<Count> counts_;  // they take turns
   Lifetime lifetime_;
 };

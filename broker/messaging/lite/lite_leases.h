@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_reader.h"
 #include "broker/messaging/retention/log_user.h"
 #include "state/pop_steps.h"
@@ -19,7 +19,7 @@ namespace gantry::broker {
 
 class LiteLeases final : public LogUser {
  public:
-  explicit LiteLeases(BrokerContext& context) : context_(context), reader_(context) {}
+  explicit LiteLeases(MessagingContext& context) : context_(context), reader_(context) {}
 
   std::string_view needs() const override { return "unacknowledged messages of lite topics"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
@@ -42,7 +42,7 @@ class LiteLeases final : public LogUser {
   void go_on(Round round);
   void go_on_later(Round round);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   LiteReader reader_;
   // The state knows the positions of few lite messages. These were read in the last round.
   std::map<std::pair<std::string, QueueOffset>, LogPosition> positions_;

@@ -15,7 +15,7 @@ using Subscriber = state::LiteSubscriptions::Subscriber;
 
 }  // namespace
 
-LiteNews::LiteNews(BrokerContext& context) : context_(context) {
+LiteNews::LiteNews(MessagingContext& context) : context_(context) {
   context_.storage.add_observer(*this);
 }
 

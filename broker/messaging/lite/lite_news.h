@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/string_hash.h"
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 
 namespace gantry::broker {
 
@@ -30,7 +30,7 @@ class LiteNews final : private storage::CommitObserver {
   // Lets one of the consumer's pops that wait look again. False: none waits.
   using Wake = std::function<bool(const LiteConsumer&)>;
 
-  explicit LiteNews(BrokerContext& context);
+  explicit LiteNews(MessagingContext& context);
   ~LiteNews() override;
 
   void set_wake(Wake wake) { wake_ = std::move(wake); }
@@ -70,7 +70,7 @@ class LiteNews final : private storage::CommitObserver {
   void look_on(const LiteConsumer& consumer, Queues& queues);
   bool has_news(std::string_view group, std::string_view queue) const;
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   Wake wake_ = [](const LiteConsumer&) { return false; };
   std::map<LiteConsumer, Queues> consumers_;  // those that have asked
 };

@@ -8,7 +8,7 @@
 
 namespace gantry::broker {
 
-std::string_view lite_of(const BrokerContext& context, std::string_view topic,
+std::string_view lite_of(const MessagingContext& context, std::string_view topic,
                          std::string_view properties) {
   const auto* const config = context.storage.proposals().find_topic(topic);
   if (config == nullptr || !config->has_lites()) return {};
@@ -18,7 +18,7 @@ std::string_view lite_of(const BrokerContext& context, std::string_view topic,
   return protocol::is_valid_lite_name(lite) ? lite : std::string_view();
 }
 
-LitePlaces::LitePlaces(BrokerContext& context) : context_(context) {
+LitePlaces::LitePlaces(MessagingContext& context) : context_(context) {
   context_.storage.add_observer(*this);
 }
 

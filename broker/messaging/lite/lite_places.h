@@ -8,18 +8,18 @@
 #include <string_view>
 
 #include "base/string_hash.h"
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "replog/commit_queue.h"
 
 namespace gantry::broker {
 
 // The lite topic that a message to `topic` is for; empty: none.
-std::string_view lite_of(const BrokerContext& context, std::string_view topic,
+std::string_view lite_of(const MessagingContext& context, std::string_view topic,
                          std::string_view properties);
 
 class LitePlaces final : private storage::CommitObserver {
  public:
-  explicit LitePlaces(BrokerContext& context);
+  explicit LitePlaces(MessagingContext& context);
   ~LitePlaces() override;
 
   struct Place {
@@ -43,7 +43,7 @@ class LitePlaces final : private storage::CommitObserver {
   };
   void on_committed(LogPosition committed) override;
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   StringMap<Newest> newest_;  // of those with something on its way
   replog::CommitQueue<OnItsWay> on_their_way_;
 };

@@ -8,14 +8,14 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/pull/pull_result.h"
 
 namespace gantry::broker {
 
 class LiteReader {
  public:
-  explicit LiteReader(BrokerContext& context) : context_(context) {}
+  explicit LiteReader(MessagingContext& context) : context_(context) {}
 
   // `queue`: see protocol::lite_queue(). May return fewer messages than there are.
   PullResult read(std::string_view queue, QueueOffset offset, std::uint32_t max_messages,
@@ -25,7 +25,7 @@ class LiteReader {
   bool find_way(const state::LiteTopic& lite, QueueOffset offset, PullResult& result);
   void gather(std::uint32_t max_messages, std::int64_t max_bytes, PullResult& result);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::string records_;
   std::vector<LogPosition> way_;  // of records, the newest first
 };

@@ -23,7 +23,7 @@ using protocol::LiteAction;
 using protocol::ResponseCode;
 
 // Where the group goes on; nullopt: where it is.
-std::optional<QueueOffset> begin_at(const BrokerContext& context, std::string_view queue,
+std::optional<QueueOffset> begin_at(const MessagingContext& context, std::string_view queue,
                                     const protocol::LiteOffset& wanted) {
   const auto* const lite = context.storage.state().lites().find_queue(queue);
   const QueueOffset begin = lite == nullptr ? QueueOffset(0) : lite->begin();
@@ -45,7 +45,7 @@ std::optional<QueueOffset> begin_at(const BrokerContext& context, std::string_vi
 }
 
 // How many subscriptions have to be looked at, and perhaps copied, to plan one entry.
-std::size_t subscriptions_touched(const BrokerContext& context,
+std::size_t subscriptions_touched(const MessagingContext& context,
                                   const protocol::LiteSubscription& entry) {
   const state::LiteSubscriptions& known = context.storage.state().lite_subscriptions();
   std::size_t count = entry.lites.size();
@@ -60,7 +60,7 @@ std::size_t subscriptions_touched(const BrokerContext& context,
 }
 
 // A short entry can touch many subscriptions, and a request can repeat it.
-std::optional<Refusal> refuse_size(const BrokerContext& context,
+std::optional<Refusal> refuse_size(const MessagingContext& context,
                                    const std::vector<protocol::LiteSubscription>& wanted) {
   constexpr std::size_t kEntriesMax = 1000, kNameBytesMax = 512;
   constexpr std::size_t kPlanBytesMax = 64U << 20, kBytesPerSubscription = 100;
@@ -97,7 +97,7 @@ struct LiteSubscribing::Plan {
   std::size_t added = 0;
 };
 
-LiteSubscribing::LiteSubscribing(BrokerContext& context, LiteNews& news)
+LiteSubscribing::LiteSubscribing(MessagingContext& context, LiteNews& news)
     : context_(context), news_(news) {
   timer_ = context_.loop.every(kSilencePeriod, [this] { forget_silent(); });
 }

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
 #include "broker/messaging/client/client_session.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_news.h"
 #include "memory/shortage.h"
 #include "protocol/lite.h"
@@ -21,7 +21,7 @@ namespace gantry::broker {
 
 class LiteSubscribing {
  public:
-  LiteSubscribing(BrokerContext& context, LiteNews& news);
+  LiteSubscribing(MessagingContext& context, LiteNews& news);
 
   // `session`: through which the client hears that another one has taken a lite topic over.
   void change(const std::vector<protocol::LiteSubscription>& wanted,
@@ -50,7 +50,7 @@ class LiteSubscribing {
   void carry_out(Plan plan, WhenDone done);
   void forget_silent();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   LiteNews& news_;
   std::map<LiteConsumer, Alive> alive_;
   memory::Ceiling subscription_ceiling_, consumer_ceiling_{memory::Holds::kOfConnections};

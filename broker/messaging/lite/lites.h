@@ -3,7 +3,7 @@
 // (docs/adr/0020-lite-topics.md). Consumers take their messages by POP.
 #pragma once
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_expiry.h"
 #include "broker/messaging/lite/lite_lags.h"
 #include "broker/messaging/lite/lite_news.h"
@@ -13,7 +13,7 @@
 namespace gantry::broker {
 
 struct Lites {
-  explicit Lites(BrokerContext& context)
+  explicit Lites(MessagingContext& context)
       : places(context),
         news(context),
         subscribing(context, news),

@@ -47,7 +47,7 @@ std::vector<state::LockedQueue> locked_queues(const std::vector<protocol::Messag
 
 }  // namespace
 
-void lock_queues(BrokerContext& context, const QueuesOfClient& wanted, WhenLocked done) {
+void lock_queues(MessagingContext& context, const QueuesOfClient& wanted, WhenLocked done) {
   if (auto refusal = too_many(wanted)) return done(std::unexpected(*std::move(refusal)));
   if (auto refusal = too_long(wanted)) return done(std::unexpected(*std::move(refusal)));
   const std::int64_t now_ms = context.clock.steady_us() / 1000;
@@ -64,7 +64,7 @@ void lock_queues(BrokerContext& context, const QueuesOfClient& wanted, WhenLocke
       });
 }
 
-void unlock_queues(BrokerContext& context, const QueuesOfClient& held, WhenDone done) {
+void unlock_queues(MessagingContext& context, const QueuesOfClient& held, WhenDone done) {
   if (auto refusal = too_many(held)) return done(std::move(refusal));
   context.locks->unlock(held.group, held.client, held.queues);
   context.storage.proposals().unlock_queues(

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "protocol/message_queue.h"
 
 namespace gantry::broker {
@@ -23,7 +23,7 @@ struct QueuesOfClient {
 // `done` gets the queues that the client holds now.
 using WhenLocked =
     std::move_only_function<void(std::expected<std::vector<protocol::MessageQueue>, Refusal>)>;
-void lock_queues(BrokerContext& context, const QueuesOfClient& wanted, WhenLocked done);
-void unlock_queues(BrokerContext& context, const QueuesOfClient& held, WhenDone done);
+void lock_queues(MessagingContext& context, const QueuesOfClient& wanted, WhenLocked done);
+void unlock_queues(MessagingContext& context, const QueuesOfClient& held, WhenDone done);
 
 }  // namespace gantry::broker

@@ -19,7 +19,7 @@ namespace {
 using protocol::ResponseCode;
 
 // Queues that a topic has lost are still read to their end.
-bool queue_exists(BrokerContext& context, const protocol::TopicConfig& topic,
+bool queue_exists(MessagingContext& context, const protocol::TopicConfig& topic,
                   std::int32_t queue_id) {
   if (queue_id < 0) return false;
   return queue_id < std::max(topic.read_queue_nums, topic.write_queue_nums) ||
@@ -28,7 +28,7 @@ bool queue_exists(BrokerContext& context, const protocol::TopicConfig& topic,
 
 }  // namespace
 
-std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
+std::optional<QueueOffset> begin_of_new_group(MessagingContext& context, std::string_view group,
                                               std::string_view topic, std::int32_t queue_id) {
   const auto start = start_of(topic, context.storage.proposals().find_subscriptions(group),
                               context.clients->consumers(group));
@@ -50,7 +50,7 @@ std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::strin
   return low;
 }
 
-bool first_message_in_memory(BrokerContext& context, std::string_view topic,
+bool first_message_in_memory(MessagingContext& context, std::string_view topic,
                              std::int32_t queue_id) {
   index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr || queue->max().v == 0 || queue->min().v > 0) return false;
@@ -61,7 +61,7 @@ bool first_message_in_memory(BrokerContext& context, std::string_view topic,
          in_memory_bytes(context.config, memory);
 }
 
-std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const GroupQueue& queue,
+std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, const GroupQueue& queue,
                                                 bool may_begin) {
   const auto& [group, topic, queue_id] = queue;
   if (const auto offset = context.storage.offsets().query(group, topic, queue_id)) return *offset;
@@ -83,7 +83,7 @@ std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const Gr
                 "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
 }
 
-std::expected<Committed, Refusal> commit_offset(BrokerContext& context, const GroupQueue& queue,
+std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const GroupQueue& queue,
                                                 QueueOffset offset, bool one_way) {
   const auto& [group, topic, queue_id] = queue;
   const auto no_such_group = [&] {

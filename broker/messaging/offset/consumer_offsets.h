@@ -7,8 +7,8 @@
 #include <optional>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 
 namespace gantry::broker {
 
@@ -20,25 +20,26 @@ struct GroupQueue {
 
 // Where the group goes on. kQueryNotFound: it has no offset, and begins where its consumeFromWhere
 // says. `may_begin`: false if only an offset that was committed counts.
-std::expected<QueueOffset, Refusal> find_offset(BrokerContext& context, const GroupQueue& queue,
+std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, const GroupQueue& queue,
                                                 bool may_begin);
 
 // The first message that was stored after the group's first heartbeat for the topic. A group
 // without an offset begins there, so it misses nothing while its consumers start. Nothing: the
 // group was never heard of, or does not begin with the latest messages.
-std::optional<QueueOffset> begin_of_new_group(BrokerContext& context, std::string_view group,
+std::optional<QueueOffset> begin_of_new_group(MessagingContext& context, std::string_view group,
                                               std::string_view topic, std::int32_t queue_id);
 
 // Whether the first message of the queue is still near the end of the log: then a new group starts
 // at 0 instead of where its consumeFromWhere says.
-bool first_message_in_memory(BrokerContext& context, std::string_view topic, std::int32_t queue_id);
+bool first_message_in_memory(MessagingContext& context, std::string_view topic,
+                             std::int32_t queue_id);
 
 enum class Committed : std::uint8_t {
   kStored,
   kResetMeanwhile,  // somebody has moved the group, which does not know of it yet
 };
 // `one_way`: the consumer would not hear of a refusal.
-std::expected<Committed, Refusal> commit_offset(BrokerContext& context, const GroupQueue& queue,
+std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const GroupQueue& queue,
                                                 QueueOffset offset, bool one_way);
 
 }  // namespace gantry::broker

@@ -3,7 +3,7 @@
 
 namespace gantry::broker {
 
-std::optional<std::int64_t> store_time_at(BrokerContext& context, LogLookup& lookup,
+std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset) {
   index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
@@ -13,7 +13,7 @@ std::optional<std::int64_t> store_time_at(BrokerContext& context, LogLookup& loo
   return lookup.store_time_ms(entry->position);
 }
 
-QueueOffset offset_by_time(BrokerContext& context, LogLookup& lookup, std::string_view topic,
+QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary) {
   index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr || queue->max().v == 0) return QueueOffset(0);

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 
 namespace gantry::broker {
 
@@ -15,8 +15,8 @@ struct QueueBounds {
 };
 
 // nullopt: nothing was ever written to it.
-inline std::optional<QueueBounds> queue_bounds(const BrokerContext& context, std::string_view topic,
-                                               std::int32_t queue_id) {
+inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
+                                               std::string_view topic, std::int32_t queue_id) {
   if (const auto* const queue = context.storage.queues().find(topic, queue_id)) {
     return QueueBounds{queue->min(), queue->max()};
   }

@@ -6,7 +6,7 @@
 
 namespace gantry::broker {
 
-RecreatedTopics::RecreatedTopics(BrokerContext& context) : context_(context) {
+RecreatedTopics::RecreatedTopics(MessagingContext& context) : context_(context) {
   context_.storage.state().add_listener(this);
 }
 

@@ -10,14 +10,14 @@
 #include <set>
 #include <string>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/offset/consumer_offsets.h"
 
 namespace gantry::broker {
 
 class RecreatedTopics final : private state::StateMachine::Listener {
  public:
-  explicit RecreatedTopics(BrokerContext& context);
+  explicit RecreatedTopics(MessagingContext& context);
   ~RecreatedTopics() override;
 
   // A consumer pulls at this offset, or commits it. True: it belongs to the deleted topic.
@@ -34,7 +34,7 @@ class RecreatedTopics final : private state::StateMachine::Listener {
   void on_topics_changed(std::span<const std::string> names) override;
   bool check(const GroupQueue& queue, QueueOffset offset);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::map<Key, std::set<std::int32_t>> groups_;  // with the queues in which they have restarted
   std::deque<Key> oldest_first_;
 };

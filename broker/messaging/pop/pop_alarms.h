@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/schedule/scheduler.h"
 #include "state/pop_steps.h"
 #include "state/queue_tree.h"
@@ -18,7 +18,7 @@ namespace gantry::broker {
 class PopAlarms final : private Scheduler::Source {
  public:
   using Ring = std::function<void(const state::QueueKey&)>;
-  PopAlarms(BrokerContext& context, Scheduler& scheduler, Ring ring)
+  PopAlarms(MessagingContext& context, Scheduler& scheduler, Ring ring)
       : Source(scheduler), context_(context), ring_(std::move(ring)) {}
 
   // What has been taken from that queue has changed.
@@ -30,7 +30,7 @@ class PopAlarms final : private Scheduler::Source {
   Next until_first() const;
   void unset(const state::QueueKey& of);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   const Ring ring_;
   std::set<std::pair<std::int64_t, state::QueueKey>> alarms_;  // one for each queue
   state::QueueTree<std::int64_t> set_for_ms_;                  // the same, by queue

@@ -20,7 +20,7 @@ constexpr std::int64_t kAnySpan = std::numeric_limits<std::int64_t>::max();
 constexpr std::int32_t kFirstLevel = 1;  // as soon as a retry can be
 
 // Consumers that can pull as well read the group's retry topic by themselves.
-bool reads_retry_topic(const BrokerContext& context, const std::string& group) {
+bool reads_retry_topic(const MessagingContext& context, const std::string& group) {
   const std::string topic = protocol::retry_topic(group);
   const auto* const config = context.storage.proposals().find_group(group);
   if (config != nullptr && config->retry_queue_nums <= 0) return false;
@@ -40,7 +40,7 @@ std::string_view popped_topic(std::string_view topic, std::string_view group) {
 
 }  // namespace
 
-PopLeftovers::PopLeftovers(BrokerContext& context)
+PopLeftovers::PopLeftovers(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kPeriod, [this] { move_far_behind(); })) {}
 
 template <class Visit>

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/retention/log_user.h"
 #include "state/pop_steps.h"
 
@@ -26,7 +26,7 @@ class PopLeftovers final : public LogUser {
   // How far consumers may get before a message that nobody acknowledges is moved.
   static constexpr std::int64_t kSpanMax = 1'000'000;
 
-  explicit PopLeftovers(BrokerContext& context);
+  explicit PopLeftovers(MessagingContext& context);
 
   std::string_view needs() const override { return "messages that were taken by POP"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
@@ -61,7 +61,7 @@ class PopLeftovers final : public LogUser {
   void finish(const Leftover& moved, Round round, WhenMoved done);
   void move_far_behind();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   bool moving_ = false;
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "state/pop_steps.h"
 
 namespace gantry::broker {
@@ -17,7 +17,7 @@ class PopLog final : private runtime::TurnHook {
   // When the steps are applied, or with an error when they never will be.
   using Done = std::move_only_function<void(const Result<void>&)>;
 
-  explicit PopLog(BrokerContext& context) : TurnHook(Phase::kAppend), context_(context) {}
+  explicit PopLog(MessagingContext& context) : TurnHook(Phase::kAppend), context_(context) {}
   ~PopLog() override { context_.loop.unschedule(*this); }
 
   void add(std::vector<state::PopStep> steps, Done done);
@@ -26,7 +26,7 @@ class PopLog final : private runtime::TurnHook {
   void on_turn_end() override { write(); }
   void write();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::vector<state::PopStep> steps_;
   std::vector<Done> done_;
   std::size_t bytes_ = 0;  // about what they take in the log

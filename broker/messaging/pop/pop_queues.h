@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "state/pop_steps.h"
 #include "state/pop_table.h"
 #include "state/queue_tree.h"
@@ -16,7 +16,7 @@ namespace gantry::broker {
 
 class PopQueues {
  public:
-  explicit PopQueues(BrokerContext& context) : context_(context) {}
+  explicit PopQueues(MessagingContext& context) : context_(context) {}
 
   struct View {
     std::optional<QueueOffset> from;                     // for PopTake
@@ -47,7 +47,7 @@ class PopQueues {
     bool void_ = false;  // one had no effect, so that those behind it have none either
   };
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   state::QueueTree<Taking> queues_;
   std::uint64_t term_ = 0;  // counts those of this process
 };

@@ -80,7 +80,7 @@ struct PopReader::Pass {
   }
 };
 
-PopReader::PopReader(BrokerContext& context, const PopQueues& queues)
+PopReader::PopReader(MessagingContext& context, const PopQueues& queues)
     : context_(context),
       queues_(queues),
       reader_(context),

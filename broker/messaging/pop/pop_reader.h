@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/pop/pop_queues.h"
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/pull/message_filter.h"
@@ -20,7 +20,7 @@ namespace gantry::broker {
 
 class PopReader {
  public:
-  PopReader(BrokerContext& context, const PopQueues& queues);
+  PopReader(MessagingContext& context, const PopQueues& queues);
 
   struct Outcome {
     // Not in memory: fetch it and look again. Nothing was found before it.
@@ -53,7 +53,7 @@ class PopReader {
   bool has_room(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass);
   QueueOffset begin_of(const PopRequest& request, const PoppedQueue& queue);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   const PopQueues& queues_;
   QueueReader reader_;
   const std::size_t leases_max_;  // of all groups and queues

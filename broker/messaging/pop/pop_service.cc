@@ -48,7 +48,7 @@ void drop_queues_without_messages(PopBatch& batch) {
 
 }  // namespace
 
-PopService::PopService(BrokerContext& context, Scheduler& scheduler)
+PopService::PopService(MessagingContext& context, Scheduler& scheduler)
     : context_(context),
       queues_(context),
       reader_(context, queues_),

@@ -13,9 +13,9 @@
 
 #include "base/lifetime.h"
 #include "broker/common/backlog.h"
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
 #include "broker/common/woken.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_news.h"
 #include "broker/messaging/pop/held_pops.h"
 #include "broker/messaging/pop/pop_ages.h"
@@ -30,7 +30,7 @@ namespace gantry::broker {
 
 class PopService final : private storage::CommitObserver {
  public:
-  PopService(BrokerContext& context, Scheduler& scheduler);
+  PopService(MessagingContext& context, Scheduler& scheduler);
   ~PopService() override;
 
   // `done` runs once, unless the request is refused or cancelled, or its session ends before. An
@@ -109,7 +109,7 @@ class PopService final : private storage::CommitObserver {
   bool may_stall(HeldPop& pop);
   void run_soon();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   PopQueues queues_;
   PopReader reader_;
   PopLog log_;

@@ -23,7 +23,7 @@ std::unexpected<PullRefusal> forbid(Forbidden what, std::string remark) {
       {{ResponseCode::kNoPermission, Cause::kNotReadable, std::move(remark)}, what});
 }
 
-std::expected<MessageFilter, PullRefusal> filter_of(const BrokerContext& context,
+std::expected<MessageFilter, PullRefusal> filter_of(const MessagingContext& context,
                                                     const protocol::SubscriptionData& data) {
   if (data.is_tag_type()) return MessageFilter(data);
   auto expression = parse_sql(context, data);
@@ -36,7 +36,7 @@ std::expected<MessageFilter, PullRefusal> filter_of(const BrokerContext& context
 // the client subscribes to now would make it miss messages. A pull of a newer version, or without
 // one (Go), gets everything of the topic, of which the client picks what it wants, as it always
 // does. RocketMQ refuses the newer one until the next heartbeat, which may be half a minute away.
-std::expected<MessageFilter, PullRefusal> group_filter(const BrokerContext& context,
+std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& context,
                                                        const PullRequest& pull) {
   const ConsumerGroup* group = context.clients->consumers(pull.group);
   const state::GroupSubscriptions* known = context.storage.state().subscriptions().find(pull.group);
@@ -81,7 +81,7 @@ std::expected<MessageFilter, PullRefusal> group_filter(const BrokerContext& cont
 
 }  // namespace
 
-std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& context,
+std::expected<filter::SqlExpression, Refusal> parse_sql(const MessagingContext& context,
                                                         const protocol::SubscriptionData& data) {
   if (data.expression_type != protocol::kExpressionTypeSql92 ||
       !context.config.enable_property_filter) {
@@ -94,11 +94,11 @@ std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& con
       fmt::format("parse the consumer's subscription failed: {}", expression.error().message));
 }
 
-bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic) {
+bool may_read(const MessagingContext& context, std::string_view group, std::string_view topic) {
   return (context.storage.state().groups().forbidden(group, topic) & protocol::kPermRead) == 0;
 }
 
-std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequest& pull) {
+std::expected<void, PullRefusal> may_pull(MessagingContext& context, const PullRequest& pull) {
   const config::BrokerConfig& c = context.config;
   if ((c.broker_permission & protocol::kPermRead) == 0) {
     return forbid(Forbidden::kBroker,
@@ -134,7 +134,7 @@ std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequ
   return {};
 }
 
-std::expected<MessageFilter, PullRefusal> filter_for(const BrokerContext& context,
+std::expected<MessageFilter, PullRefusal> filter_for(const MessagingContext& context,
                                                      const PullRequest& pull) {
   if (pull.has(PullRequest::kFlagSubscription)) {
     if (pull.expression_type.empty() || pull.expression_type == protocol::kExpressionTypeTag) {

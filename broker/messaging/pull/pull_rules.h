@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <expected>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_request.h"
 #include "protocol/subscription_data.h"
@@ -32,13 +32,13 @@ struct PullRefusal : Refusal {
 };
 
 // Of a subscription whose type is not TAG.
-std::expected<filter::SqlExpression, Refusal> parse_sql(const BrokerContext& context,
+std::expected<filter::SqlExpression, Refusal> parse_sql(const MessagingContext& context,
                                                         const protocol::SubscriptionData& data);
 // Whether the group may read the topic: yes, until somebody forbids it.
-bool may_read(const BrokerContext& context, std::string_view group, std::string_view topic);
-std::expected<void, PullRefusal> may_pull(BrokerContext& context, const PullRequest& pull);
+bool may_read(const MessagingContext& context, std::string_view group, std::string_view topic);
+std::expected<void, PullRefusal> may_pull(MessagingContext& context, const PullRequest& pull);
 // By the subscription that the pull names, or by its group's.
-std::expected<MessageFilter, PullRefusal> filter_for(const BrokerContext& context,
+std::expected<MessageFilter, PullRefusal> filter_for(const MessagingContext& context,
                                                      const PullRequest& pull);
 
 }  // namespace gantry::broker

@@ -45,7 +45,7 @@ ResponseCode response_code(PullStatus status, QueueOffset requested) {
 
 }  // namespace
 
-PullService::PullService(BrokerContext& context)
+PullService::PullService(MessagingContext& context)
     : context_(context),
       reader_(context),
       held_(held_pull_bytes(runtime::process_limits().memory_bytes)),

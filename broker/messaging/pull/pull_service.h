@@ -8,8 +8,8 @@
 #include <memory>
 
 #include "broker/common/backlog.h"
-#include "broker/common/context.h"
 #include "broker/common/woken.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/pull/held_pulls.h"
 #include "broker/messaging/pull/pull_rules.h"
 #include "broker/messaging/pull/queue_reader.h"
@@ -18,7 +18,7 @@ namespace gantry::broker {
 
 class PullService final : private storage::CommitObserver {
  public:
-  explicit PullService(BrokerContext& context);
+  explicit PullService(MessagingContext& context);
   ~PullService() override;
 
   // `done` runs once, unless the pull is refused or its session ends before.
@@ -54,7 +54,7 @@ class PullService final : private storage::CommitObserver {
   void sweep_timeouts();
   void sweep_advanced();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   QueueReader reader_;
   HeldPulls held_;
   memory::Pool stalled_;

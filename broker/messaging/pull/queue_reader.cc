@@ -22,7 +22,7 @@ constexpr std::size_t kReservedBytesMax = 512 << 10;
 
 }  // namespace
 
-QueueReader::QueueReader(BrokerContext& context)
+QueueReader::QueueReader(MessagingContext& context)
     : context_(context), memory_bytes_(runtime::process_limits().memory_bytes), lites_(context) {
   entries_.resize(kEntriesPerRead);
 }

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_reader.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_result.h"
@@ -17,7 +17,7 @@ namespace gantry::broker {
 
 class QueueReader {
  public:
-  explicit QueueReader(BrokerContext& context);
+  explicit QueueReader(MessagingContext& context);
   // Ends early when `budget` is spent, but always gets past at least one message. Consumers of lite
   // topics have no filter.
   PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
@@ -40,7 +40,7 @@ class QueueReader {
   bool lagging(LogPosition position) const;
   Limits limits(bool lagging, std::uint32_t max_messages, std::int64_t max_bytes) const;
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::int64_t memory_bytes_;
   std::string records_;
   std::vector<index::QueueEntry> entries_;

@@ -49,14 +49,14 @@ void read_on(replog::Log& log, const std::shared_ptr<Reading>& reading) {
 
 }  // namespace
 
-void read_messages(BrokerContext& context, std::vector<LogPosition> positions,
+void read_messages(MessagingContext& context, std::vector<LogPosition> positions,
                    std::function<bool(const protocol::RecordView&)> wanted,
                    std::move_only_function<void(std::string records)> done) {
   read_on(context.storage.log(),
           std::make_shared<Reading>(std::move(positions), std::move(wanted), std::move(done)));
 }
 
-std::optional<Refusal> find_by_key(BrokerContext& context, const index::KeyQuery& query,
+std::optional<Refusal> find_by_key(MessagingContext& context, const index::KeyQuery& query,
                                    WhenFound done) {
   if (context.storage.index() == nullptr) {
     return Refusal{ResponseCode::kSystemError, Cause::kSwitchedOff,
@@ -77,7 +77,7 @@ std::optional<Refusal> find_by_key(BrokerContext& context, const index::KeyQuery
       "[OVERLOAD]system busy, start flow control for a while: " + started.error().message};
 }
 
-void find_at(BrokerContext& context, LogPosition position,
+void find_at(MessagingContext& context, LogPosition position,
              std::move_only_function<void(const std::optional<std::string>&)> done) {
   look_up(context.storage.log(), [position, done = std::move(done)](LogLookup& lookup) mutable {
     const auto record = lookup.record(position);

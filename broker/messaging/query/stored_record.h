@@ -3,12 +3,12 @@
 // of a message can look like a record, with any topic and any properties.
 #pragma once
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "protocol/record.h"
 
 namespace gantry::broker {
 
-inline bool is_in_its_queue(BrokerContext& context, const protocol::RecordView& record,
+inline bool is_in_its_queue(MessagingContext& context, const protocol::RecordView& record,
                             LogPosition position) {
   index::ConsumeQueue* const queue = context.storage.queues().find(record.topic, record.queue_id);
   if (queue == nullptr || record.queue_offset < queue->min() || record.queue_offset >= queue->max())

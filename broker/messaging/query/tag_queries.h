@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/query/find_messages.h"
 #include "index/key_index_entry.h"
 
@@ -35,7 +35,7 @@ class TagQueries {
  public:
   using WhenFound = std::move_only_function<void(const FoundMessages&)>;
 
-  explicit TagQueries(BrokerContext& context) : context_(context) {}
+  explicit TagQueries(MessagingContext& context) : context_(context) {}
   ~TagQueries();
   TagQueries(const TagQueries&) = delete;
   TagQueries& operator=(const TagQueries&) = delete;
@@ -55,7 +55,7 @@ class TagQueries {
   void search_queues(Id id);
   void read(Id id, std::vector<LogPosition> positions);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::map<Id, Search> searches_;
   Id last_id_ = 0;
   std::atomic<bool> stop_{false};

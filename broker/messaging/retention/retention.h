@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/retention/log_user.h"
 #include "broker/messaging/retention/retention_rules.h"
 
@@ -23,7 +23,7 @@ namespace gantry::broker {
 
 class Retention {
  public:
-  Retention(BrokerContext& context, std::vector<LogUser*> users)
+  Retention(MessagingContext& context, std::vector<LogUser*> users)
       : context_(context), users_(std::move(users)) {}
   void start();
   void stop() { timer_.reset(); }
@@ -63,7 +63,7 @@ class Retention {
 
   void end_round();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   const std::vector<LogUser*> users_;
   bool running_ = false;  // a round or its trim
   bool asked_ = false;    // somebody asked for a round meanwhile; it follows

@@ -9,7 +9,7 @@ namespace gantry::broker {
 
 // Messages may wait in levels that messageDelayLevel no longer has, or that only another member
 // has. They get the delay of the last level.
-DelayDelivery::DelayDelivery(BrokerContext& context, Scheduler& scheduler)
+DelayDelivery::DelayDelivery(MessagingContext& context, Scheduler& scheduler)
     : context_(context), scheduler_(scheduler) {
   add_levels_up_to(context.storage.delay_levels().max_level());
   for (const std::int32_t id : context.storage.queues().queue_ids(state::kScheduleTopic))

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/retention/log_user.h"
 #include "broker/messaging/schedule/delay_level.h"
 
@@ -14,7 +14,7 @@ namespace gantry::broker {
 
 class DelayDelivery final : private storage::CommitObserver, public LogUser {
  public:
-  DelayDelivery(BrokerContext& context, Scheduler& scheduler);
+  DelayDelivery(MessagingContext& context, Scheduler& scheduler);
   ~DelayDelivery() override;
 
   struct LevelStatus {
@@ -35,7 +35,7 @@ class DelayDelivery final : private storage::CommitObserver, public LogUser {
   void add_levels_up_to(std::int32_t level);
   void relocate_from(std::size_t index, LogPosition limit, std::move_only_function<void()> done);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   Scheduler& scheduler_;
   std::vector<std::unique_ptr<DelayLevel>> levels_;  // level 1 is the first
 };

@@ -7,14 +7,14 @@
 
 #include <cstdint>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/schedule/scheduler.h"
 
 namespace gantry::broker {
 
 class DelayLevel final : private Scheduler::Source {
  public:
-  DelayLevel(BrokerContext& context, Scheduler& scheduler, std::int32_t level)
+  DelayLevel(MessagingContext& context, Scheduler& scheduler, std::int32_t level)
       : Source(scheduler), context_(context), level_(level) {}
 
   // One came to its queue.
@@ -55,7 +55,7 @@ class DelayLevel final : private Scheduler::Source {
   void propose_correction();
   bool make_timer(const index::QueueEntry& entry, std::string_view bytes);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   const std::int32_t level_;
   QueueOffset next_;
   bool fetching_ = false;

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/lifetime.h"
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "protocol/timer_bodies.h"
 
 namespace gantry::broker {
@@ -22,7 +22,7 @@ class TimerCensus {
  public:
   using Done = std::move_only_function<void(std::expected<protocol::TimerMetrics, Refusal>)>;
 
-  TimerCensus(BrokerContext& context, const TimerDelivery& timers)
+  TimerCensus(MessagingContext& context, const TimerDelivery& timers)
       : context_(context), timers_(timers) {}
 
   // This member leads from now on, and knows nothing yet.
@@ -41,7 +41,7 @@ class TimerCensus {
   void change(std::string_view topic, std::int64_t by);
   void answer(const std::expected<protocol::TimerMetrics, Refusal>& metrics);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   const TimerDelivery& timers_;
   protocol::TimerMetrics metrics_;
   QueueOffset next_;           // in the timer topic: those before have been counted,

@@ -43,7 +43,7 @@ bool has_room_for_notes(std::string_view properties) {
 
 }  // namespace
 
-TimerDelivery::TimerDelivery(BrokerContext& context, Scheduler& scheduler)
+TimerDelivery::TimerDelivery(MessagingContext& context, Scheduler& scheduler)
     : Source(scheduler), context_(context), window_(context.storage.timers()) {
   context_.storage.add_observer(*this);
 }

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "base/string_hash.h"
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/retention/log_user.h"
 #include "broker/messaging/schedule/scheduler.h"
 #include "broker/messaging/schedule/timer_census.h"
@@ -39,7 +39,7 @@ class TimerDelivery final : private Scheduler::Source,
                             private storage::CommitObserver,
                             public LogUser {
  public:
-  TimerDelivery(BrokerContext& context, Scheduler& scheduler);
+  TimerDelivery(MessagingContext& context, Scheduler& scheduler);
   ~TimerDelivery() override;
 
   // The TIMER_OUT_MS of a message that comes now and waits so long.
@@ -111,7 +111,7 @@ class TimerDelivery final : private Scheduler::Source,
   Result<std::map<LogPosition, storage::TimerEntry>> first_waiting(std::size_t max) const;
   bool write_again(storage::TimerEntry timer, std::string_view bytes);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   TimerWindow window_;
   // What this leader has done, committed or not.
   state::TimerKey newest_;

@@ -24,7 +24,7 @@ std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
   return saturating_sub(handle.deliver_ms, 1);
 }
 
-std::optional<Refusal> refuses_all(const BrokerContext& context, std::string_view topic) {
+std::optional<Refusal> refuses_all(const MessagingContext& context, std::string_view topic) {
   const config::BrokerConfig& config = context.config;
   if (!config.recall_message_enable) {
     return Refusal{ResponseCode::kNoPermission, Cause::kSwitchedOff,
@@ -44,7 +44,7 @@ std::optional<Refusal> refuses_all(const BrokerContext& context, std::string_vie
   return std::nullopt;
 }
 
-std::expected<protocol::RecallHandle, Refusal> read_handle(const BrokerContext& context,
+std::expected<protocol::RecallHandle, Refusal> read_handle(const MessagingContext& context,
                                                            std::string_view topic,
                                                            std::string_view text) {
   const auto refuse_it = [](std::string_view why) {
@@ -63,7 +63,7 @@ std::expected<protocol::RecallHandle, Refusal> read_handle(const BrokerContext& 
 
 }  // namespace
 
-void recall_timer(BrokerContext& context, std::string_view topic, std::string_view text,
+void recall_timer(MessagingContext& context, std::string_view topic, std::string_view text,
                   WhenRecalled done) {
   if (auto refusal = refuses_all(context, topic)) return done(std::unexpected(*std::move(refusal)));
   auto handle = read_handle(context, topic, text);

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 
 namespace gantry::broker {
 
@@ -16,7 +16,7 @@ namespace gantry::broker {
 using WhenRecalled = std::move_only_function<void(std::expected<std::string, Refusal>)>;
 
 // `handle`: what the sender got for it.
-void recall_timer(BrokerContext& context, std::string_view topic, std::string_view handle,
+void recall_timer(MessagingContext& context, std::string_view topic, std::string_view handle,
                   WhenRecalled done);
 
 }  // namespace gantry::broker

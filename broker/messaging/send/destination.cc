@@ -16,7 +16,7 @@ std::int32_t readable_queue(const protocol::TopicConfig& topic, std::int32_t que
   return topic.message_type() == "PRIORITY" ? queues - 1 : queue_id % queues;
 }
 
-std::optional<storage::RealTarget> find_destination(const BrokerContext& context,
+std::optional<storage::RealTarget> find_destination(const MessagingContext& context,
                                                     storage::RealTarget wanted) {
   const state::Proposals& tables = context.storage.proposals();
   const protocol::TopicConfig* const topic = tables.find_topic(wanted.topic);
@@ -27,7 +27,7 @@ std::optional<storage::RealTarget> find_destination(const BrokerContext& context
   return wanted;
 }
 
-void count_dropped(BrokerContext& context, std::string_view topic) {
+void count_dropped(MessagingContext& context, std::string_view topic) {
   const bool of_group =
       protocol::is_retry_topic(topic) && !retry_topic_has_group(context.storage.proposals(), topic);
   ++(of_group ? context.stats.dropped_with_group : context.stats.dropped_with_topic);

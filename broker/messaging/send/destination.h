@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "storage/real_target.h"
 
 namespace gantry::broker {
@@ -15,9 +15,9 @@ namespace gantry::broker {
 std::int32_t readable_queue(const protocol::TopicConfig& topic, std::int32_t queue_id);
 
 // nullopt: the topic, or the group of a retry topic, has been deleted.
-std::optional<storage::RealTarget> find_destination(const BrokerContext& context,
+std::optional<storage::RealTarget> find_destination(const MessagingContext& context,
                                                     storage::RealTarget wanted);
 // Counts and logs a message for which there is no destination.
-void count_dropped(BrokerContext& context, std::string_view topic);
+void count_dropped(MessagingContext& context, std::string_view topic);
 
 }  // namespace gantry::broker

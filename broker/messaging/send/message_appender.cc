@@ -53,7 +53,7 @@ Refusal put_failure(const Error& error) {
   }
 }
 
-MessageAppender::MessageAppender(BrokerContext& context) : context_(context) {
+MessageAppender::MessageAppender(MessagingContext& context) : context_(context) {
   context_.storage.add_observer(*this);
   timer_ = context_.loop.every(kSweepPeriod, [this] { sweep_timeouts(); });
 }

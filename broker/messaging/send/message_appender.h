@@ -10,9 +10,9 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
 #include "broker/common/stats.h"
+#include "broker/messaging/context.h"
 #include "replog/commit_queue.h"
 #include "storage/record_step.h"
 
@@ -56,7 +56,7 @@ class MessageAppender final : private storage::CommitObserver {
   // message stays and will commit later), or when the broker stops before that.
   using OnCommit = std::move_only_function<void(Outcome)>;
 
-  explicit MessageAppender(BrokerContext& context);
+  explicit MessageAppender(MessagingContext& context);
   ~MessageAppender() override;
 
   Result<Appended> append(const OutgoingMessage& message);
@@ -76,7 +76,7 @@ class MessageAppender final : private storage::CommitObserver {
 
   Result<Appended> append_lite(OutgoingMessage message);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   std::string lite_properties_;  // of one append
   replog::CommitQueue<Waiter> waiters_;
   std::unique_ptr<runtime::Timer> timer_;

@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/send/topic_resolver.h"
 #include "protocol/record.h"
 
@@ -32,7 +32,7 @@ struct GivenBack {
 
 class MessageReturns {
  public:
-  explicit MessageReturns(BrokerContext& context)
+  explicit MessageReturns(MessagingContext& context)
       : context_(context), topics_(context, TopicResolver::For::kReturnedMessage) {}
 
   // Done as well when the group wants no retries. A message whose properties have no room for
@@ -58,7 +58,7 @@ class MessageReturns {
   void store(const GivenBack& message, const Rules& rules, const protocol::RecordView& record,
              WhenDone done);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   TopicResolver topics_;
   std::uint32_t next_queue_ = 0;
 };

@@ -46,7 +46,7 @@ std::optional<Refusal> refuses_for_room(std::string_view properties, std::size_t
 
 }  // namespace
 
-MessageSender::MessageSender(BrokerContext& context)
+MessageSender::MessageSender(MessagingContext& context)
     : context_(context),
       topics_(context),
       ids_(context.store_host, static_cast<std::uint32_t>(::getpid()), std::random_device{}()),

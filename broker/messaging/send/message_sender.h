@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/send/client_properties.h"
 #include "broker/messaging/send/message_appender.h"
 #include "broker/messaging/send/send_request.h"
@@ -33,7 +33,7 @@ struct Sent {
 
 class MessageSender {
  public:
-  explicit MessageSender(BrokerContext& context);
+  explicit MessageSender(MessagingContext& context);
 
   std::expected<Sent, Refusal> send(const SendRequest& send);
 
@@ -59,7 +59,7 @@ class MessageSender {
   std::int32_t choose_queue(const SendRequest& send, const protocol::TopicConfig& topic);
   const BrokerProperties& broker_properties();
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   TopicResolver topics_;
   protocol::UniqueIdGenerator ids_;
   const std::size_t open_transactions_max_, lites_max_;

@@ -25,7 +25,7 @@ Refusal undelivered(std::string why) {
 
 }  // namespace
 
-void send_reply(BrokerContext& context, const SendRequest& reply,
+void send_reply(MessagingContext& context, const SendRequest& reply,
                 std::move_only_function<void(ReplySent)> done) {
   ReplySent sent;
   sent.queue_id = std::max(reply.queue_id, 0);

@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/send/send_request.h"
 
 namespace gantry::broker {
@@ -23,7 +23,7 @@ struct ReplySent {
 };
 
 // `done` runs once, when the client has answered or cannot.
-void send_reply(BrokerContext& context, const SendRequest& reply,
+void send_reply(MessagingContext& context, const SendRequest& reply,
                 std::move_only_function<void(ReplySent)> done);
 
 }  // namespace gantry::broker

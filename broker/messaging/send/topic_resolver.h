@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "broker/common/context.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
 #include "protocol/topic_config.h"
 
 namespace gantry::broker {
@@ -18,7 +18,7 @@ class TopicResolver {
   using Resolved = std::expected<const protocol::TopicConfig*, Refusal>;  // never null
   using For = state::Proposals::For;
 
-  explicit TopicResolver(BrokerContext& context, For whom = For::kClient)
+  explicit TopicResolver(MessagingContext& context, For whom = For::kClient)
       : context_(context), whom_(whom) {}
 
   // The checks of every send: name, forbidden targets, existence or creation.
@@ -32,7 +32,7 @@ class TopicResolver {
 
  private:
   Resolved create(protocol::TopicConfig config);
-  BrokerContext& context_;
+  MessagingContext& context_;
   const For whom_;
 };
 

@@ -18,7 +18,7 @@ constexpr std::size_t kOpBodyBytes = 4096;  // RocketMQ's transactionOpMsgMaxSiz
 constexpr std::size_t kOffsetBytesMax = 20;
 constexpr std::size_t kOffsetsPerRecord = kOpBodyBytes / kOffsetBytesMax;
 
-Result<void> append_op(BrokerContext& context, const std::vector<QueueOffset>& ended) {
+Result<void> append_op(MessagingContext& context, const std::vector<QueueOffset>& ended) {
   std::string properties;
   protocol::append_property(properties, protocol::property::kTags, storage::kRemoveTransactionTag);
   const std::string body = storage::op_body(ended);
@@ -34,7 +34,7 @@ Result<void> append_op(BrokerContext& context, const std::vector<QueueOffset>& e
 }
 
 // For the half messages below `to`, from the first open one on, that are not open.
-Result<void> append_ops(BrokerContext& context, const std::vector<QueueOffset>& open,
+Result<void> append_ops(MessagingContext& context, const std::vector<QueueOffset>& open,
                         QueueOffset to) {
   std::vector<QueueOffset> ended;
   auto next_open = open.begin();
@@ -58,7 +58,7 @@ QueueOffset end_of(index::QueueStore& queues, std::string_view topic) {
 
 }  // namespace
 
-void leave_transactions(BrokerContext& context, const TransactionEnder& ender) {
+void leave_transactions(MessagingContext& context, const TransactionEnder& ender) {
   storage::Storage& storage = context.storage;
   if (!storage.leading() || !storage.alone()) return;
   const QueueOffset halves = end_of(storage.queues(), state::kTransHalfTopic);

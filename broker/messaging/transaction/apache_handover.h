@@ -3,13 +3,13 @@
 // service need not look, and op records for what has ended behind that. Log shard only.
 #pragma once
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/transaction/transaction_ender.h"
 
 namespace gantry::broker {
 
 // Before a clean stop of a broker that is alone; without effect elsewhere. What is appended is
 // committed with the log's last sync.
-void leave_transactions(BrokerContext& context, const TransactionEnder& ender);
+void leave_transactions(MessagingContext& context, const TransactionEnder& ender);
 
 }  // namespace gantry::broker

@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/client/client_session.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/schedule/scheduler.h"
 #include "broker/messaging/transaction/check_rule.h"
 #include "broker/messaging/transaction/transaction_ender.h"
@@ -23,7 +23,7 @@ namespace gantry::broker {
 
 class CheckService final : private Scheduler::Source {
  public:
-  CheckService(BrokerContext& context, Scheduler& scheduler, TransactionEnder& ender)
+  CheckService(MessagingContext& context, Scheduler& scheduler, TransactionEnder& ender)
       : Source(scheduler), context_(context), ender_(ender) {}
 
   // Gives up what is open before `limit`, whatever its age: its half messages are about to be
@@ -56,7 +56,7 @@ class CheckService final : private Scheduler::Source {
   CheckLimits limits() const;
   ClientSession* producer(std::string_view group, std::string_view topic);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   TransactionEnder& ender_;
   LogPosition next_;  // where the round goes on; 0: a new one begins
   std::uint64_t round_robin_ = 0;

@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "broker/common/context.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/transaction/transaction_ender.h"
 
 namespace gantry::broker {
@@ -26,7 +26,8 @@ struct EndRequest {
 
 class EndRequests {
  public:
-  EndRequests(BrokerContext& context, TransactionEnder& ender) : context_(context), ender_(ender) {}
+  EndRequests(MessagingContext& context, TransactionEnder& ender)
+      : context_(context), ender_(ender) {}
 
   void take(EndRequest request, WhenDone done);
 
@@ -36,7 +37,7 @@ class EndRequests {
   // Why the request must not end that half message; nullopt: it may.
   std::optional<Refusal> refusal(const EndRequest& request, const protocol::RecordView& half) const;
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   TransactionEnder& ender_;
 };
 

@@ -22,7 +22,7 @@ std::string original_properties(const protocol::RecordView& record) {
   return properties.text();
 }
 
-std::optional<Refusal> store_half(BrokerContext& context, const protocol::RecordView& record,
+std::optional<Refusal> store_half(MessagingContext& context, const protocol::RecordView& record,
                                   WhenDone& done) {
   if (record.topic != state::kTransCheckMaxTimeTopic) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,

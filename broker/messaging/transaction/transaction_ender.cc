@@ -31,7 +31,7 @@ protocol::TopicConfig given_up_topic() {
 
 }  // namespace
 
-TransactionEnder::TransactionEnder(BrokerContext& context) : context_(context) {
+TransactionEnder::TransactionEnder(MessagingContext& context) : context_(context) {
   context_.storage.add_observer(*this);
 }
 

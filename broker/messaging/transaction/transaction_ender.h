@@ -11,7 +11,7 @@
 #include <string>
 
 #include "base/string_hash.h"
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/send/message_appender.h"
 #include "metrics/metrics.h"
 #include "replog/commit_queue.h"
@@ -28,7 +28,7 @@ class TransactionEnder final : private storage::CommitObserver {
     metrics::HistogramSnapshot latency;  // from born to committed or rolled back, in seconds
   };
 
-  explicit TransactionEnder(BrokerContext& context);
+  explicit TransactionEnder(MessagingContext& context);
   ~TransactionEnder() override;
 
   // As this leader sees it. Null: there was none, or it has ended.
@@ -58,7 +58,7 @@ class TransactionEnder final : private storage::CommitObserver {
   Result<Appended> append_op(const protocol::RecordView& half, OutgoingMessage message);
   Result<Appended> append_given_up(const protocol::RecordView& half, OutgoingMessage message);
 
-  BrokerContext& context_;
+  MessagingContext& context_;
   replog::CommitQueue<Pending> pending_;
   std::set<LogPosition> ending_;  // the half messages of pending_
   StringMap<TopicCounts> counts_;

@@ -5,7 +5,7 @@
 
 namespace gantry::broker {
 
-Transactions::Transactions(BrokerContext& context, Scheduler& scheduler)
+Transactions::Transactions(MessagingContext& context, Scheduler& scheduler)
     : context_(context),
       ender_(context),
       end_requests_(context, ender_),

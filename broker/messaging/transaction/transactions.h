@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/common/context.h"
+#include "broker/messaging/context.h"
 #include "broker/messaging/retention/log_user.h"
 #include "broker/messaging/transaction/check_service.h"
 #include "broker/messaging/transaction/end_requests.h"
@@ -19,7 +19,7 @@ namespace gantry::broker {
 
 class Transactions final : public LogUser {
  public:
-  Transactions(BrokerContext& context, Scheduler& scheduler);
+  Transactions(MessagingContext& context, Scheduler& scheduler);
 
   void end(EndRequest request, WhenDone done) {
     end_requests_.take(std::move(request), std::move(done));
@@ -46,7 +46,7 @@ class Transactions final : public LogUser {
   const CheckService& checks() const { return checks_; }
 
  private:
-  BrokerContext& context_;
+  MessagingContext& context_;
   TransactionEnder ender_;
   EndRequests end_requests_;
   CheckService checks_;

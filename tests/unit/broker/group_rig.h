@@ -16,9 +16,9 @@
 #include <stdexcept>
 #include <string>
 
-#include "broker/common/context.h"
 #include "broker/common/stats.h"
 #include "broker/control/admin/config_file.h"
+#include "broker/control/context.h"
 #include "broker/frontend/remoting/connection_directory.h"
 #include "runtime/shard.h"
 #include "storage/storage.h"
@@ -133,9 +133,12 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
       ASSERT_TRUE(opened) << opened.error().message;
       storage_->add_role_observer(*this);
       const auto host = *protocol::RecordHost::parse("127.0.0.1", 1);
-      context_.reset(new BrokerContext{config, config_file_, clock, io::posix_file_system(), shard,
-                                       *storage_, connections_, stats_, host, "127.0.0.1:1",
-                                       "127.0.0.1:2"});
+      context_.reset(new BrokerContext{
+          {config, clock, io::posix_file_system(), shard, *storage_, stats_, host},
+          config_file_,
+          connections_,
+          "127.0.0.1:1",
+          "127.0.0.1:2"});
       const auto started = storage_->start(host, *this);
       ASSERT_TRUE(started) << started.error().message;
     });
