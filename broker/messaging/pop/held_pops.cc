@@ -15,27 +15,24 @@ bool wants(const HeldPop& pop, std::int32_t queue_id) {
 }  // namespace
 
 void HeldPops::hold(HeldPop pop) {
-  bytes_ += pop.memory();
-  ++size_;
+  count_added(pop.memory());
   Consumers& consumers = topics_[pop.waits_for()][pop.request.group];
   const auto place = pop.request.only_asks ? consumers.begin() : consumers.end();
   consumers.insert(place, std::move(pop));
 }
 
 bool HeldPops::is_unwanted(const HeldPop& pop) const {
-  return ended_.contains(pop.request.session) || pop.is_cancelled();
+  return has_ended(pop.request.session) || pop.is_cancelled();
 }
 
 HeldPops::Consumers::iterator HeldPops::drop(Consumers& from, Consumers::iterator at) {
-  bytes_ -= at->memory();
-  --size_;
+  count_removed(at->memory());
   return from.erase(at);
 }
 
 HeldPops::Consumers::iterator HeldPops::take(Consumers& from, Consumers::iterator at,
                                              std::vector<HeldPop>& out) {
-  bytes_ -= at->memory();
-  --size_;
+  count_removed(at->memory());
   out.push_back(std::move(*at));
   return from.erase(at);
 }
@@ -74,7 +71,7 @@ void HeldPops::take_if(Pred&& pred, std::vector<HeldPop>& out) {
     take_each_of(topic->second, pred, out);
     topic = topic->second.empty() ? topics_.erase(topic) : std::next(topic);
   }
-  ended_.clear();
+  forget_ended_sessions();
 }
 
 void HeldPops::take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
@@ -82,15 +79,15 @@ void HeldPops::take_matching(std::string_view topic, std::int32_t queue_id, std:
   const auto it = topics_.find(topic);
   if (it == topics_.end()) return;
   const auto may_get = [&](const HeldPop& pop) {
-    budget_.spend_on_look();
-    return budget_.is_spent() || (wants(pop, queue_id) && pop.filter.matches(tags_code) &&
-                                  pop.filter.matches_properties(properties, budget_));
+    budget().spend_on_look();
+    return budget().is_spent() || (wants(pop, queue_id) && pop.filter.matches(tags_code) &&
+                                   pop.filter.matches_properties(properties, budget()));
   };
   for (auto& [group, consumers] : it->second) {
-    budget_.spend_on_look();
+    budget().spend_on_look();
     take_one_of(consumers, may_get, out);
   }
-  if (budget_.is_spent()) take_each_of(it->second, [](const HeldPop&) { return true; }, out);
+  if (budget().is_spent()) take_each_of(it->second, [](const HeldPop&) { return true; }, out);
 }
 
 void HeldPops::take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
@@ -117,10 +114,6 @@ void HeldPops::take_expired(std::int64_t now_ms, std::vector<HeldPop>& out) {
 
 void HeldPops::take_all(std::vector<HeldPop>& out) {
   take_if([](const HeldPop&) { return true; }, out);
-}
-
-void HeldPops::drop_session(SessionId session) {
-  if (size_ > 0) ended_.insert(session);
 }
 
 std::size_t HeldPops::count(std::string_view group, std::string_view topic,

@@ -8,14 +8,13 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <unordered_set>
 #include <vector>
 
 #include "base/string_hash.h"
 #include "broker/messaging/pop/pop_request.h"
+#include "broker/messaging/pull/held_requests.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "memory/pool.h"
-#include "memory/shortage.h"
 
 namespace gantry::broker {
 
@@ -46,19 +45,15 @@ struct HeldPop {
   }
 };
 
-class HeldPops {
+class HeldPops : public HeldRequests {
  public:
-  // `bytes_max`: what they may take together.
-  explicit HeldPops(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+  using HeldRequests::HeldRequests;
 
-  // False: there is no room, answer it now.
-  bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
   void hold(HeldPop pop);
   // Takes out one consumer of each group that may get this message, and all that only ask. Once the
   // budget is spent, it takes out all that wait for the topic, and each looks for itself.
   void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
                      std::string_view properties, std::vector<HeldPop>& out);
-  void renew_budget() { budget_ = FilterBudget::for_commit(); }
   // Takes out one consumer that may get something from that queue, and all that only ask.
   void take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
                 std::vector<HeldPop>& out);
@@ -67,10 +62,6 @@ class HeldPops {
   // Takes out those whose time is up.
   void take_expired(std::int64_t now_ms, std::vector<HeldPop>& out);
   void take_all(std::vector<HeldPop>& out);
-  // Its pops are never taken out. Finding them needs a walk over all, so they count in size()
-  // until take_expired() makes that walk anyway.
-  void drop_session(SessionId session);
-  std::size_t size() const { return size_; }
   // Those that wait for that queue, or for any if it is below 0.
   std::size_t count(std::string_view group, std::string_view topic, std::int32_t queue_id) const;
 
@@ -88,12 +79,6 @@ class HeldPops {
   template <class Pred>
   void take_if(Pred&& pred, std::vector<HeldPop>& out);
 
-  const std::size_t bytes_max_;
-  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
-  std::size_t bytes_ = 0;
-  std::size_t size_ = 0;
-  FilterBudget budget_ = FilterBudget::for_commit();
-  std::unordered_set<SessionId> ended_;  // since the last walk over all
   StringMap<Groups> topics_;
 };
 

@@ -6,20 +6,17 @@
 #include <utility>
 
 #include "base/saturating.h"
-#include "broker/common/memory_shares.h"
 #include "broker/common/stats.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pull/pull_rules.h"
 #include "broker/messaging/send/message_returns.h"
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
-#include "runtime/process_limits.h"
 
 namespace gantry::broker {
 namespace {
 
 using protocol::ResponseCode;
-constexpr std::chrono::milliseconds kTimeoutSweepPeriod{100};
 constexpr std::chrono::milliseconds kSoon{1};
 constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
@@ -54,18 +51,11 @@ PopService::PopService(MessagingContext& context, Scheduler& scheduler)
       reader_(context, queues_),
       log_(context),
       alarms_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
-      held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
-      stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
-      woken_(context.loop, context.clock,
-             [this](HeldPop pop) {
-               pop.arrived_us = context_.clock.steady_us();
-               execute(std::move(pop));
-             }),
+      polls_(context.loop, context.clock, [this](HeldPop pop) { execute(std::move(pop)); }),
       backlog_(
           context.loop, context.clock, [this](const HeldPop& pop) { return must_wait(pop); },
           [this](HeldPop pop) { take_turn(std::move(pop)); }) {
   context_.storage.add_observer(*this);
-  timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
 }
 
 PopService::~PopService() {
@@ -100,7 +90,7 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
 }
 
 void PopService::on_session_ended(SessionId session) {
-  held_.drop_session(session);
+  polls_.index().drop_session(session);
   backlog_.drop_session(session);
 }
 
@@ -214,19 +204,16 @@ void PopService::hold(HeldPop pop, bool more) {
     ++context_.stats.get_miss;
     return answer(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
   }
-  if (!held_.has_room() || woken_.crowded()) {
+  if (!polls_.has_capacity()) {
     return answer(pop, ResponseCode::kPollingFull,
                   numbered(Cause::kBusy, "too many consumers wait for messages"));
   }
-  pop.was_held = true;
-  pop.stall = nullptr;
-  held_.hold(std::move(pop));
+  polls_.hold(std::move(pop));
 }
 
 // False: too many do, and it has been answered.
 bool PopService::may_stall(HeldPop& pop) {
-  if (!pop.stall) pop.stall = stalled_.claim(pop.memory());
-  if (pop.stall) return true;
+  if (polls_.admit_stalled(pop)) return true;
   answer(pop, ResponseCode::kPollingFull,
          numbered(Cause::kBusy,
                   "too many pops wait for the disk, or for clients to read their answers"));
@@ -239,8 +226,9 @@ void PopService::run_soon() {
     return;
   }
   soon_timer_.reset();
-  std::ranges::move(std::exchange(soon_, {}), std::back_inserter(woken_.added()));
-  woken_.run();
+  polls_.resume_now([this](HeldPops&, std::vector<HeldPop>& out) {
+    std::ranges::move(std::exchange(soon_, {}), std::back_inserter(out));
+  });
 }
 
 void PopService::land(const PopBatch& batch) {
@@ -405,38 +393,30 @@ PopService::Standing PopService::standing(const state::QueueKey& of,
 
 void PopService::wake(const state::QueueKey& of) {
   if (protocol::is_lite_queue(of.topic)) return context_.lites->news.add(of.topic, of.group);
-  if (held_.size() == 0) return;
-  held_.take_one(of.group, of.topic, of.queue_id, woken_.added());
-  if (protocol::is_retry_topic(of.topic)) held_.take_one_for_retry(of.topic, woken_.added());
-  woken_.run_after_turn();
+  polls_.wake([&](HeldPops& held, std::vector<HeldPop>& out) {
+    held.take_one(of.group, of.topic, of.queue_id, out);
+    if (protocol::is_retry_topic(of.topic)) held.take_one_for_retry(of.topic, out);
+  });
 }
 
 bool PopService::wake(const LiteConsumer& consumer) {
-  std::vector<HeldPop>& woken = woken_.added();
-  const std::size_t before = woken.size();
-  held_.take_one(consumer.group, lite_news_for(consumer.name), -1, woken);
-  woken_.run_after_turn();
-  return woken.size() > before;
+  return polls_.wake([&](HeldPops& held, std::vector<HeldPop>& out) {
+    held.take_one(consumer.group, lite_news_for(consumer.name), -1, out);
+  });
 }
 
 void PopService::on_message(const protocol::RecordView& record, std::int64_t tags_code) {
-  if (held_.size() == 0) return;
-  held_.take_matching(record.topic, record.queue_id, tags_code, record.properties, woken_.added());
-  if (protocol::is_retry_topic(record.topic)) {
-    held_.take_one_for_retry(record.topic, woken_.added());
-  }
-  woken_.run_after_turn();
-}
-
-void PopService::sweep_timeouts() {
-  if (held_.size() == 0) return;
-  held_.take_expired(context_.clock.steady_us() / 1000, woken_.added());
-  woken_.run();
+  polls_.wake([&](HeldPops& held, std::vector<HeldPop>& out) {
+    held.take_matching(record.topic, record.queue_id, tags_code, record.properties, out);
+    if (protocol::is_retry_topic(record.topic)) {
+      held.take_one_for_retry(record.topic, out);
+    }
+  });
 }
 
 void PopService::stop() {
   std::vector<HeldPop> waiting = std::exchange(soon_, {});
-  held_.take_all(waiting);
+  polls_.index().take_all(waiting);
   backlog_.take_all(waiting);
   for (HeldPop& pop : waiting) answer(pop, ResponseCode::kPollingTimeout);
 }

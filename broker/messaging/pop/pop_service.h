@@ -14,7 +14,6 @@
 #include "base/lifetime.h"
 #include "broker/common/backlog.h"
 #include "broker/common/refusal.h"
-#include "broker/common/woken.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_news.h"
 #include "broker/messaging/pop/held_pops.h"
@@ -25,6 +24,7 @@
 #include "broker/messaging/pop/pop_reader.h"
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/pop/uncommitted_answers.h"
+#include "broker/messaging/pull/long_polls.h"
 
 namespace gantry::broker {
 
@@ -42,7 +42,7 @@ class PopService final : private storage::CommitObserver {
   bool wake(const LiteConsumer& consumer);
   // Those of a group that wait for messages of a queue, or of any if it is below 0.
   std::size_t held(std::string_view group, std::string_view topic, std::int32_t queue_id) const {
-    return held_.count(group, topic, queue_id);
+    return polls_.index().count(group, topic, queue_id);
   }
 
   // Messages that a consumer has finished. What it does not have any more is left alone.
@@ -104,8 +104,7 @@ class PopService final : private storage::CommitObserver {
   void wake_another(const PopRequest& request);
 
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
-  void on_committed(LogPosition /*position*/) override { held_.renew_budget(); }
-  void sweep_timeouts();
+  void on_committed(LogPosition /*position*/) override { polls_.index().renew_budget(); }
   bool may_stall(HeldPop& pop);
   void run_soon();
 
@@ -115,13 +114,11 @@ class PopService final : private storage::CommitObserver {
   PopLog log_;
   PopAlarms alarms_;
   PopAges ages_;
-  HeldPops held_;
-  memory::Pool stalled_;
-  Woken<HeldPop> woken_;
+  LongPolls<HeldPop, HeldPops> polls_;
   Backlog<HeldPop> backlog_;
   UncommittedAnswers uncommitted_;
   std::vector<HeldPop> soon_;  // to look again
-  std::unique_ptr<runtime::Timer> soon_timer_, timeout_timer_;
+  std::unique_ptr<runtime::Timer> soon_timer_;
   Lifetime lifetime_;
 };
 

@@ -8,10 +8,9 @@ namespace gantry::broker {
 void HeldPulls::hold(HeldPull pull) {
   Topic& topic = topics_[pull.request.topic];
   const auto index = static_cast<std::size_t>(pull.request.queue_id);
-  bytes_ += pull.memory();
+  count_added(pull.memory());
   if (topic.queues.size() <= index) topic.queues.resize(index + 1);
   topic.queues[index].pulls.push_back(std::move(pull));
-  ++size_;
 }
 
 // Moves the elements for which pred holds to `out`; order is kept.
@@ -19,11 +18,10 @@ template <class Pred>
 void HeldPulls::take_from(Queue& queue, Pred&& pred, std::vector<HeldPull>& out) {
   auto kept = queue.pulls.begin();
   for (HeldPull& pull : queue.pulls) {
-    const bool has_ended = ended_.contains(pull.request.session);
-    if (has_ended || pred(pull)) {
-      --size_;
-      bytes_ -= pull.memory();
-      if (!has_ended) out.push_back(std::move(pull));
+    const bool is_orphan = has_ended(pull.request.session);
+    if (is_orphan || pred(pull)) {
+      count_removed(pull.memory());
+      if (!is_orphan) out.push_back(std::move(pull));
     } else {
       if (&pull != &*kept) *kept = std::move(pull);
       ++kept;
@@ -42,13 +40,13 @@ void HeldPulls::take_if(Pred&& pred, std::vector<HeldPull>& out) {
     }
     it = any ? std::next(it) : topics_.erase(it);
   }
-  ended_.clear();
+  forget_ended_sessions();
 }
 
 void HeldPulls::take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                               std::int64_t tags_code, std::string_view properties,
                               std::vector<HeldPull>& out) {
-  if (size_ == 0) return;
+  if (size() == 0) return;
   const auto it = topics_.find(topic);
   if (it == topics_.end()) return;
   const auto index = static_cast<std::size_t>(queue_id);
@@ -56,10 +54,10 @@ void HeldPulls::take_matching(std::string_view topic, std::int32_t queue_id, Que
   take_from(
       it->second.queues[index],
       [&](const HeldPull& pull) {
-        budget_.spend_on_look();
-        return budget_.is_spent() ||
+        budget().spend_on_look();
+        return budget().is_spent() ||
                (offset >= pull.request.offset && pull.filter.matches(tags_code) &&
-                pull.filter.matches_properties(properties, budget_));
+                pull.filter.matches_properties(properties, budget()));
       },
       out);
 }
@@ -84,10 +82,6 @@ void HeldPulls::take_all(std::vector<HeldPull>& out) {
 
 void HeldPulls::take_movable(std::vector<HeldPull>& out) {
   take_if([](const HeldPull& pull) { return pull.request.can_go_away; }, out);
-}
-
-void HeldPulls::drop_session(SessionId session) {
-  if (size_ > 0) ended_.insert(session);
 }
 
 }  // namespace gantry::broker

@@ -9,16 +9,15 @@
 #include <list>
 #include <string>
 #include <string_view>
-#include <unordered_set>
 #include <vector>
 
 #include "base/string_hash.h"
 #include "broker/common/backlog.h"
+#include "broker/messaging/pull/held_requests.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_request.h"
 #include "broker/messaging/pull/queue_reader.h"
 #include "memory/pool.h"
-#include "memory/shortage.h"
 #include "protocol/codes.h"
 
 namespace gantry::broker {
@@ -54,20 +53,16 @@ struct HeldPull {
   }
 };
 
-class HeldPulls {
+class HeldPulls : public HeldRequests {
  public:
-  // `bytes_max`: what they may take together.
-  explicit HeldPulls(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+  using HeldRequests::HeldRequests;
 
-  // False: there is no room, answer it now.
-  bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
   void hold(HeldPull pull);
   // Takes out the pulls of the queue that a message with this tag code and these properties at
   // `offset` wakes. Once the budget is spent, it takes out all of them, and each looks for itself.
   void take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                      std::int64_t tags_code, std::string_view properties,
                      std::vector<HeldPull>& out);
-  void renew_budget() { budget_ = FilterBudget::for_commit(); }
   // Takes out those whose time is up.
   void take_expired(std::int64_t now_ms, std::vector<HeldPull>& out);
   // Takes out those for which `advanced(topic, queue_id, offset)` says there is more now.
@@ -77,10 +72,6 @@ class HeldPulls {
   void take_all(std::vector<HeldPull>& out);
   // Takes out those whose client can be sent away.
   void take_movable(std::vector<HeldPull>& out);
-  // Its pulls are never taken out. Finding them needs a walk over all, so they count in size()
-  // until take_expired() makes that walk anyway.
-  void drop_session(SessionId session);
-  std::size_t size() const { return size_; }
 
  private:
   struct Queue {
@@ -94,13 +85,7 @@ class HeldPulls {
   template <class Pred>
   void take_from(Queue& queue, Pred&& pred, std::vector<HeldPull>& out);
 
-  const std::size_t bytes_max_;
-  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
-  std::size_t bytes_ = 0;
   StringMap<Topic> topics_;
-  std::size_t size_ = 0;
-  FilterBudget budget_ = FilterBudget::for_commit();
-  std::unordered_set<SessionId> ended_;  // since the last walk over all
 };
 
 }  // namespace gantry::broker

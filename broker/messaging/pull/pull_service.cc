@@ -4,18 +4,15 @@
 #include <algorithm>
 
 #include "base/saturating.h"
-#include "broker/common/memory_shares.h"
 #include "broker/common/stats.h"
 #include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/recreated_topics.h"
 #include "protocol/group_topics.h"
-#include "runtime/process_limits.h"
 
 namespace gantry::broker {
 namespace {
 
 using protocol::ResponseCode;
-constexpr std::chrono::milliseconds kTimeoutSweepPeriod{100};
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
@@ -48,17 +45,11 @@ ResponseCode response_code(PullStatus status, QueueOffset requested) {
 PullService::PullService(MessagingContext& context)
     : context_(context),
       reader_(context),
-      held_(held_pull_bytes(runtime::process_limits().memory_bytes)),
-      stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
-      woken_(context.loop, context.clock,
-             [this](HeldPull pull) {
-               pull.arrived_us = context_.clock.steady_us();
-               execute(std::move(pull), Pass::kWoken);
-             }),
+      polls_(context.loop, context.clock,
+             [this](HeldPull pull) { execute(std::move(pull), Pass::kWoken); }),
       backlog_(context.loop, context.clock, &HeldPull::is_congested,
                [this](HeldPull pull) { execute(std::move(pull), Pass::kFirst); }) {
   context_.storage.add_observer(*this);
-  timeout_timer_ = context_.loop.every(kTimeoutSweepPeriod, [this] { sweep_timeouts(); });
   advanced_timer_ = context_.loop.every(kAdvancedSweepPeriod, [this] { sweep_advanced(); });
 }
 
@@ -156,14 +147,12 @@ void PullService::execute(HeldPull pull, Pass pass) {
   }
   const ResponseCode code = response_code(result.status, request.offset);
   if (code == ResponseCode::kPullNotFound && pass == Pass::kFirst &&
-      request.has(PullRequest::kFlagSuspend) && held_.has_room() && !woken_.crowded()) {
+      request.has(PullRequest::kFlagSuspend) && polls_.has_capacity()) {
     const std::int64_t hold_ms = context_.config.long_polling_enable
                                      ? request.suspend_timeout_ms
                                      : context_.config.short_polling_time_mills;
     pull.deadline_ms = saturating_add(context_.clock.steady_us() / 1000, hold_ms);
-    pull.was_held = true;
-    pull.stall = nullptr;
-    held_.hold(std::move(pull));
+    polls_.hold(std::move(pull));
     return;
   }
   if (!has_room_for(result)) {
@@ -184,8 +173,7 @@ void PullService::execute(HeldPull pull, Pass pass) {
 
 // False: too many do, and it has been answered.
 bool PullService::may_stall(HeldPull& pull) {
-  if (!pull.stall) pull.stall = stalled_.claim(pull.memory());
-  if (pull.stall) return true;
+  if (polls_.admit_stalled(pull)) return true;
   pull.done({.code = ResponseCode::kSystemBusy});
   return false;
 }
@@ -211,7 +199,7 @@ void PullService::serve_crowded() {
 }
 
 void PullService::on_session_ended(SessionId session) {
-  held_.drop_session(session);
+  polls_.index().drop_session(session);
   backlog_.drop_session(session);
   std::erase_if(crowded_, [&](const HeldPull& pull) { return pull.request.session == session; });
 }
@@ -268,37 +256,28 @@ void PullService::answer(HeldPull& pull, const PullResult& result, ResponseCode 
 }
 
 void PullService::on_message(const protocol::RecordView& record, std::int64_t tags_code) {
-  if (held_.size() == 0) return;
-  held_.take_matching(record.topic, record.queue_id, record.queue_offset, tags_code,
-                      record.properties, woken_.added());
-  woken_.run_after_turn();
-}
-
-void PullService::sweep_timeouts() {
-  if (held_.size() == 0) return;
-  held_.take_expired(context_.clock.steady_us() / 1000, woken_.added());
-  woken_.run();
+  polls_.wake([&](HeldPulls& held, std::vector<HeldPull>& out) {
+    held.take_matching(record.topic, record.queue_id, record.queue_offset, tags_code,
+                       record.properties, out);
+  });
 }
 
 void PullService::sweep_advanced() {
-  if (held_.size() == 0) return;
-  held_.take_advanced(
-      [this](std::string_view topic, std::int32_t queue_id, QueueOffset offset) {
-        const index::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
-        return queue != nullptr && queue->max() > offset;
-      },
-      woken_.added());
-  woken_.run();
+  if (polls_.index().size() == 0) return;
+  const auto has_advanced = [this](std::string_view topic, std::int32_t queue_id,
+                                   QueueOffset offset) {
+    const index::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
+    return queue != nullptr && queue->max() > offset;
+  };
+  polls_.resume_now(
+      [&](HeldPulls& held, std::vector<HeldPull>& out) { held.take_advanced(has_advanced, out); });
 }
 
-void PullService::stop() {
-  held_.take_all(woken_.added());
-  woken_.run_all();
-}
+void PullService::stop() { polls_.resume_all(); }
 
 void PullService::send_away() {
   std::vector<HeldPull> pulls;
-  held_.take_movable(pulls);
+  polls_.index().take_movable(pulls);
   for (HeldPull& pull : pulls) pull.done({.code = ResponseCode::kGoAway, .was_held = true});
 }
 

@@ -8,9 +8,9 @@
 #include <memory>
 
 #include "broker/common/backlog.h"
-#include "broker/common/woken.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/pull/held_pulls.h"
+#include "broker/messaging/pull/long_polls.h"
 #include "broker/messaging/pull/pull_rules.h"
 #include "broker/messaging/pull/queue_reader.h"
 
@@ -25,7 +25,7 @@ class PullService final : private storage::CommitObserver {
   std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
                                         Congested congested = {});
   void on_session_ended(SessionId session);
-  std::size_t held() const { return held_.size(); }
+  std::size_t held() const { return polls_.index().size(); }
   // Answers every held pull with what there is now (shutdown, change of leader).
   void stop();
   // Tells clients whose pulls are held to dial the address of the broker again, and to pull there.
@@ -47,23 +47,20 @@ class PullService final : private storage::CommitObserver {
   std::int64_t suggested_broker(const HeldPull& pull, const PullResult& result) const;
 
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
-  void on_committed(LogPosition /*position*/) override { held_.renew_budget(); }
+  void on_committed(LogPosition /*position*/) override { polls_.index().renew_budget(); }
   bool may_stall(HeldPull& pull);
   bool has_room_for(const PullResult& result) const;
   void serve_crowded();
-  void sweep_timeouts();
   void sweep_advanced();
 
   MessagingContext& context_;
   QueueReader reader_;
-  HeldPulls held_;
-  memory::Pool stalled_;
-  Woken<HeldPull> woken_;
+  LongPolls<HeldPull, HeldPulls> polls_;
   Backlog<HeldPull> backlog_;
   // Their answers are large, and clients have not taken enough of the earlier ones.
   std::deque<HeldPull> crowded_;
   std::unique_ptr<runtime::Timer> crowded_timer_;
-  std::unique_ptr<runtime::Timer> timeout_timer_, advanced_timer_;
+  std::unique_ptr<runtime::Timer> advanced_timer_;
 };
 
 }  // namespace gantry::broker

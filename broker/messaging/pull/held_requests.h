@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// The accounting that the indexes of long polls have in common: memory, ended sessions, and the
+// budget for evaluating filters. Log shard only.
+#pragma once
+
+#include <cstddef>
+#include <unordered_set>
+
+#include "broker/common/session_id.h"
+#include "broker/messaging/pull/filter_budget.h"
+#include "memory/shortage.h"
+
+namespace gantry::broker {
+
+class HeldRequests {
+ public:
+  // `bytes_max`: the memory budget of all requests together.
+  explicit HeldRequests(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+
+  // False: the budget is used up, and a request must be answered now.
+  bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
+  void renew_budget() { budget_ = FilterBudget::for_commit(); }
+  // Its requests are never taken out. Finding them needs a walk over all, so they count in size()
+  // until take_expired() makes that walk anyway.
+  void drop_session(SessionId session) {
+    if (size_ > 0) ended_.insert(session);
+  }
+  std::size_t size() const { return size_; }
+
+ protected:
+  void count_added(std::size_t bytes) {
+    ++size_;
+    bytes_ += bytes;
+  }
+  void count_removed(std::size_t bytes) {
+    --size_;
+    bytes_ -= bytes;
+  }
+  bool has_ended(SessionId session) const { return ended_.contains(session); }
+  // After a walk over all requests.
+  void forget_ended_sessions() { ended_.clear(); }
+  FilterBudget& budget() { return budget_; }
+
+ private:
+  const std::size_t bytes_max_;
+  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
+  std::size_t bytes_ = 0, size_ = 0;
+  FilterBudget budget_ = FilterBudget::for_commit();
+  std::unordered_set<SessionId> ended_;
+};
+
+}  // namespace gantry::broker
