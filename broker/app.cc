@@ -176,7 +176,8 @@ class Serving final : private storage::RoleObserver {
   AccessControl access_{context_, security_.first_user};
   FirstUser first_user_{context_, security_.first_user};
   GroupPeers peers_{shard_, *storage_, config_, security_, context_.clock};
-  LeaderGate gate_{context_, shard_, [this] { return peers_.leader_client_address(); },
+  LeaderRoute leader_route_{shard_, [this] { return peers_.leader_client_address(); }};
+  LeaderGate gate_{context_, shard_, leader_route_,
                    [this](net::Connection& connection, const protocol::CommandView& request) {
                      Exchange exchange(hooks_, connection, request);
                      requests_.serve(*requests_.find(request.code), exchange);
@@ -200,7 +201,7 @@ class Serving final : private storage::RoleObserver {
       shard_,
       {config_.server_socket_backlog, tls_layer(security_.grpc_tls), socket_threads_.get()},
       buffers_,
-      [this] { return peers_.leader_client_address(); }};
+      leader_route_};
   const std::unique_ptr<runtime::Timer> sample_timer_ = sample_stats();
   remoting::ListQueue lists_{shard_, hooks_};
   const RequestTable requests_{

@@ -24,9 +24,8 @@ Port::Listener::Listener(runtime::Shard& shard, net::StreamServerOptions of_sock
       }) {}
 
 Port::Port(BrokerContext& context, runtime::Shard& shard, net::StreamServerOptions sockets,
-           net::BufferBudget& buffers, std::function<std::string()> leader_address)
-    : context_(context),
-      service_(std::make_unique<Service>(context, shard, std::move(leader_address))) {
+           net::BufferBudget& buffers, const LeaderRoute& leader_route)
+    : context_(context), service_(std::make_unique<Service>(context, shard, leader_route)) {
   context.grpc = service_.get();
   grpc_server::GrpcServerOptions options{
       .message_bytes_max = kRequestBytesMax,

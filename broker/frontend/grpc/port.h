@@ -8,6 +8,7 @@
 #include <string>
 
 #include "broker/control/context.h"
+#include "broker/frontend/forwarding/leader_route.h"
 #include "grpc_server/grpc_server.h"
 #include "net/stream_server.h"
 
@@ -19,9 +20,8 @@ class AdminService;
 
 class Port {
  public:
-  // `leader_address`: of this broker set, for remoting; empty: it is not known.
   Port(BrokerContext& context, runtime::Shard& shard, net::StreamServerOptions sockets,
-       net::BufferBudget& buffers, std::function<std::string()> leader_address);
+       net::BufferBudget& buffers, const LeaderRoute& leader_route);
   ~Port();
 
   // Does nothing if the configuration has no port.

@@ -7,7 +7,6 @@
 #include "broker/frontend/grpc/relay_headers.h"
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/remoting/connection_directory.h"
-#include "broker/frontend/remoting/leader_gate.h"
 
 namespace gantry::broker::grpc {
 namespace {
@@ -28,9 +27,9 @@ std::int32_t ms_of(std::int64_t us) {
 
 }  // namespace
 
-Relay::Relay(Service& service, runtime::Shard& shard, std::function<std::string()> leader_address)
+Relay::Relay(Service& service, runtime::Shard& shard, const LeaderRoute& leader_route)
     : service_(service),
-      leader_address_(std::move(leader_address)),
+      leader_route_(leader_route),
       client_(shard, this, service.context.member_security) {}
 
 const Route* Relay::route_for(const CallPtr& call, const std::string& topic) {
@@ -61,7 +60,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
   if (is_own && context.storage.accepting()) return true;
   // Its client may have sent it again elsewhere, and newer messages after it.
   if (call->method.name == "SendMessage" &&
-      (context.gate->is_after_stall() || context.clock.steady_us() >= call->deadline_us)) {
+      (leader_route_.is_after_stall() || context.clock.steady_us() >= call->deadline_us)) {
     call->refuse({wire::INTERNAL_SERVER_ERROR, std::string(kAfterStallRemark), Cause::kNoLeader});
     return false;
   }
@@ -75,7 +74,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
       service_.routes.doubt(topic);
     }
   } else if (!context.storage.replica().core().leading()) {
-    to.address = leader_address_();
+    to.address = leader_route_.address();
     if (!to.address.empty()) own_leaders_.insert(to.address);
   }
   if (to.address.empty() || call->hops >= kHopsMax) {
@@ -109,7 +108,7 @@ void Relay::again(const CallPtr& call, const Problem& problem) {
 void Relay::on_leader_changed() {
   constexpr std::chrono::milliseconds kDelay{500};
   former_leaders_timer_ = service_.context.loop.after(kDelay, [this] {
-    const std::string leader = leader_address_();
+    const std::string leader = leader_route_.address();
     for (const std::string& address : std::exchange(own_leaders_, {})) {
       if (address != leader) client_.close(address, "another member leads");
     }
@@ -128,7 +127,7 @@ bool Relay::answers(const Route::Set& set) const {
 }
 
 bool Relay::own_leader_answers() const {
-  return !leader_address_().empty() && answers({service_.context.config.broker_name});
+  return !leader_route_.address().empty() && answers({service_.context.config.broker_name});
 }
 
 void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::Set& to,
@@ -158,10 +157,9 @@ void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::
                  fmt::format("the broker set {} does not answer at {}: {}", to.name, to.address,
                              answer ? answer->remark.value_or("") : answer.error().message)});
   };
-  // A timeout closes a connection that all clients share, so no client may make it short.
-  constexpr std::int32_t kTimeoutMinMs = 3000;
   client_.call(to.address, std::move(request),
-               std::chrono::milliseconds(std::max(left_ms, kTimeoutMinMs)), lifetime_.guard(take));
+               std::max(std::chrono::milliseconds(left_ms), kForwardTimeout),
+               lifetime_.guard(take));
 }
 
 void Relay::on_call(Exchange& exchange) {

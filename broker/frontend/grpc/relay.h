@@ -10,6 +10,7 @@
 
 #include "base/lifetime.h"
 #include "base/string_hash.h"
+#include "broker/frontend/forwarding/leader_route.h"
 #include "broker/frontend/grpc/call.h"
 #include "broker/frontend/grpc/routes.h"
 #include "broker/frontend/remoting/requests.h"
@@ -21,8 +22,7 @@ class Service;
 
 class Relay final : private net::ConnectionHandler {
  public:
-  // `leader_address`: of this broker set, for remoting; empty: it is not known.
-  Relay(Service& service, runtime::Shard& shard, std::function<std::string()> leader_address);
+  Relay(Service& service, runtime::Shard& shard, const LeaderRoute& leader_route);
   ~Relay() override { lifetime_.end(); }
 
   // The route has at least one set. Null: the call has been refused, or will be served again.
@@ -51,7 +51,7 @@ class Relay final : private net::ConnectionHandler {
   void on_close(net::Connection& connection) override { dialled_.erase(connection.id()); }
 
   Service& service_;
-  const std::function<std::string()> leader_address_;
+  const LeaderRoute& leader_route_;
   std::vector<CallPtr> waiting_;
   StringSet waiting_orders_;
   StringSet own_leaders_;  // the addresses to which calls for this set have gone

@@ -5,11 +5,13 @@
 #include <cstdint>
 #include <string_view>
 
+#include "broker/frontend/forwarding/leader_route.h"
 #include "protocol/request_fields.h"
 
 namespace gantry::broker::grpc {
 
-inline constexpr std::int32_t kHopsMax = 4;
+// A call may need one more hop, to reach its broker set.
+inline constexpr std::int32_t kHopsMax = LeaderRoute::kHopsMax + 1;
 
 // 290001. The body is the request. The answer has the field `status`, and the frames as its body.
 struct CallHeader {

@@ -21,10 +21,9 @@ constexpr std::int64_t kTimeoutMaxMs = 30'000, kOwnTimeoutMs = 3000;
 
 }  // namespace
 
-Service::Service(BrokerContext& broker, runtime::Shard& shard,
-                 std::function<std::string()> leader_address)
+Service::Service(BrokerContext& broker, runtime::Shard& shard, const LeaderRoute& leader_route)
     : context(broker),
-      relay(*this, shard, std::move(leader_address)),
+      relay(*this, shard, leader_route),
       call_bytes_max_(grpc_share_bytes(runtime::process_limits().memory_bytes)) {}
 
 void Service::on_stream(const std::shared_ptr<GrpcStream>& stream) {

@@ -17,8 +17,7 @@ namespace gantry::broker::grpc {
 
 class Service {
  public:
-  Service(BrokerContext& broker, runtime::Shard& shard,
-          std::function<std::string()> leader_address);
+  Service(BrokerContext& broker, runtime::Shard& shard, const LeaderRoute& leader_route);
   ~Service() { lifetime_.end(); }
 
   // A client has begun a call.

@@ -17,8 +17,6 @@ namespace {
 using protocol::ResponseCode;
 
 constexpr std::int64_t kForwardForUs = 60'000'000;
-constexpr std::chrono::milliseconds kForwardTimeout{3000};
-constexpr std::int64_t kForwardHopsMax = 3;
 constexpr std::size_t kInFlightMax = 4096;
 constexpr std::size_t kWaitingMax = 4096;
 constexpr std::size_t kWaitingBytesMax = 64U << 20;
@@ -94,11 +92,10 @@ protocol::Command to_pass_on(const Exchange& exchange, const access::LiveCredent
 
 }  // namespace
 
-LeaderGate::LeaderGate(BrokerContext& context, runtime::Shard& shard,
-                       std::function<std::string()> leader_address, Serve serve,
-                       std::function<void()> send_consumers_away)
+LeaderGate::LeaderGate(BrokerContext& context, runtime::Shard& shard, const LeaderRoute& route,
+                       Serve serve, std::function<void()> send_consumers_away)
     : context_(context),
-      leader_address_(std::move(leader_address)),
+      route_(route),
       serve_(std::move(serve)),
       send_consumers_away_(std::move(send_consumers_away)),
       client_(shard, nullptr, context.member_security) {}
@@ -130,7 +127,7 @@ void LeaderGate::move_consumers_later() {
   if (context_.storage.replica().core().leading() || !leader_has_address()) return;
   const std::int64_t then_us = context_.clock.steady_us() + PassedOn::kServedForUs;
   move_timer_ = context_.loop.every(kWaitingSweepPeriod, [this, then_us] {
-    if (context_.clock.steady_us() < then_us || leader_address_().empty()) return;
+    if (context_.clock.steady_us() < then_us || route_.address().empty()) return;
     send_consumers_away_();
     move_timer_.reset();
   });
@@ -140,13 +137,13 @@ bool LeaderGate::admit(const Row& row, Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
   if (!waiting_.empty()) settle_waiting();  // what came first goes first
   if (context_.storage.accepting() || is_served_here(row)) return true;
-  const std::string leader = leader_address_();
+  const std::string leader = route_.address();
   const bool asks = row.traits.decides == Decides::kLeaderIfThereIsOne;
   const bool is_for_any = row.traits.decides == Decides::kAnyMember;
   if (is_for_any && !is_read_of_the_set(row.code)) {
     exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
                    "service not available now: this broker is stopping");
-  } else if (!asks && !is_for_any && is_after_stall()) {
+  } else if (!asks && !is_for_any && route_.is_after_stall()) {
     refuse_after_stall(exchange.late());
   } else if (may_wait()) {
     wait(row, exchange);
@@ -186,7 +183,7 @@ bool LeaderGate::may_wait() const {
 }
 
 bool LeaderGate::may_forward(const std::string& leader, std::int64_t hops) const {
-  return !leader.empty() && hops < kForwardHopsMax && in_flight_ < kInFlightMax;
+  return !leader.empty() && hops < LeaderRoute::kHopsMax && in_flight_ < kInFlightMax;
 }
 
 void LeaderGate::wait(const Row& row, Exchange& exchange) {
@@ -199,7 +196,7 @@ void LeaderGate::wait(const Row& row, Exchange& exchange) {
 
 // This member may decide (again), or it is known who does.
 void LeaderGate::settle_waiting() {
-  const std::string leader = leader_address_();
+  const std::string leader = route_.address();
   if (!context_.storage.accepting() &&
       (leader.empty() || context_.storage.replica().core().leading())) {
     return;
@@ -211,7 +208,7 @@ void LeaderGate::settle_waiting() {
 }
 
 void LeaderGate::settle(Waiting entry, const std::string& leader) {
-  if (!entry.asks && is_after_stall()) return refuse_after_stall(entry.late);
+  if (!entry.asks && route_.is_after_stall()) return refuse_after_stall(entry.late);
   if (context_.storage.accepting()) return serve(entry);
   if (may_forward(leader, hops_of(entry.request))) {
     return forward(leader, std::move(entry.request), entry.late);

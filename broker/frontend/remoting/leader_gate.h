@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "base/lifetime.h"
+#include "broker/frontend/forwarding/leader_route.h"
 #include "broker/frontend/remoting/passed_on.h"
 #include "broker/frontend/remoting/requests.h"
-#include "broker/frontend/remoting/stall_detector.h"
 #include "net/remoting_client.h"
 
 namespace gantry::broker {
@@ -28,20 +28,16 @@ namespace gantry::broker {
 inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
 // How often it has been forwarded: leadership may have gone on meanwhile, but not for ever.
 inline constexpr std::string_view kForwardHops = "gantryForwardHops";
-inline constexpr std::string_view kAfterStallRemark =
-    "service not available now: this broker was stalled, and does not forward requests that may be "
-    "outdated";
 
 class LeaderGate {
  public:
   using Serve = std::function<void(net::Connection&, const protocol::CommandView& request)>;
 
-  // `leader_address`: where clients reach the leader; empty: not known. `serve`: handles a request
+  // `serve`: handles a request
   // that has waited, as if it had just come.
   // `send_consumers_away`: clients that wait here for messages reach the leader when they dial
   // again.
-  LeaderGate(BrokerContext& context, runtime::Shard& shard,
-             std::function<std::string()> leader_address, Serve serve,
+  LeaderGate(BrokerContext& context, runtime::Shard& shard, const LeaderRoute& route, Serve serve,
              std::function<void()> send_consumers_away);
   ~LeaderGate();
 
@@ -51,7 +47,6 @@ class LeaderGate {
   void on_group_changed();
   // The store is closed: from now on the leader also serves pulls and other reads.
   void forward_everything() { forwards_everything_ = true; }
-  bool is_after_stall() const { return stalls_.is_after_stall(); }
   void on_connection_closed(net::ConnectionId id) { passed_on_.forget(id); }
 
   struct Stats {
@@ -88,7 +83,7 @@ class LeaderGate {
   std::string refusal(const std::string& leader) const;
 
   BrokerContext& context_;
-  const std::function<std::string()> leader_address_;
+  const LeaderRoute& route_;
   const Serve serve_;
   const std::function<void()> send_consumers_away_;
   net::RemotingClient client_;
@@ -97,7 +92,6 @@ class LeaderGate {
   bool forwards_everything_ = false;
   // A member that has just started will hear of the leader in a moment.
   std::int64_t leader_gone_us_ = context_.clock.steady_us();
-  StallDetector stalls_{context_.loop, system_clock()};  // timers follow this clock
   std::int64_t forward_until_us_ = 0;
   std::size_t in_flight_ = 0;
   PassedOn passed_on_;

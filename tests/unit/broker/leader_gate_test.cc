@@ -51,17 +51,16 @@ class LeaderGateTest : public ::testing::Test, private net::ConnectionHandler {
       client_.reset();
       server_.reset();
       gate_.reset();
+      route_.reset();
     });
   }
 
   void start() {
     rig_.run([this] {
-      gate_.emplace(
-          rig_.context(), rig_.shard,
-          [this] {
-            return rig_.storage().replica().core().leader().empty() ? "" : leader_address_;
-          },
-          serve(), [this] { ++sent_away_; });
+      route_.emplace(rig_.shard, [this] {
+        return rig_.storage().replica().core().leader().empty() ? "" : leader_address_;
+      });
+      gate_.emplace(rig_.context(), rig_.shard, *route_, serve(), [this] { ++sent_away_; });
       rig_.group_changed = [this] { gate_->on_group_changed(); };
       net::ConnectionHandler& handler = *this;
       server_.emplace(rig_.shard, handler, net::RemotingServerOptions{});
@@ -191,6 +190,7 @@ class LeaderGateTest : public ::testing::Test, private net::ConnectionHandler {
       [this](net::ConnectionId id) { return rig_.context().connections.find(id); },
       [](const remoting::Answered&) {}, system_clock()};
   std::string leader_address_, address_;
+  std::optional<LeaderRoute> route_;
   std::optional<LeaderGate> gate_;
   std::optional<net::RemotingServer> server_;
   std::optional<net::RemotingClient> client_;

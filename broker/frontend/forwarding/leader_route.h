@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules for forwarding a request to a leader that remoting and gRPC have in common: where the
+// leader is, how often a request may be forwarded, and when it is too old for that. Each protocol
+// keeps its own queue of waiting requests, because their clients' timeouts and retries differ.
+// Log shard only.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "broker/frontend/forwarding/stall_detector.h"
+
+namespace gantry::broker {
+
+// A timeout closes a connection that all clients share, so no client may make it shorter.
+inline constexpr std::chrono::milliseconds kForwardTimeout{3000};
+inline constexpr std::string_view kAfterStallRemark =
+    "service not available now: this broker was stalled, and does not forward requests that may be "
+    "outdated";
+
+class LeaderRoute {
+ public:
+  // Leadership may move on while a request is in flight, but not for ever.
+  static constexpr std::int32_t kHopsMax = 3;
+
+  LeaderRoute(runtime::Loop& loop, std::function<std::string()> address)
+      : address_(std::move(address)), stalls_(loop, system_clock()) {}  // timers follow this clock
+
+  // The remoting address of this broker set's leader; empty if it is not known.
+  std::string address() const { return address_(); }
+  // A write that has waited in its socket may have been sent again, and newer ones after it. It
+  // must be rejected, not forwarded.
+  bool is_after_stall() const { return stalls_.is_after_stall(); }
+
+ private:
+  const std::function<std::string()> address_;
+  StallDetector stalls_;
+};
+
+}  // namespace gantry::broker
