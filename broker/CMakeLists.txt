@@ -134,6 +134,7 @@ gantry_library(NAME broker_app
     messaging/pop/pop_queues.cc
     messaging/pop/pop_reader.cc
     messaging/pop/pop_service.cc
+    messaging/pop/retry_policy.cc
     messaging/pull/held_pulls.cc
     messaging/pull/pull_result.cc
     messaging/pull/pull_rules.cc

@@ -5,6 +5,7 @@
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
 #include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/pop/retry_policy.h"
 
 namespace gantry::broker::grpc {
 namespace {

@@ -13,6 +13,7 @@
 #include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/pop/retry_policy.h"
 #include "protocol/properties.h"
 
 namespace gantry::broker::grpc {
@@ -74,8 +75,7 @@ bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey
     pops.finish({{of, {receipt.delivery}}}, left_out.add());
     return false;
   }
-  // Whoever reads dead letters gets them, however often they have failed.
-  if (record.reconsume_times <= asked.retries_max || protocol::is_dlq_topic(of.topic)) return true;
+  if (!must_dead_letter(of.topic, record.reconsume_times, asked.retries_max)) return true;
   pops.give_up(of, receipt.delivery, receipt.position, left_out.add());
   return false;
 }
@@ -185,11 +185,8 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
     wanted.lite_consumer = has_all_lites(*group) ? kEveryLite : call->caller.client_id;
   }
   const wire::Filter& filter = of_lites ? wire::Filter::default_instance() : request.filter();
-  Asked asked{topic,
-              request.queue().topic().name_space(),
-              {},
-              invisible_ms,
-              std::max(group->retry_max_times, 0)};
+  Asked asked{
+      topic, request.queue().topic().name_space(), {}, invisible_ms, retries_max_of(*group)};
   if (filter.type() != wire::SQL) asked.expression = filter.expression();
   auto take = service.guard([&service, call, asked = std::move(asked)](const PopAnswer& popped) {
     answer(service, call, asked, popped);

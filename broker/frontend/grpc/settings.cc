@@ -2,10 +2,10 @@
 #include "broker/frontend/grpc/settings.h"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 
 #include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/pop/retry_policy.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker::grpc {
@@ -13,8 +13,6 @@ namespace {
 
 constexpr std::int32_t kSendAttempts = 3;
 constexpr protocol::ExponentialRetryPolicy kSendDelays{.initial_ms = 10, .max_ms = 1000};
-constexpr std::array<std::int64_t, 18> kUsualDelaySeconds = {
-    1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200};
 constexpr std::int32_t kUsualLitesMax = 2000;
 
 void set_growing(wire::RetryPolicy& retries, const protocol::ExponentialRetryPolicy& policy) {
@@ -24,28 +22,10 @@ void set_growing(wire::RetryPolicy& retries, const protocol::ExponentialRetryPol
   growing.set_factor(static_cast<float>(policy.multiplier));
 }
 
-// Never empty.
-std::vector<std::int64_t> delays_ms_of(const protocol::GroupRetryPolicy& policy) {
-  std::vector<std::int64_t> delays;
-  if (policy.type == protocol::GroupRetryPolicyType::kExponential) {
-    const auto [first, longest, factor] =
-        policy.exponential.value_or(protocol::ExponentialRetryPolicy());
-    delays.push_back(std::max<std::int64_t>(first, 1));
-    while (factor > 1 && delays.back() < longest) {
-      delays.push_back(delays.back() > longest / factor ? longest : delays.back() * factor);
-    }
-  } else if (policy.customized && !policy.customized->next_ms.empty()) {
-    delays = policy.customized->next_ms;
-  } else {
-    for (const std::int64_t seconds : kUsualDelaySeconds) delays.push_back(seconds * 1000);
-  }
-  return delays;
-}
-
 // Node clients understand only growing delays, and Python clients only listed ones.
 void set_delays(wire::RetryPolicy& retries, const protocol::GroupRetryPolicy& policy,
                 wire::Language language) {
-  const std::vector<std::int64_t> delays = delays_ms_of(policy);
+  const std::vector<std::int64_t> delays = retry_delays_ms(policy);
   if (policy.type == protocol::GroupRetryPolicyType::kExponential && language != wire::PYTHON) {
     set_growing(retries, policy.exponential.value_or(protocol::ExponentialRetryPolicy()));
   } else if (language == wire::NODE_JS) {
@@ -70,8 +50,7 @@ void complete_for_consumer(wire::Settings& settings,
                            const protocol::SubscriptionGroupConfig& group) {
   settings.set_metrics("");
   settings.clear_retries();
-  settings.mutable_retries()->set_attempts_max(std::clamp(group.retry_max_times, 0, INT32_MAX - 1) +
-                                               1);
+  settings.mutable_retries()->set_attempts_max(std::min(retries_max_of(group), INT32_MAX - 1) + 1);
   set_delays(*settings.mutable_retries(), group.group_retry_policy, settings.agent().language());
   wire::Consuming& consuming = *settings.mutable_consuming();
   consuming.set_in_order(group.consume_message_orderly);
@@ -85,11 +64,6 @@ void complete_for_consumer(wire::Settings& settings,
   std::from_chars(quota.data(), quota.data() + quota.size(), lites_max);
   consuming.set_lites_max(lites_max);
   consuming.set_lite_bytes_max(protocol::kLiteNameBytesMax);
-}
-
-std::int64_t retry_delay_ms(const protocol::SubscriptionGroupConfig& group, std::int32_t returns) {
-  const std::vector<std::int64_t> delays = delays_ms_of(group.group_retry_policy);
-  return delays[std::min(static_cast<std::size_t>(returns), delays.size() - 1)];
 }
 
 std::string_view type_of(const wire::Filter& filter) {

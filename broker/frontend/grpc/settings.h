@@ -18,8 +18,6 @@ inline constexpr std::int64_t kPollMaxMs = 20'000;
 void complete_for_producer(wire::Settings& settings, const config::BrokerConfig& config);
 void complete_for_consumer(wire::Settings& settings,
                            const protocol::SubscriptionGroupConfig& group);
-// After the failure of a message that has come back `returns` times before.
-std::int64_t retry_delay_ms(const protocol::SubscriptionGroupConfig& group, std::int32_t returns);
 
 std::string_view type_of(const wire::Filter& filter);
 // Without those that are malformed: the client hears of them when it receives.
