@@ -27,7 +27,7 @@ constexpr std::chrono::minutes kHang{10};
 
 constexpr metrics::MetricSpec kGroupLag{
     "gantry_operator_group_lag_messages", metrics::MetricType::kGauge,
-    "Messages that a consumer group with spec.scaling has not consumed yet"};
+    "Consumer lag of a consumer group with spec.scaling, in messages"};
 
 // For remoting. It also decides whether this process asks the brokers over HTTP or HTTPS.
 Result<net::ClientSecurity> read_security(const config::OperatorConfig& config) {
@@ -113,7 +113,7 @@ Result<void> OperatorApp::Impl::start_http() {
   const auto turns = [this]() -> http::CheckResult {
     const auto busy = reconciler_->busy_for();
     if (busy < kHang) return std::nullopt;
-    return NotReady{.text = "one pass takes " + std::to_string(busy.count()) + " ms",
+    return NotReady{.text = "one reconciliation takes " + std::to_string(busy.count()) + " ms",
                     .reason = reason::kEventLoopHangs};
   };
   for (const http::Probe probe : {http::Probe::kLive, http::Probe::kReady, http::Probe::kStartup}) {

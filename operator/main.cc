@@ -11,7 +11,8 @@ int main(int argc, char** argv) {
   using gantry::config::OperatorConfig;
   using gantry::ops::OperatorApp;
   gantry::process::Server server(
-      "gantry-operator", "Gantry operator: topics and consumer groups as resources of Kubernetes",
+      "gantry-operator",
+      "Gantry operator: manages topics and consumer groups as Kubernetes resources",
       "operator.yaml");
   if (const auto exit_code = server.parse(argc, argv)) return *exit_code;
   return server.run(

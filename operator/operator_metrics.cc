@@ -7,12 +7,13 @@ namespace {
 using metrics::MetricSpec;
 using metrics::MetricType;
 
-constexpr MetricSpec kRequests{"gantry_operator_api_requests_total", MetricType::kCounter,
-                               "Requests to the Kubernetes API about resources, each attempt"};
+constexpr MetricSpec kRequests{
+    "gantry_operator_api_requests_total", MetricType::kCounter,
+    "Requests to the Kubernetes API about resources, counting each attempt"};
 constexpr MetricSpec kLeads{"gantry_operator_leads", MetricType::kGauge,
-                            "1 while this operator holds the lease and acts"};
+                            "1 while this operator holds the leader lease"};
 constexpr MetricSpec kPasses{"gantry_operator_passes_total", MetricType::kCounter,
-                             "Comparisons of all resources with the brokers"};
+                             "Reconciliations of all resources with the brokers"};
 
 }  // namespace
 

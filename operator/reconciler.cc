@@ -284,7 +284,7 @@ void Reconciler::report(const ClusterView& cluster, const std::stop_token& stop)
   const auto told = clusters_.apply_status(
       own_->name, status_patch(cluster_kind(), own_->name, *status), kFieldManager, stop);
   if (!told) {
-    kLog.warn("the status of GantryCluster {} is not written: {}", own_->name,
+    kLog.warn("the status of GantryCluster {} cannot be updated: {}", own_->name,
               told.error().describe());
     return;
   }

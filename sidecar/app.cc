@@ -128,8 +128,7 @@ Result<void> SidecarApp::Impl::start() {
       set_ = std::make_unique<SetWatch>(*account, options, pod_reference, *place, *broker, uid,
                                         events, *registry_);
     } else {
-      kLog.warn("pod {} is not named as those of a StatefulSet are: nobody manages the members",
-                pod_.name);
+      kLog.warn("pod {} is not named like a StatefulSet pod: membership is not managed", pod_.name);
     }
   }
   if (!config_.external_service.empty()) external_ = external_address_loop(*account, *broker);
@@ -239,11 +238,11 @@ void SidecarApp::Impl::stop() {
           : labels_->wait_until(
                 [&](const LabelStatus& s) { return s.leads != true || pod_stays(s); }, timeout);
   if (!may_end) {
-    kLog.warn("ending although the broker is still there after {} ms", config_.stop_timeout_ms);
+    kLog.warn("exiting although the broker is still running after {} ms", config_.stop_timeout_ms);
   } else if (!labels_->wait_until(
                  [](const LabelStatus& s) { return s.in_step || s.lost || !s.leads.has_value(); },
                  kLastChangeMax)) {
-    kLog.warn("ending although the leader label is not in step: {}", labels_->status().obstacle);
+    kLog.warn("exiting although the leader label is out of date: {}", labels_->status().obstacle);
   }
   halt();
 }

@@ -66,7 +66,7 @@ void hand_over(const Server& server, std::string broker, double timeout_s, doubl
   const bool in_time = outcome.wait_for(timeout) == std::future_status::ready;
   const DrainOutcome done =
       in_time ? outcome.get()
-              : DrainOutcome{Drained::kTimedOut, "the broker has not answered completely"};
+              : DrainOutcome{Drained::kTimedOut, "the broker's response is incomplete"};
   if (done.drained == Drained::kMoved) {
     say("drained: " + done.text);
   } else {
@@ -97,11 +97,12 @@ int run_drain(const Server& server, const DrainArguments& arguments) {
   Turn turn(sidecar, gantry::membership_client::SetClient(*broker),
             std::chrono::seconds(arguments.wait_s));
   const DepartureAnswer may = turn.wait_for(Leaving::kDrains);
-  if (!sidecar.empty()) say((may.go ? "may go: " : "goes, the time is over: ") + may.why);
+  if (!sidecar.empty()) say((may.go ? "may drain: " : "draining, the wait timed out: ") + may.why);
   if (may.drain) {
     hand_over(server, *broker, arguments.timeout_s, arguments.linger_s);
     const DepartureAnswer last = turn.wait_for(Leaving::kStops);
-    if (!sidecar.empty()) say((last.go ? "may stop: " : "stops, the time is over: ") + last.why);
+    if (!sidecar.empty())
+      say((last.go ? "may stop: " : "stopping, the wait timed out: ") + last.why);
   }
   std::_Exit(0);  // a thread may still hang in a question
 }
@@ -134,25 +135,28 @@ gantry::Result<void> secure_requests_to_brokers() {
 
 CLI::App* add_drain(Server& server, DrainArguments& arguments) {
   CLI::App* drain = server.command_line().add_subcommand(
-      "drain",
-      "Let the broker hand over leadership and wait for it, as a preStop hook; ends with 0");
+      "drain", "Transfer the broker's leadership and wait for it, as a preStop hook; exits with 0");
   drain
       ->add_option("--broker-http-address", arguments.broker_http_address,
                    "http://HOST:PORT of the broker")
       ->capture_default_str();
-  drain->add_option("--sidecar-http-address", arguments.sidecar_http_address,
-                    "http://HOST:PORT of the sidecar, which says when the broker may go");
+  drain->add_option(
+      "--sidecar-http-address", arguments.sidecar_http_address,
+      "http://HOST:PORT of the sidecar, which says when the broker may drain and stop");
   drain
       ->add_option("--wait", arguments.wait_s,
-                   "Seconds that it may say \"not yet\", besides the timeout")
+                   "Seconds to wait for the sidecar's permission, in addition to the timeout")
       ->check(CLI::Range(0, 86400))
       ->capture_default_str();
-  drain->add_option("--timeout", arguments.timeout_s, "Seconds after which to give up handing over")
+  drain
+      ->add_option("--timeout", arguments.timeout_s,
+                   "Timeout of the leadership transfer, in seconds")
       ->check(CLI::Range(0.001, 86400.0))
       ->capture_default_str();
   drain
-      ->add_option("--linger", arguments.linger_s,
-                   "Seconds that a broker stays after it has handed over, within the timeout")
+      ->add_option(
+          "--linger", arguments.linger_s,
+          "Seconds that the broker keeps running after the leadership transfer, within the timeout")
       ->check(CLI::Range(0.0, 86400.0))
       ->capture_default_str();
   return drain;
@@ -161,13 +165,14 @@ CLI::App* add_drain(Server& server, DrainArguments& arguments) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  Server server("gantry-sidecar", "Gantry sidecar: keeps the leader label of its broker's pod true",
+  Server server("gantry-sidecar",
+                "Gantry sidecar: keeps the leader label of its broker's pod up to date",
                 "sidecar.yaml");
   DrainArguments arguments;
   const CLI::App* drain = add_drain(server, arguments);
   std::vector<std::string> secret_names, secret_keys{"secret"};
   CLI::App* make_secret = server.command_line().add_subcommand(
-      "make-secret", "Make a Kubernetes Secret, unless there is one of that name");
+      "make-secret", "Create a Kubernetes Secret unless it already exists");
   make_secret->add_option("--name", secret_names, "Name of the Secret; may be repeated")
       ->allow_extra_args(false)
       ->required();
@@ -177,23 +182,25 @@ int main(int argc, char** argv) {
       ->capture_default_str();
   gantry::sidecar::MakeCertificatesOptions certificates;
   CLI::App* certify = server.command_line().add_subcommand(
-      "make-certificates", "Make the Kubernetes Secrets with certificates that are missing");
+      "make-certificates", "Create missing Kubernetes Secrets with TLS certificates");
   certify
-      ->add_option("--authority", certificates.authority, "Secret of the authority that signs them")
+      ->add_option("--authority", certificates.authority,
+                   "Secret of the CA that signs the certificates")
       ->required();
-  certify->add_option("--days", certificates.valid_days, "How long they are valid")
+  certify->add_option("--days", certificates.valid_days, "Validity of the certificates")
       ->check(CLI::Range(1, 36500))
       ->capture_default_str();
   certify->add_option("certificates", certificates.certificates, "SECRET=NAME,NAME,…")->required();
   std::vector<std::string> growing;
-  CLI::App* grow =
-      server.command_line().add_subcommand("grow-volumes",
-                                           "Let the volumes of StatefulSets grow, and delete these "
-                                           "without their pods, to be made again");
+  CLI::App* grow = server.command_line().add_subcommand(
+      "grow-volumes",
+      "Expand the volumes of StatefulSets, then delete the StatefulSets (not their pods) so that "
+      "they can be recreated");
   grow->add_option("stateful-sets", growing, "NAME=SIZE, e.g. mq-broker-0=40Gi")->required();
   std::vector<std::string> services;
   CLI::App* pair = server.command_line().add_subcommand(
-      "pair-node-ports", "Move the node port `fast` of Services to two below `remoting`");
+      "pair-node-ports",
+      "Set the node port `fast` of Services to the node port `remoting` minus 2");
   pair->add_option("services", services, "Names of the Services")->required();
   if (const auto exit_code = server.parse(argc, argv)) return *exit_code;
   if (const auto secured = secure_requests_to_brokers(); !secured) {

@@ -35,7 +35,7 @@ Result<void> check_continues(Source& source, const Source::Extent& extent, const
   if (continues) return {};
   return make_error(
       ErrorCode::kConflict, Cause::kOtherBackup,
-      fmt::format("the log of {} does not continue the backup that is there", source.address()));
+      fmt::format("the log of {} does not continue the existing backup", source.address()));
 }
 
 class Run {
@@ -67,7 +67,7 @@ class Run {
                         "retention deletes the log faster than it is copied");
     if (check_.is_incomplete())
       GANTRY_TRY(
-          note_damage({ErrorCode::kCorrupt, "the log is damaged: its last record does not end"}));
+          note_damage({ErrorCode::kCorrupt, "the log is corrupt: its last record is incomplete"}));
 
     Manifest& manifest = result_.manifest;
     const Piece earlier = std::exchange(manifest.state, Piece::of(state->end, state->snapshot));

@@ -60,7 +60,7 @@ Result<std::string> Piece::read(Archive& archive) const {
   if (!content || of(position, *content) == *this) return content;
   return make_error(
       ErrorCode::kCorrupt,
-      fmt::format("the object {} of the backup is damaged: its size or checksum is wrong", name()));
+      fmt::format("the object {} of the backup is corrupt: its size or checksum is wrong", name()));
 }
 
 Result<Manifest> Manifest::read(Archive& archive) {
@@ -74,12 +74,13 @@ Result<Manifest> Manifest::read(Archive& archive) {
   }
   if (!manifest || is_whole(*manifest)) return manifest;
   return make_error(ErrorCode::kCorrupt,
-                    fmt::format("{} is damaged: its pieces do not make a whole log", kName));
+                    fmt::format("{} is corrupt: its pieces do not form a complete log", kName));
 }
 
 Result<void> Manifest::write(Archive& archive) const {
   if (is_whole(*this)) return archive.put(kName, protocol::encode_body(*this));
-  return make_error(ErrorCode::kCorrupt, "what the member has sent does not make a whole log");
+  return make_error(ErrorCode::kCorrupt,
+                    "the data that the member sent does not form a complete log");
 }
 
 }  // namespace gantry::backup

@@ -15,7 +15,7 @@ Result<void> verify(std::string_view bytes, std::int64_t position, bool is_own) 
   const auto record = protocol::decode_record(bytes);
   if (!record) return std::unexpected(record.error());
   if (record->position.v != position)
-    return make_error(ErrorCode::kCorrupt, "the record belongs elsewhere");
+    return make_error(ErrorCode::kCorrupt, "the record is at the wrong position");
   return protocol::verify_checksum(*record, is_own ? kRecordChecksum : kBodyCrc);
 }
 
@@ -40,7 +40,7 @@ Result<void> RecordCheck::add(std::int64_t position, std::string_view piece) {
       if (verified) return {};
       return make_error(
           ErrorCode::kCorrupt, Cause::kDamagedLog,
-          fmt::format("the log is damaged at {}: {}", position, verified.error().message));
+          fmt::format("the log is corrupt at {}: {}", position, verified.error().message));
     }
     left.remove_prefix(size);
     position += size;

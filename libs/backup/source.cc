@@ -54,7 +54,7 @@ Result<std::string> Source::read_log(std::int64_t position, std::int64_t bytes) 
   if (!answer) return std::unexpected(answer.error());
   if (std::ssize(answer->body) == bytes) return std::move(answer->body);
   return make_error(ErrorCode::kCorrupt,
-                    address_ + " has not sent as many bytes as it was asked for");
+                    address_ + " sent a different number of bytes than requested");
 }
 
 Result<Source::State> Source::read_state() {

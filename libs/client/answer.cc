@@ -70,7 +70,7 @@ Result<std::int64_t> int_field(const protocol::Command& answer, std::string_view
     const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
     if (error == std::errc{} && end == text->data() + text->size()) return value;
   }
-  return make_error(ErrorCode::kCorrupt, fmt::format("{}: the answer's field {} is {}", who, name,
+  return make_error(ErrorCode::kCorrupt, fmt::format("{}: the response's field {} is {}", who, name,
                                                      text ? "not a number" : "missing"));
 }
 
@@ -78,7 +78,7 @@ Result<std::string> text_field(const protocol::Command& answer, std::string_view
                                std::string_view who) {
   if (const auto text = answer.find(name)) return std::string(*text);
   return make_error(ErrorCode::kCorrupt,
-                    fmt::format("{}: the answer's field {} is missing", who, name));
+                    fmt::format("{}: the response's field {} is missing", who, name));
 }
 
 }  // namespace gantry::client

@@ -88,8 +88,8 @@ Result<std::int64_t> for_each_record(std::string_view records,
   while (!records.empty()) {
     const auto record = protocol::decode_record(records);
     if (!record) {
-      return make_error(ErrorCode::kCorrupt,
-                        fmt::format("record {} of the answer: {}", count, record.error().message));
+      return make_error(ErrorCode::kCorrupt, fmt::format("record {} of the response: {}", count,
+                                                         record.error().message));
     }
     fn(*record);
     records.remove_prefix(record->total_size);

@@ -109,7 +109,7 @@ Result<std::vector<PoppedMessage>> parse_pop_answer(const protocol::Command& ans
       const auto offset = number(text);
       if (start == popped->starts.end() || !queue_id || !offset) {
         return make_error(ErrorCode::kCorrupt,
-                          fmt::format("{}: the answer's field msgOffsetInfo has '{}' for queue "
+                          fmt::format("{}: the response's field msgOffsetInfo has '{}' for queue "
                                       "'{}', which startOffsetInfo does not explain",
                                       who, text, queue.queue_id));
       }

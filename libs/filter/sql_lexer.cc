@@ -54,7 +54,7 @@ bool SqlLexer::skip_blanks() {
 }
 
 Result<SqlToken> SqlLexer::next() {
-  if (!skip_blanks()) return wrong(at_, "the comment has no end");
+  if (!skip_blanks()) return wrong(at_, "the comment is not closed");
   SqlToken token;
   token.column = at_ + 1;
   if (at_ == text_.size()) return token;
@@ -70,7 +70,7 @@ Result<SqlToken> SqlLexer::next() {
     at_ += symbol.size();
     return token;
   }
-  return wrong(at_, fmt::format("'{}' has no meaning", c));
+  return wrong(at_, fmt::format("unexpected '{}'", c));
 }
 
 Result<SqlToken> SqlLexer::read_number() {
@@ -107,7 +107,7 @@ Result<SqlToken> SqlLexer::read_text() {
     }
     token.text += text_[i];
   }
-  return wrong(at_, "the text has no closing quote");
+  return wrong(at_, "the string has no closing quote");
 }
 
 SqlToken SqlLexer::read_word() {

@@ -149,14 +149,14 @@ class SqlParser {
                       : token_.is("<=") ? Kind::kLessOrEqual
                       : token_.is(">")  ? Kind::kGreater
                                         : Kind::kGreaterOrEqual;
-    if (is_text(left)) return expected("a number before it: texts have no order");
+    if (is_text(left)) return expected("a number before it: strings cannot be ordered");
     GANTRY_TRY(advance());
     const SqlToken at = token_;
     const auto right = unary();
     if (!right) return right;
     if (is_text(*right)) {
       token_ = at;
-      return expected("a number: texts have no order");
+      return expected("a number: strings cannot be ordered");
     }
     return add({kind, {left, *right}});
   }
@@ -198,7 +198,7 @@ class SqlParser {
     std::vector<std::uint32_t> children{value};
     do {
       GANTRY_TRY(advance());
-      if (token_.kind != SqlToken::Kind::kText) return expected("a text in quotes");
+      if (token_.kind != SqlToken::Kind::kText) return expected("a quoted string");
       children.push_back(add_leaf({Kind::kLiteral, {}, token_.text}));
       GANTRY_TRY(advance());
     } while (token_.is(","));
@@ -212,7 +212,7 @@ class SqlParser {
                       : token_.is("STARTSWITH") ? Kind::kStartsWith
                                                 : Kind::kEndsWith;
     GANTRY_TRY(advance());
-    if (token_.kind != SqlToken::Kind::kText) return expected("a text in quotes");
+    if (token_.kind != SqlToken::Kind::kText) return expected("a quoted string");
     const std::uint32_t part = add_leaf({Kind::kLiteral, {}, token_.text});
     GANTRY_TRY(advance());
     return add({kind, {value, part}});
@@ -246,7 +246,7 @@ class SqlParser {
     } else if (auto* decimal = std::get_if<double>(&value)) {
       *decimal = -*decimal;
     } else {
-      return expected("a number behind -");
+      return expected("a number after -");
     }
     return literal;
   }
@@ -273,7 +273,7 @@ class SqlParser {
         if (token_.is("TRUE") || token_.is("FALSE")) {
           value.literal = token_.is("TRUE");
         } else if (!token_.is("NULL")) {
-          return expected("a property, a number, a text in quotes, TRUE, FALSE, NULL or (");
+          return expected("a property, a number, a quoted string, TRUE, FALSE, NULL or (");
         }
         break;
     }
@@ -300,7 +300,7 @@ Result<SqlExpression> SqlExpression::parse(std::string_view text) {
   if (text.size() > kTextMax) {
     return make_error(
         ErrorCode::kInvalidArgument,
-        fmt::format("the expression has {} bytes, at most {} are taken", text.size(), kTextMax));
+        fmt::format("the expression has {} bytes, at most {} are allowed", text.size(), kTextMax));
   }
   return SqlParser(text).parse();
 }

@@ -377,7 +377,7 @@ void Connection::shrink() {
 
 void Connection::drop() {
   bytes_->abandon();
-  close("others need the memory that it holds");
+  close("closed to free buffer memory");
 }
 
 }  // namespace gantry::grpc_server

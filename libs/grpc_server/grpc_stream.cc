@@ -59,7 +59,7 @@ void GrpcStream::deliver(std::string_view& frames, std::size_t message_bytes_max
     if (const auto size = load_be<std::uint32_t>(frames.data() + 1); size > message_bytes_max) {
       return finish(
           GrpcStatus::kResourceExhausted,
-          fmt::format("the request has {} bytes; at most {} are taken", size, message_bytes_max));
+          fmt::format("the request has {} bytes; at most {} are allowed", size, message_bytes_max));
     }
     const auto message = take_frame(frames);
     if (!message) return;

@@ -85,7 +85,7 @@ Result<Response> send(const ClientRequest& request) {
     if (!*answer) {
       return make_error(answer->error() == httplib::Error::Connection ? ErrorCode::kUnavailable
                                                                       : ErrorCode::kTimeout,
-                        origin + " does not answer: " + httplib::to_string(answer->error()));
+                        origin + " is unreachable: " + httplib::to_string(answer->error()));
     }
     const httplib::Response& response = answer->value();
     const std::string location = response.get_header_value("Location");
@@ -97,7 +97,7 @@ Result<Response> send(const ClientRequest& request) {
       return make_error(ErrorCode::kInvalidArgument, origin + " redirects to '" + location + "'");
     }
   }
-  return make_error(ErrorCode::kUnavailable, request.host_port + " redirects in a circle");
+  return make_error(ErrorCode::kUnavailable, request.host_port + " redirects in a loop");
 }
 
 }  // namespace gantry::http

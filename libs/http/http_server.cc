@@ -158,7 +158,7 @@ class HttpServer::Impl {
       kAccess.warn(refusals_, "{} {} refused: no valid token from={}", in.method, in.path,
                    request.remote_address);
       out.set_header("WWW-Authenticate", "Bearer");
-      return error(401, "this changes something: expected the token of httpTokenFile");
+      return error(401, "this request changes state: expected the token of httpTokenFile");
     }
     Response response = (*match.handler)({.method = in.method,
                                           .path = in.path,

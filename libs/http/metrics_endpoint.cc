@@ -8,7 +8,7 @@ namespace {
 
 // The name that Prometheus' client libraries have for it.
 constexpr metrics::MetricSpec kStartTime{.name = "process_start_time_seconds",
-                                         .help = "When the process began, in Unix time"};
+                                         .help = "Start time of the process, in Unix time"};
 
 Response page(metrics::Registry& registry) {
   return {.status = 200,

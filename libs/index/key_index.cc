@@ -52,7 +52,7 @@ Result<std::unique_ptr<KeyIndex>> KeyIndex::open(std::string directory, KeyIndex
         std::make_unique<KeyIndexWorker>(std::move(directory), options, std::move(*loaded));
     const auto cut = worker->cut(options.log_end);
     if (!cut) {
-      kLog.warn("a key index run behind the log's end could not be shortened reason={}",
+      kLog.warn("a key index run beyond the log's end could not be shortened reason={}",
                 cut.error().message);
     }
     return std::unique_ptr<KeyIndex>(new KeyIndex(std::move(worker), options));

@@ -134,7 +134,7 @@ Result<RunHeader> decode_run_header(std::string_view bytes, std::int64_t file_by
     return corrupt("does not begin like a key index run");
   }
   if (get_le<std::uint32_t>(bytes, kHeaderCrcAt) != crc32(bytes.substr(0, kHeaderCrcAt))) {
-    return corrupt("the header's checksum does not fit");
+    return corrupt("the header's checksum does not match");
   }
   const auto version = get_le<std::uint32_t>(bytes, kVersionAt);
   const auto block_bytes = get_le<std::uint32_t>(bytes, kBlockBytesAt);
@@ -191,7 +191,7 @@ Result<RunBlock> RunBlock::decode(std::string_view block, std::uint64_t number,
   }
   const auto crc = get_le<std::uint32_t>(block, 0);
   if (crc != crc32(block.substr(sizeof crc), static_cast<std::uint32_t>(number))) {
-    return corrupt(fmt::format("the checksum of block {} does not fit", number));
+    return corrupt(fmt::format("the checksum of block {} does not match", number));
   }
   const std::uint64_t per_block = header.layout.entries_per_block();
   const std::uint64_t expected = std::min(per_block, header.entry_count - number * per_block);

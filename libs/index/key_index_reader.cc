@@ -36,7 +36,7 @@ void search_apache(SearchTask& task) {
   if (searched) return;
   task.complete = false;
   static RateLimit limit(60'000);
-  kLog.warn(limit, "an index file of RocketMQ is damaged, keys may not be found reason={}",
+  kLog.warn(limit, "an index file of RocketMQ is corrupt, keys may not be found reason={}",
             searched.error().message);
 }
 

@@ -50,7 +50,7 @@ Result<void> RunFile::load() {
   if (!got) return std::unexpected(got.error());
   if (*got != fence.size() || crc32(as_bytes(fence_)) != header_.fence_crc ||
       !std::ranges::is_sorted(fence_)) {
-    return make_error(ErrorCode::kCorrupt, fmt::format("{}: the fence is damaged", path_));
+    return make_error(ErrorCode::kCorrupt, fmt::format("{}: the fence is corrupt", path_));
   }
   return {};
 }
@@ -60,7 +60,7 @@ Result<void> RunFile::read_blocks(std::uint64_t first, std::uint64_t count, char
   const auto at = static_cast<std::int64_t>(kRunHeaderBytes + first * kRunBlockBytes);
   const auto n = file_->read_at(at, std::span<char>(out, bytes));
   if (!n) return std::unexpected(n.error());
-  if (*n != bytes) return make_error(ErrorCode::kCorrupt, fmt::format("{}: cut short", path_));
+  if (*n != bytes) return make_error(ErrorCode::kCorrupt, fmt::format("{}: truncated", path_));
   return {};
 }
 

@@ -118,8 +118,7 @@ void set_run_aside(io::FileSystem& fs, const std::string& directory, const std::
   const std::string where =
       range ? fmt::format(" begin={} end={}", range->begin.v, range->end.v) : std::string();
   kLog.error(
-      "key index run is damaged, its range will be indexed again from the log file={}{} "
-      "reason={}",
+      "key index run is corrupt, its range will be indexed again from the log file={}{} reason={}",
       path, where, why.message);
   auto renamed = fs.rename(path, path + std::string(kDamagedSuffix));
   if (renamed) renamed = fs.sync_directory(directory);

@@ -76,7 +76,7 @@ class Body {
   }
   std::string& text() { return text_; }
   std::string_view complaint() const {
-    return too_large_ ? "the answer is too large" : late_ ? "the answer takes too long" : "";
+    return too_large_ ? "the response is too large" : late_ ? "the response timed out" : "";
   }
 
  private:
@@ -199,7 +199,7 @@ ApiResult<ApiClient::Answer> ApiClient::exchange(const ApiRequest& request,
     return std::unexpected(error_of(
         request, failure,
         "the API server at " + account_.host + ":" + std::to_string(account_.port) +
-            (failure == Failure::kTls ? " is not trusted: " : " does not answer: ") + cause));
+            (failure == Failure::kTls ? " is not trusted: " : " is unreachable: ") + cause));
   }
   if (answer->status / 100 == 2) return Answer{answer->status, std::move(body.text())};
   ApiError error = error_of(request, Failure::kStatus, {});

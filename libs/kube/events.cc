@@ -103,7 +103,7 @@ std::string event_patch(const Event& event, std::optional<std::int64_t> count,
 Result<std::int64_t> parse_event_count(std::string_view text) {
   const Json json = parse_json(text);
   if (!json.is_object() || json.value("kind", Json()) != "Event") {
-    return make_error(ErrorCode::kCorrupt, "the answer is not an Event");
+    return make_error(ErrorCode::kCorrupt, "the response is not an Event");
   }
   const auto count = json.find("count");
   if (count == json.end() || !count->is_number_integer()) return 1;

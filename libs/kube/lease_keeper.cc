@@ -71,7 +71,7 @@ void LeaseKeeper::run(const std::stop_token& stop) {
     held_before = now;
     std::string problem = looked ? std::string() : looked.error().describe();
     if (problem != obstacle && !problem.empty() && !stop.stop_requested()) {
-      kLog.warn("the lease {} cannot be kept: {}", options_.name, problem);
+      kLog.warn("the lease {} cannot be renewed: {}", options_.name, problem);
     }
     obstacle = std::move(problem);
   } while (!woken.wait_for(lock, stop, options_.interval, [&] { return stop.stop_requested(); }));
@@ -117,7 +117,7 @@ void LeaseKeeper::give_back() {
   if (text_at(json, kHolder) != options_.holder) return;
   const auto given = leases_.replace(options_.name, text_of(&*lease, ""));
   if (!given)
-    kLog.warn("the lease {} is not given back: {}", options_.name, given.error().describe());
+    kLog.warn("the lease {} cannot be released: {}", options_.name, given.error().describe());
 }
 
 std::string LeaseKeeper::text_of(const Object* lease, const std::string& holder) const {

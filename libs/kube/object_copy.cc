@@ -173,7 +173,7 @@ void ObjectCopy::note(const ApiError& error) {
   if (no_such_kind) {
     kLog.warn("this cluster has no {}: its CustomResourceDefinition is not installed", kind_.kind);
   } else {
-    kLog.warn("the copy of all {} may be behind: {}", kind_.plural, obstacle);
+    kLog.warn("the cache of {} may be stale: {}", kind_.plural, obstacle);
   }
   changed_();
 }

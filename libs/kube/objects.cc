@@ -61,7 +61,7 @@ Result<Object> to_object(const Json& json) {
                 .version = text_at(json, "/metadata/resourceVersion")};
   if (object.name.empty() || object.uid.empty() || object.version.empty()) {
     return make_error(ErrorCode::kCorrupt,
-                      "no object of Kubernetes: metadata.name, uid or resourceVersion is missing");
+                      "not a Kubernetes object: metadata.name, uid or resourceVersion is missing");
   }
   object.json = json.dump();
   return object;
@@ -107,7 +107,7 @@ ApiResult<Objects::Page> Objects::page(const std::string& next, const std::stop_
             .next = text_at(json, "/metadata/continue")};
   const auto items = json.find("items");
   if (page.version.empty() || items == json.end() || !items->is_array()) {
-    return std::unexpected(malformed(request, "the answer is no list"));
+    return std::unexpected(malformed(request, "the response is not a list"));
   }
   for (const Json& item : *items) {
     auto object = to_object(item);

@@ -18,7 +18,7 @@ constexpr std::size_t kNameMax = 253;
 constexpr const char* kRevisionLabel = "controller-revision-hash";
 
 Error not_a_pod(std::string_view what) {
-  return {ErrorCode::kCorrupt, "the answer is not a pod: " + std::string(what)};
+  return {ErrorCode::kCorrupt, "the response is not a pod: " + std::string(what)};
 }
 
 // Null if the pod has none of this type.

@@ -54,7 +54,7 @@ ApiResult<T> get(ApiClient& client, std::string path, Result<T> (*parse)(std::st
 Result<Service> parse_service(std::string_view text) {
   const Json json = parse_json(text);
   if (!json.is_object() || !json.contains("spec") || !json["spec"].is_object()) {
-    return make_error(ErrorCode::kCorrupt, "the answer is not a Service: spec is missing");
+    return make_error(ErrorCode::kCorrupt, "the response is not a Service: spec is missing");
   }
   Service service{.type = text_of(json["spec"], "type")};
   for (const Json& port : objects_at(json, "/spec/ports")) {
@@ -73,7 +73,7 @@ Result<Service> parse_service(std::string_view text) {
 Result<NodeAddresses> parse_node_addresses(std::string_view text) {
   const Json json = parse_json(text);
   if (!json.is_object() || !json.contains("status") || !json["status"].is_object()) {
-    return make_error(ErrorCode::kCorrupt, "the answer is not a Node: status is missing");
+    return make_error(ErrorCode::kCorrupt, "the response is not a Node: status is missing");
   }
   NodeAddresses addresses;
   for (const Json& entry : objects_at(json, "/status/addresses")) {

@@ -17,7 +17,7 @@ using Json = nlohmann::json;
 
 std::unexpected<Error> not_a_stateful_set(std::string_view what) {
   return make_error(ErrorCode::kCorrupt,
-                    "the answer is not a StatefulSet: " + std::string(what) + " is missing");
+                    "the response is not a StatefulSet: " + std::string(what) + " is missing");
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ Result<std::string> TokenFile::get() {
   auto token = read();
   if (!token && token_.empty()) return token;
   if (!token) {
-    kLog.warn("keeping the token that is known: {}", token.error().message);
+    kLog.warn("keeping the previous token: {}", token.error().message);
   } else {
     token_ = *std::move(token);
   }

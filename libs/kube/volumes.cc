@@ -24,7 +24,7 @@ ApiResult<Json> get_of_kind(ApiClient& client, const std::string& path, const st
   return std::unexpected(ApiError{.failure = Failure::kMalformed,
                                   .method = "GET",
                                   .path = path,
-                                  .status = {.message = "the answer is not a " + kind}});
+                                  .status = {.message = "the response is not a " + kind}});
 }
 
 Json list_at(const Json& json, const char* pointer) {

@@ -13,7 +13,7 @@ namespace {
 using Json = nlohmann::json;
 
 std::unexpected<Error> no_event(std::string_view what) {
-  return make_error(ErrorCode::kCorrupt, "a watch says what is no event: " + std::string(what));
+  return make_error(ErrorCode::kCorrupt, "invalid watch event: " + std::string(what));
 }
 
 Result<WatchEvent> parse_event(std::string_view line) {
@@ -29,7 +29,7 @@ Result<WatchEvent> parse_event(std::string_view line) {
   if (type == "BOOKMARK") {
     WatchEvent event{.type = WatchEvent::Type::kMark};
     event.object.version = text_at(*about, "/metadata/resourceVersion");
-    if (event.object.version.empty()) return no_event("a mark without a version");
+    if (event.object.version.empty()) return no_event("a bookmark without a version");
     return event;
   }
   const bool put = type == "ADDED" || type == "MODIFIED";

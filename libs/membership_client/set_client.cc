@@ -30,7 +30,8 @@ ErrorCode code_of(int status) {
 
 std::string why_refused(const http::Response& answer) {
   const std::string why = text_at(parse_json(answer.body), "/error");
-  return why.empty() ? "the broker answers HTTP status " + std::to_string(answer.status) : why;
+  return why.empty() ? "the broker responded with HTTP status " + std::to_string(answer.status)
+                     : why;
 }
 
 Result<std::string> SetClient::ask(const std::string& method, const std::string& path,

@@ -53,7 +53,7 @@ Result<SetState> parse_set(std::string_view body) {
     return set;
   } catch (const Json::exception& error) {
     return make_error(ErrorCode::kCorrupt,
-                      std::string("the answer to /v1/members is not understood: ") + error.what());
+                      std::string("the response to /v1/members is invalid: ") + error.what());
   }
 }
 

@@ -32,7 +32,7 @@ void MemoryWatch::look() {
   if (!shortage_ && resident_bytes_ > sixteenths(kShortMark)) {
     shortage_.emplace();
     kLog.warn("{} resident_bytes={} limit_bytes={}",
-              numbered(Cause::kNoRoom, "memory is short, so tables can hardly grow"),
+              numbered(Cause::kNoRoom, "memory pressure: the growth of tables is restricted"),
               resident_bytes_, limit_bytes_);
   } else if (shortage_ && resident_bytes_ < ends_below) {
     shortage_.reset();

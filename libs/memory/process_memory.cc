@@ -18,7 +18,7 @@ constexpr const char* kPagesPath = "/proc/self/statm";
 class ThisProcess final : public ProcessMemory {
  public:
   ThisProcess() {
-    if (!file_) kLog.warn("the memory is not watched, because {} cannot be read", kPagesPath);
+    if (!file_) kLog.warn("memory usage is not monitored, because {} cannot be read", kPagesPath);
   }
 
   std::size_t resident_bytes() override {

@@ -17,12 +17,11 @@ Result<void> Share::admit_up_to(std::size_t usual_max, std::size_t used, std::si
   const std::size_t bytes_max = ceiling_.of(usual_max, used);
   if (used < refused_at_ / 2) refused_at_ = 0;
   if (more <= growth(used, bytes_max)) return {};
-  std::string why = numbered(
-      Cause::kNoRoom,
-      fmt::format("there is no room for more {}: they take {} KiB, {} bytes more are needed, and "
-                  "their share of the memory limit is {} KiB{}",
-                  of_what_, used >> 10U, more, bytes_max >> 10U,
-                  bytes_max < usual_max ? " while memory is short" : ""));
+  std::string why = numbered(Cause::kNoRoom,
+                             fmt::format("the memory budget for {} is exhausted: they use {} KiB, "
+                                         "{} bytes more are needed, and the budget is {} KiB{}",
+                                         of_what_, used >> 10U, more, bytes_max >> 10U,
+                                         bytes_max < usual_max ? " under memory pressure" : ""));
   if (refused_at_ == 0) {
     kLog.warn("{}", why);
     refused_at_ = std::max<std::size_t>(used, 1);

@@ -79,8 +79,8 @@ void BufferBudget::free_down_to(std::size_t bytes, steady_clock::duration stuck_
   if (count == 0) return;
   dropped_ += count;
   kLog.warn(warn_rate_,
-            "connections closed, their frames that do not end and answers that they do not take "
-            "needed too much memory connections={} buffer_bytes={} buffer_bytes_max={}",
+            "connections closed, their incomplete frames and unread responses needed too much "
+            "memory connections={} buffer_bytes={} buffer_bytes_max={}",
             count, bytes_, bytes_max_);
 }
 

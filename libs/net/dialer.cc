@@ -82,7 +82,7 @@ void Dialer::connect_next() {
 }
 
 void Dialer::on_attempt_timeout() {
-  last_error_ = fmt::format("{}: no answer", to_host_port(endpoints_[next_ - 1]).text());
+  last_error_ = fmt::format("{}: no response", to_host_port(endpoints_[next_ - 1]).text());
   attempt_timed_out_ = true;
   SystemError ignored;
   socket_.close(ignored);  // the pending connect goes on with the next address

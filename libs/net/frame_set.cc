@@ -61,10 +61,10 @@ void FrameSet::make_place_for_unknown() {
   }
   if (unknown < options_.unknown_channels_max || oldest == nullptr) return;
   kLog.warn(warn_rate_,
-            "a connection is closed for a new one, its peer has not said who it is peer={} "
+            "a connection is closed for a new one, its peer has not identified itself peer={} "
             "unknown_channels_max={}",
             oldest->peer().text(), options_.unknown_channels_max);
-  oldest->close("the peer has not said who it is");
+  oldest->close("the peer has not identified itself");
 }
 
 void FrameSet::shut_down(std::string_view reason) {

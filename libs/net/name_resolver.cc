@@ -93,7 +93,7 @@ void NameResolver::find(const std::string& host, Done done) {
     return deliver(
         state_, host,
         make_error(ErrorCode::kUnavailable,
-                   fmt::format("{} names are being asked for, none has an answer yet", kNamesMax)));
+                   fmt::format("{} name lookups are pending, none has completed yet", kNamesMax)));
   }
   try {
     std::thread([state = state_, host, ask = state_->ask, deliver] {
@@ -103,7 +103,7 @@ void NameResolver::find(const std::string& host, Done done) {
   } catch (const std::system_error& error) {
     deliver(state_, host,
             make_error(ErrorCode::kUnavailable,
-                       fmt::format("no thread to ask for the name with: {}", error.what())));
+                       fmt::format("no thread for the name lookup: {}", error.what())));
   }
 }
 

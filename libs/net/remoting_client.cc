@@ -122,9 +122,10 @@ void Core::send(const std::string& address, protocol::Command request, milliseco
   Peer* const peer = target ? &peers_[address] : nullptr;
   if (peer == nullptr || peer->waiting.size() >= kWaitingMax) {
     if (!waiting.reply) return;
-    Error error = target ? Error{ErrorCode::kBusy, fmt::format("{} requests wait for {} already",
-                                                               kWaitingMax, address)}
-                         : target.error();
+    Error error =
+        target ? Error{ErrorCode::kBusy,
+                       fmt::format("{} requests are already waiting for {}", kWaitingMax, address)}
+               : target.error();
     shard_.post([reply = std::move(waiting.reply), error = std::move(error)]() mutable {
       reply(std::unexpected(std::move(error)));
     });

@@ -86,7 +86,7 @@ void TcpConnection::sweep() {
     return;
   }
   if (write_waiting_ && set_->stall_ticks() > 0 && now - write_tick_ >= set_->stall_ticks()) {
-    fail(Severity::kLimit, fmt::format("the peer has taken nothing for {} ms, {} bytes wait",
+    fail(Severity::kLimit, fmt::format("the peer has read nothing for {} ms, {} bytes are pending",
                                        limits.output_stall_max.count(), output_pending()));
     return;
   }
@@ -127,7 +127,7 @@ void TcpConnection::drop() {
   // Nor what the kernel has, which would go on offering it for minutes.
   stream_->abandon();
   note_buffers();
-  fail(Severity::kRoutine, "others need the memory that it holds");
+  fail(Severity::kRoutine, "closed to free buffer memory");
 }
 
 // ---- reading
@@ -236,9 +236,9 @@ void TcpConnection::expire_call(std::int32_t opaque) {
   set_->remove_deadline(found->second.deadline);
   calls_.erase(found);
   if (silent && set_->limits().close_when_silent) {
-    fail(Severity::kRoutine, "no answer in time and no byte since the request");
+    fail(Severity::kRoutine, "no response in time and no byte received since the request");
   }
-  reply(make_error(ErrorCode::kTimeout, fmt::format("no answer from {} in time", peer_.text())));
+  reply(make_error(ErrorCode::kTimeout, fmt::format("no response from {} in time", peer_.text())));
 }
 
 void TcpConnection::send_oneway(protocol::Command request) {

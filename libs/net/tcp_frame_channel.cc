@@ -90,7 +90,7 @@ void TcpFrameChannel::drop() {
   free_buffers();
   write_failed_ = true;  // the peer gets no part of what there was
   note_buffers();
-  fail("others need the memory that it holds", false);
+  fail("closed to free buffer memory", false);
 }
 
 // ---- reading

@@ -83,7 +83,7 @@ void Server::end_after(std::chrono::seconds time) {
   struct sigaction action{};
   action.sa_flags = static_cast<int>(SA_RESETHAND | SA_NODEFER);
   action.sa_handler = [](int) {
-    constexpr std::string_view kLastWords = "the stop takes too long, so the process exits\n";
+    constexpr std::string_view kLastWords = "shutdown timed out, so the process exits\n";
     // The log may be a full pipe.
     pollfd output{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
     if (::poll(&output, 1, 0) == 1)

@@ -47,7 +47,7 @@ Result<void> check_threads(int count) {
   if (failed.empty()) return {};
   return make_error(ErrorCode::kUnavailable, Cause::kSystemFailure,
                     "only " + std::to_string(made) + " of the " + std::to_string(count) +
-                        " threads that this program needs can be made (" + failed +
+                        " threads that this program needs can be created (" + failed +
                         "); raise the limit of processes: " + limits());
 }
 

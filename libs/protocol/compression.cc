@@ -28,11 +28,11 @@ bool grow(std::string& out, std::size_t used, std::size_t bytes_max) {
 
 std::unexpected<Error> too_large(std::size_t bytes_max) {
   return make_error(ErrorCode::kCorrupt,
-                    fmt::format("the body unpacks to more than {} bytes", bytes_max));
+                    fmt::format("the body decompresses to more than {} bytes", bytes_max));
 }
 
 std::unexpected<Error> broken(std::string_view method, std::string_view why) {
-  return make_error(ErrorCode::kCorrupt, fmt::format("the {} body is broken: {}", method, why));
+  return make_error(ErrorCode::kCorrupt, fmt::format("the {} body is corrupt: {}", method, why));
 }
 
 Result<std::string> inflate_zlib(std::string_view bytes, std::size_t bytes_max) {

@@ -52,8 +52,8 @@ Result<PopReceipt> PopReceipt::parse(std::string_view text) {
   }
   if (!valid) {
     return make_error(ErrorCode::kInvalidArgument,
-                      fmt::format("extraInfo '{}' is no receipt: expected 'startOffset popTime "
-                                  "invisibleTime reviveQid retry broker queueId'",
+                      fmt::format("extraInfo '{}' is not a receipt handle: expected 'startOffset "
+                                  "popTime invisibleTime reviveQid retry broker queueId'",
                                   text.substr(0, 200)));
   }
   return PopReceipt{numbers[0], numbers[1], numbers[2], static_cast<std::int32_t>(numbers[3])};

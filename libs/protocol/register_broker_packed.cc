@@ -98,7 +98,7 @@ Result<std::size_t> unpack_topic_count(PackedReader& in) {
   if (!in.take_count(count)) return broken_body("topic count cut off");
   if (count > kRegisterTopicsMax) {
     return broken_body(std::to_string(count) + " topics, at most " +
-                       std::to_string(kRegisterTopicsMax) + " are taken");
+                       std::to_string(kRegisterTopicsMax) + " are allowed");
   }
   return count;
 }

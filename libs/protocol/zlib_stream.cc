@@ -61,7 +61,7 @@ Result<std::string> zlib_inflate(std::string_view stream, std::size_t bytes_max)
   }
   if (code != Z_STREAM_END) {
     return make_error(ErrorCode::kCorrupt,
-                      "zlib: broken or cut off stream at byte " + std::to_string(z.total_in));
+                      "zlib: corrupt or truncated stream at byte " + std::to_string(z.total_in));
   }
   return out;
 }

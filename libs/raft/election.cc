@@ -240,7 +240,7 @@ std::string Core::why_nobody() const {
     if (!memberships_.current().is_voter(id)) continue;
     const auto may = may_lead(id, progress);
     why += why.empty() ? ": " : ", ";
-    why += may ? "member " + id + " did not take over a moment ago" : may.error().message;
+    why += may ? "member " + id + " failed a recent leadership transfer" : may.error().message;
   }
   return "no other voter could take over" + why;
 }

@@ -82,7 +82,7 @@ Result<void> Core::may_recover(const std::vector<MemberId>& survivors) const {
   const Membership& group = memberships_.current();
   if (hard_.given_up) return conflict("this member was given up by an earlier recovery");
   if (!group.is_voter(options_.self)) {
-    return conflict("this member is no voter of its group: recover from one that is");
+    return conflict("this member is not a voter of its broker set: recover from one that is");
   }
   if (follows_live_leader()) {
     return conflict("member " + leader_ + " leads the group: nothing is to be recovered");
@@ -94,7 +94,7 @@ Result<void> Core::may_recover(const std::vector<MemberId>& survivors) const {
     return conflict("this group has been recovered " + std::to_string(kRecoveriesMax) +
                     " times: give its messages to a new one");
   }
-  if (installing_) return conflict("this member has not got the snapshot of its leader completely");
+  if (installing_) return conflict("this member has not received the leader's snapshot completely");
   for (const MemberId& id : survivors) {
     if (group.is_voter(id)) continue;
     return make_error(ErrorCode::kInvalidArgument, "survivor " + id + " is no voter of this group");

@@ -404,7 +404,7 @@ Result<Decoded> get(const proto::Hello& in) {
   if (in.address().empty()) return bad("Hello.address is empty");
   for (const std::string& address : {in.address(), in.client_address(), in.http_address()}) {
     if (!valid_address(address)) {
-      return bad(fmt::format("Hello: '{}' is no address", readable(address)));
+      return bad(fmt::format("Hello: '{}' is not an address", readable(address)));
     }
   }
   if (in.clock_ms() < 0) return bad(fmt::format("Hello.clock_ms is {}", in.clock_ms()));

@@ -36,13 +36,12 @@ Result<void> check_initial_members(const std::vector<std::string>& addresses) {
     if (address.find_first_of(" \t\r\n;") != std::string::npos) {
       return bad(fmt::format("address '{}' holds a space or a semicolon", address));
     }
-    if (!seen.insert(address).second) return bad(fmt::format("{} stands there twice", address));
+    if (!seen.insert(address).second) return bad(fmt::format("{} is listed twice", address));
   }
   if (addresses.size() % 2 == 0) {
-    return bad(
-        fmt::format("{} addresses; an even number bears no more failures than one less, "
-                    "give {} or {}",
-                    addresses.size(), addresses.size() - 1, addresses.size() + 1));
+    return bad(fmt::format(
+        "{} addresses; an even number tolerates no more failures than one less, give {} or {}",
+        addresses.size(), addresses.size() - 1, addresses.size() + 1));
   }
   return {};
 }
@@ -108,15 +107,15 @@ std::string Formation::obstacle(const std::vector<Entry>& entries,
     if (entry.hello == nullptr || !entry.hello->formed) continue;
     if (entry.hello->membership.find(own_uuid_) != nullptr) continue;
     return fmt::format(
-        "{} belongs to a group without this member: join it with a change of its membership that "
-        "adds member {}",
+        "{} belongs to a broker set without this member: join it with a change of its membership "
+        "that adds member {}",
         entry.address, own_uuid_);
   }
   for (const Entry& entry : entries) {
     if (entry.hello == nullptr || entry.hello->formed || entry.hello->log_end == 0) continue;
     return fmt::format(
-        "the store at {} is not empty and waits for the leader of its group: only empty stores "
-        "form one",
+        "the store at {} is not empty and waits for the leader of its broker set: only empty "
+        "stores form one",
         entry.address);
   }
   std::vector<std::string> missing;
@@ -158,12 +157,13 @@ std::string Formation::other_group(const Entry& entry, const raft::Membership& w
   if (theirs == wanted) return {};
   if (pairs_of(theirs) == pairs_of(wanted)) {
     return fmt::format(
-        "{} formed the group with the same members in another order or role: raftInitialMembers "
-        "must be equal everywhere",
+        "{} formed the broker set with the same members in another order or role: "
+        "raftInitialMembers must be equal everywhere",
         entry.address);
   }
-  return fmt::format("{} belongs to a group of other members or addresses than raftInitialMembers",
-                     entry.address);
+  return fmt::format(
+      "{} belongs to a broker set with other members or addresses than raftInitialMembers",
+      entry.address);
 }
 
 }  // namespace gantry::raft_transport

@@ -46,12 +46,11 @@ Result<void> check_group(const Hello& own, const Hello& theirs) {
     case raft::Kinship::kNewer:
       return behind(own, theirs);
     default:
-      return make_error(
-          ErrorCode::kConflict,
-          fmt::format("{} belongs to the broker set {}, {} to the one {}: the set was recovered "
-                      "twice, apart from each other. Keep one of the two",
-                      speaker(theirs), recovery_of(theirs.membership), speaker(own),
-                      recovery_of(own.membership)));
+      return make_error(ErrorCode::kConflict,
+                        fmt::format("{} belongs to the broker set {}, {} to the one {}: the set "
+                                    "was recovered twice, independently. Keep one of the two",
+                                    speaker(theirs), recovery_of(theirs.membership), speaker(own),
+                                    recovery_of(own.membership)));
   }
 }
 

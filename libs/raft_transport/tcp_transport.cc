@@ -255,7 +255,7 @@ void TcpTransport::on_proof(net::FrameChannel& channel, const Proof& proof) {
   link.claimed.reset();
   if (!secrets_.accepts(proof.mac, other(side_of(channel)), link.said, link.heard)) {
     return refuse(channel, hello,
-                  fmt::format("member {} at {} knows another secret than member {} at {}: "
+                  fmt::format("member {} at {} has a different secret than member {} at {}: "
                               "raftSecretFile must hold the same everywhere",
                               hello.member_uuid, hello.address, self_.member_uuid, self_.address));
   }
@@ -401,14 +401,13 @@ void TcpTransport::note_problem(const net::FrameChannel& channel, const Hello* h
   const bool news = news_.is_new(subject_of(channel, hello), reason);
   if (dialled.empty()) {
     if (!news) return;
-    kLog.warn(
-        "a peer that dialled this member is no peer peer={} member={} address={} reason=\"{}\"",
-        channel.peer().text(), hello != nullptr ? hello->member_uuid : "unknown",
-        hello != nullptr ? hello->address : "unknown", reason);
+    kLog.warn("an incoming peer connection was rejected peer={} member={} address={} reason=\"{}\"",
+              channel.peer().text(), hello != nullptr ? hello->member_uuid : "unknown",
+              hello != nullptr ? hello->address : "unknown", reason);
     return;
   }
   if (news) {
-    kLog.warn("an address is no peer of this member address={} peer={} reason=\"{}\"", dialled,
+    kLog.warn("an outgoing peer connection was rejected address={} peer={} reason=\"{}\"", dialled,
               channel.peer().text(), reason);
   }
   std::string& known = problems_[dialled];

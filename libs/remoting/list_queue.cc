@@ -27,7 +27,7 @@ void ListQueue::take(Exchange& exchange, Serve serve) {
   // The second half of the room is for connections that have nothing waiting.
   if (bytes_ + bytes > (waiting_.contains(id) ? kWaitingBytesMax / 2 : kWaitingBytesMax)) {
     return exchange.reply(protocol::ResponseCode::kSystemBusy, Cause::kBusy,
-                          "too many requests for lists wait for their turn");
+                          "too many list requests are queued");
   }
   bytes_ += bytes;
   auto& of_connection = waiting_[id];

@@ -15,8 +15,9 @@ constexpr std::size_t kBodyObjectsMax = 100'000;
 
 std::unexpected<Error> too_many(std::string_view part, std::size_t count, std::string_view unit,
                                 std::size_t max) {
-  return make_error(ErrorCode::kInvalidArgument,
-                    fmt::format("the {} has {} {}, at most {} are taken", part, count, unit, max));
+  return make_error(
+      ErrorCode::kInvalidArgument,
+      fmt::format("the {} has {} {}, at most {} are allowed", part, count, unit, max));
 }
 
 Result<void> check_size(const protocol::CommandView& request, bool body_has_own_limit) {
@@ -39,7 +40,7 @@ bool admit_size(Exchange& exchange, bool body_has_own_limit) {
   const Result<void> fits = check_size(exchange.request(), body_has_own_limit);
   if (fits) return true;
   exchange.reply(protocol::ResponseCode::kSystemError, Cause::kRequestTooLarge,
-                 fits.error().message + ": ask for less at a time");
+                 fits.error().message + ": request less at a time");
   return false;
 }
 

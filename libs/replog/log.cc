@@ -336,7 +336,7 @@ void Log::apply_from_files(LogPosition to) {
   if (!scan && scan.error().code != ErrorCode::kBusy) die("reading the log failed", scan.error());
   if (scan && scan->end > applied_) applied_ = scan->end;  // a blank
   if (applied_ == before) {
-    die("a committed record is damaged",
+    die("a committed record is corrupt",
         {ErrorCode::kCorrupt,
          fmt::format("at {}: {}", applied_.v, scan ? scan->end_reason : scan.error().message)});
   }
@@ -380,7 +380,7 @@ Result<protocol::RecordView> Log::verify_stored(std::string_view bytes, LogPosit
   if (!record) {
     ++stats_.rotten_reads;
     static RateLimit limit(10000);
-    kLog.warn(limit, "a stored record is damaged and is not served position={} size={} reason={}",
+    kLog.warn(limit, "a stored record is corrupt and is not served position={} size={} reason={}",
               position.v, bytes.size(), record.error().message);
   }
   return record;

@@ -53,7 +53,7 @@ std::string Log::possible_loss(const ScanResult& scan) const {
   const auto& checkpoint = last_checkpoint();
   const LogPosition known = checkpoint ? checkpoint->durable : LogPosition(0);
   if (!scan.damaged.empty()) {
-    return fmt::format("the log is damaged at {} ({})", scan.damaged.front().from.v,
+    return fmt::format("the log is corrupt at {} ({})", scan.damaged.front().from.v,
                        scan.damaged.front().reason);
   }
   if (scan.end < known) {
@@ -91,7 +91,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   options.record_bytes_max = options_.stored_bytes_max();
   if (last_checkpoint()) options.durable = last_checkpoint()->durable;
   options.on_damage = [&](const DamagedRange& d) {
-    kLog.warn("the log is damaged from={} to={} reason={}", d.from.v, d.to.v, d.reason);
+    kLog.warn("the log is corrupt from={} to={} reason={}", d.from.v, d.to.v, d.reason);
     // Others can be asked: nothing behind a hole counts.
     if (!always_alone) stopped = behind_hole = true;
   };
@@ -130,8 +130,8 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
     mark_.set(end);
   }
   if (scan->garbage_behind_end || end < scan->end || has_lost_writes) {
-    kLog.warn("cutting the torn end of the log at={} reason={}", end.v,
-              scan->end_reason.empty() ? "nothing complete behind it" : scan->end_reason);
+    kLog.warn("truncating the torn end of the log at={} reason={}", end.v,
+              scan->end_reason.empty() ? "nothing complete after it" : scan->end_reason);
     GANTRY_TRY(files_->cut(end));
     epochs_.cut(end);
     result.memberships.cut(end);

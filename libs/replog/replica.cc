@@ -44,13 +44,11 @@ Result<void> Replica::start(RecoveredLog recovered) {
                       !recovered.memberships.current().is_voter(hard.member_uuid);
   if (!recovered.loss.empty()) {
     if (others) {
-      kLog.warn(
-          "this member may have forgotten what it acknowledged and catches up before it "
-          "votes: {}",
-          recovered.loss);
+      kLog.warn("this member may have lost acknowledged writes and catches up before it votes: {}",
+                recovered.loss);
       hard.recovering = true;
     } else {
-      kLog.warn("the only member goes on with what it has: {}", recovered.loss);
+      kLog.warn("the only member continues with the data it has: {}", recovered.loss);
     }
   }
   GANTRY_TRY(log_.hard_state().save(hard));
@@ -219,7 +217,7 @@ void Replica::receive(raft::Message message, std::string_view bytes) {
   if (const auto counts = core_->check(message); !counts) {
     // Who is joining hears from its leader a moment before the leader's hello names it.
     if (formed() && news_.is_new("member " + message.from, counts.error().message)) {
-      kLog.warn("what member {} says does not count: {}", message.from, counts.error().message);
+      kLog.warn("ignoring a message from member {}: {}", message.from, counts.error().message);
     }
     return;
   }
@@ -229,7 +227,7 @@ void Replica::receive(raft::Message message, std::string_view bytes) {
     auto checked = check_append(message, *append, bytes);
     if (!checked) {
       static RateLimit limit(10000);
-      kLog.warn(limit, "an append of member {} is not taken from={} to={} reason={}", message.from,
+      kLog.warn(limit, "an append of member {} was rejected from={} to={} reason={}", message.from,
                 append->from.v, append->to.v, checked.error().message);
       return;
     }
@@ -336,7 +334,7 @@ void Replica::carry_out(raft::Output& output, const LogRange* range, const io::S
   if (leading_ && !core_->leading()) end_term();
   if (output.cut) {
     if (const auto cut = log_.cut(*output.cut); !cut)
-      log_.die("cutting the log failed", cut.error());
+      log_.die("truncating the log failed", cut.error());
     catch_up_->forget();
     group_changed_ = true;
   }
@@ -347,7 +345,7 @@ void Replica::carry_out(raft::Output& output, const LogRange* range, const io::S
   if (output.accept) {
     // A cut has deleted the files behind it.
     if (const auto room = log_.make_room(output.accept->to); output.cut && !room) {
-      log_.die("no room for the leader's log behind a cut", room.error());
+      log_.die("no disk space for the leader's log after truncation", room.error());
     }
     log_.accept(output.accept->from, output.accept->to, *range);
     if (!range->memberships.empty()) group_changed_ = true;
@@ -376,7 +374,7 @@ void Replica::save(const raft::HardState& hard) {
 void Replica::begin_term() {
   const auto begun = log_.begin_term(core_->term(), options_.store_host,
                                      std::exchange(options_.apache_from, LogPosition(-1)));
-  if (!begun) log_.die("a term cannot be begun", begun.error());
+  if (!begun) log_.die("a term cannot be started", begun.error());
   leading_ = true;
   term_ready_ = false;
   term_end_ = begun->end;

@@ -52,8 +52,8 @@ raft::SnapshotAnswer SnapshotInbox::on_piece(const raft::Message& message,
     bytes_ = make_spool_();
   } else if (received + size == snapshot_.size && bytes_.checksum() != snapshot_.checksum) {
     kLog.warn(
-        "a snapshot of the leader {} is not what it should be and is received again "
-        "position={} bytes={} checksum={:08x} expected={:08x}",
+        "a snapshot of the leader {} is corrupt and is received again position={} bytes={} "
+        "checksum={:08x} expected={:08x}",
         message.from, snapshot_.position.v, snapshot_.size, bytes_.checksum(), snapshot_.checksum);
     bytes_ = make_spool_();
   }

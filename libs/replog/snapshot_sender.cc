@@ -73,7 +73,7 @@ void SnapshotSender::loaded(LogPosition asked, Result<SnapshotImagePtr> image) {
   if (image && (*image)->id.position > core_.committed()) {
     image = make_error(ErrorCode::kUnavailable, "it is ahead of what is known to be committed");
   } else if (image && (*image)->id.position < asked) {
-    image = make_error(ErrorCode::kUnavailable, "it is older than the begin of the log");
+    image = make_error(ErrorCode::kUnavailable, "it is older than the start of the log");
   }
   if (!image) {
     // The core asks again.

@@ -36,7 +36,7 @@ bool Worker::has_thread() {
   } catch (const std::system_error& error) {
     static RateLimit limit(60'000);
     kLog.warn(limit,
-              "no thread for \"{}\", its work holds up others: {}; raise the limit of processes "
+              "no thread for \"{}\", its work blocks other tasks: {}; raise the limit of processes "
               "(ulimit -u, pids.max)",
               name_, error.what());
     return false;

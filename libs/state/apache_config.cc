@@ -46,7 +46,7 @@ Result<void> read_with_backup(io::FileSystem& fs, const std::string& path, Parse
   }
   const std::string why = main_file
                               ? fmt::format("{} is missing or empty", path)
-                              : fmt::format("{} is damaged ({})", path, main_file.error().message);
+                              : fmt::format("{} is corrupt ({})", path, main_file.error().message);
   auto backup_file = parse_file(fs, backup, parse, out.state);
   if (backup_file && *backup_file) {
     out.notes.push_back(fmt::format("{}; {} was used instead", why, backup));

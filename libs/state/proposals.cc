@@ -177,7 +177,7 @@ std::optional<Error> Proposals::refusal(const EncodedCommand& command) const {
   if (!leading_) return not_leading();
   if (command.body.size() > kCommandBytesMax) {
     return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("the change takes {} bytes, at most {} are taken at a time",
+                 fmt::format("the change takes {} bytes, at most {} are allowed at a time",
                              command.body.size(), kCommandBytesMax)};
   }
   if (command.feature_level <= feature_level()) return std::nullopt;

@@ -21,7 +21,8 @@ void rule_to_proto(const access::Rule& in, proto::AccessRule& out) {
 Result<access::Resource> resource_of(const std::string& text) {
   auto resource = access::Resource::parse(text);
   if (resource) return *std::move(resource);
-  return make_error(ErrorCode::kCorrupt, fmt::format("a rule is for '{}', no resource", text));
+  return make_error(ErrorCode::kCorrupt,
+                    fmt::format("a rule is for '{}', which is not a resource", text));
 }
 
 Result<access::Rule> rule_from_proto(const proto::AccessRule& in) {

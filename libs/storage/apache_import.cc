@@ -82,7 +82,7 @@ Result<state::ImportedState> read_apache_import(Parts& parts) {
   if (!read) return std::unexpected(read.error());
   for (const std::string& note : read->notes) kLog.info("{}", note);
   if (parts.files.exists(parts.path("config/users/CURRENT")).value_or(false)) {
-    kLog.warn("to take over the users of RocketMQ, run `gantry acl import {} --broker {}`",
+    kLog.warn("to import the users of RocketMQ, run `gantry acl import {} --broker {}`",
               parts.config.store_path_root_dir, parts.config.broker_name);
   }
   state::ImportedState import = std::move(read->state);

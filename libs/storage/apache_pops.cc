@@ -85,7 +85,7 @@ class OpenPops {
   static void leave_out(const protocol::RecordView& record, std::string_view why) {
     static RateLimit limit(10000);
     kLog.warn(limit,
-              "messages that consumers had taken may be missing or come again: the record at {} "
+              "messages that consumers had popped may be missing or redelivered: the record at {} "
               "cannot be used: {}",
               record.position.v, why);
   }

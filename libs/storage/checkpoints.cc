@@ -82,9 +82,10 @@ state::SnapshotDraft Checkpoints::encode_state(LogPosition position) {
   next_timed_us_ = began_us + kEncodingShare * took_us;
   static RateLimit limit(600'000);
   if (took_us > kLongEncodingUs) {
-    kLog.warn(limit,
-              "encoding the state took {} ms, during which nobody was served bytes={} topics={}",
-              took_us / 1000, draft.body_bytes(), parts_.state.topics().size());
+    kLog.warn(
+        limit,
+        "encoding the state took {} ms, during which no request was served bytes={} topics={}",
+        took_us / 1000, draft.body_bytes(), parts_.state.topics().size());
   }
   return draft;
 }

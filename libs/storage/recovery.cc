@@ -33,12 +33,12 @@ Result<void> load_snapshot(Parts& parts) {
   auto loaded = parts.snapshots.load();
   if (!loaded) return std::unexpected(loaded.error());
   for (const auto& damaged : loaded->damaged) {
-    kLog.warn("state snapshot {} is damaged and not used: {}", damaged.path, damaged.reason);
+    kLog.warn("state snapshot {} is corrupt and not used: {}", damaged.path, damaged.reason);
   }
   if (loaded->newest) return parts.state.load_snapshot(loaded->newest->body);
   if (!loaded->damaged.empty() && parts.log->begin().v > 0) {
     return make_error(ErrorCode::kCorrupt,
-                      fmt::format("every state snapshot in {} is damaged and the log before {} is "
+                      fmt::format("every state snapshot in {} is corrupt and the log before {} is "
                                   "gone: topics and offsets cannot be known; restore a snapshot",
                                   parts.path("raft"), parts.log->begin().v));
   }

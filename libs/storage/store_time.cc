@@ -78,7 +78,7 @@ void StoreTime::follow_wall_clock() {
     return clock.step(-behind_ms);
   }
   if (std::abs(behind_ms) < kWorthTellingMs) return;
-  kLog.warn("the wall clock stands {} ms {} store times, which follow it; delays go on as before",
+  kLog.warn("the wall clock is {} ms {} store times, which follow it; delays go on as before",
             std::abs(behind_ms), behind_ms > 0 ? "ahead of" : "behind");
 }
 

@@ -57,7 +57,7 @@ void TopicBegins::propose(const std::string& from) {
     if (state.topics().begin(name)) continue;
     const auto first = first_entry(parts_.queues, name);
     if (!first) {
-      kLog.error("where topic {} begins is not known: {}", name, first.error().message);
+      kLog.error("the start position of topic {} is not known: {}", name, first.error().message);
       continue;
     }
     // Records count by their end, and the log's first one may be the topic's.
@@ -71,7 +71,8 @@ void TopicBegins::propose(const std::string& from) {
       found, lifetime_.guard([this, next = at == all.end() ? std::string() : (*at)->topic_name](
                                  const Result<void>& done) {
         if (!done) {
-          kLog.warn("where topics begin is not in the log yet: {}", done.error().message);
+          kLog.warn("the start positions of topics are not in the log yet: {}",
+                    done.error().message);
         } else if (!next.empty()) {
           find(next);
         }

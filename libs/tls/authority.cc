@@ -38,7 +38,7 @@ Result<Identity> from_pem(const KeyPair& pair) {
   read.key.reset(PEM_read_bio_PrivateKey(reader(pair.key).get(), nullptr, nullptr, nullptr));
   if (!read.certificate || !read.key ||
       X509_check_private_key(read.certificate.get(), read.key.get()) != 1) {
-    return failed("expected the certificate of an authority and its key as PEM");
+    return failed("expected a CA certificate and its key as PEM");
   }
   return read;
 }
@@ -82,7 +82,7 @@ Result<KeyPair> make(const Identity* issuer, const std::string& subject, int val
   if (certificate == nullptr || !made.key || !describe(certificate, subject, valid_days) ||
       X509_set_pubkey(certificate, made.key.get()) != 1 ||
       X509_set_issuer_name(certificate, X509_get_subject_name(signer.certificate.get())) != 1) {
-    return failed("the certificate cannot be made");
+    return failed("the certificate cannot be created");
   }
   X509V3_CTX context{};
   X509V3_set_ctx(&context, signer.certificate.get(), certificate, nullptr, nullptr, 0);

@@ -64,7 +64,7 @@ Result<void> show_self_made(SSL_CTX& context) {
   if (SSL_CTX_use_certificate(&context, certificate.get()) == 1 &&
       SSL_CTX_use_PrivateKey(&context, key.get()) == 1)
     return {};
-  return wrong("the self-made certificate", "that OpenSSL accepts ECDSA P-256");
+  return wrong("the self-signed certificate", "that OpenSSL accepts ECDSA P-256");
 }
 
 int choose_http2(SSL* /*ssl*/, const unsigned char** chosen, unsigned char* chosen_size,
@@ -114,8 +114,8 @@ Result<void> require_trust(SSL_CTX& context, const Trust& trust) {
   if (trust.anybody) return {};
   if (trust.authorities.empty() && trust.name.empty()) {
     return make_error(ErrorCode::kInvalidArgument,
-                      "anybody can get a certificate that the system trusts: expected a file of "
-                      "authorities, or the name that the certificates of the servers have");
+                      "anybody can get a certificate that the system trusts: expected a CA file, "
+                      "or the name that the certificates of the servers have");
   }
   const int found = trust.authorities.empty()
                         ? SSL_CTX_set_default_verify_paths(&context)

@@ -78,7 +78,7 @@ class TlsStream final : public net::ByteStream {
     if (role_ == Role::kServerOrPlain) return moved;
     static RateLimit limit(1000);
     kLog.warn(limit, "a connection is refused: this port requires TLS");
-    return {.failure = "the peer does not speak TLS, as it must"};
+    return {.failure = "the peer does not use TLS, which is required"};
   }
   void settle() {
     is_settled_ = true;

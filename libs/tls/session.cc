@@ -104,7 +104,7 @@ bool Session::goes_on() {
   } else if (!stream_failure_.empty()) {
     failure_ = stream_failure_;
   } else {
-    failure_ = "TLS: " + openssl_error("the peer broke off");
+    failure_ = "TLS: " + openssl_error("the peer aborted the connection");
     if (const long verdict = SSL_get_verify_result(ssl_.get());
         verdict != X509_V_OK && !is_established()) {
       failure_ += std::string(": ") + X509_verify_cert_error_string(verdict);

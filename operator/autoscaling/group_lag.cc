@@ -29,8 +29,7 @@ Result<GroupLag> lag_in_queues(client::Broker& leader, const std::string& group,
   if (!behind) return lag;
   const auto alone = broadcasts(leader, group);
   if (!alone) return std::unexpected(alone.error());
-  if (*alone)
-    return make_error(ErrorCode::kUnsupported, group + " consumes in the mode BROADCASTING");
+  if (*alone) return make_error(ErrorCode::kUnsupported, group + " consumes in BROADCASTING mode");
   const auto stored = leader.topic_stats(topic);
   if (!stored) return std::unexpected(stored.error());
   for (const auto& [queue, offsets] : consumed->offset_table) {

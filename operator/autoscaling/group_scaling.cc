@@ -50,7 +50,7 @@ bool is_taken(kube::Objects& objects, const CustomResource& resource, const std:
 Condition name_taken(const char* kind, const std::string& name) {
   return not_scaling(
       "NameTaken", Cause::kNameTaken,
-      fmt::format("there is a {} {} that is not this resource's: delete it", kind, name));
+      fmt::format("{} {} already exists and is not owned by this resource: delete it", kind, name));
 }
 
 }  // namespace
@@ -88,10 +88,9 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
     if (!broadcasts(leader, group).value_or(false)) continue;
     besides.conditions = {not_scaling(
         "Broadcasts", Cause::kCannotScale,
-        fmt::format(
-            "{} consumes in the mode BROADCASTING: each member gets every message and keeps "
-            "its own offsets, so that there is no lag to scale by",
-            group))};
+        fmt::format("{} consumes in BROADCASTING mode: each member gets every message and keeps "
+                    "its own offsets, so there is no consumer lag to scale by",
+                    group))};
     return besides;
   }
   const bool first = !flag_at(resource.status, "/started").value_or(false);

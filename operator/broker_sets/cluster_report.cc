@@ -78,7 +78,7 @@ SetReport ask(const BrokerSet& set, client::Connections& connections) {
   if (!info) {
     report.set.leader.clear();
     report.set.problem =
-        fmt::format("the leader of {} does not answer: {}", set.name, info.error().message);
+        fmt::format("the leader of {} is unreachable: {}", set.name, info.error().message);
     return report;
   }
   report.in_per_second = per_second(*info, "putTps");
@@ -103,12 +103,12 @@ std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
     for (const SetMember& member : set.members) {
       if (!member.follows) {
         add_problem(degraded, fmt::format("member {} of {} {}", member.address, report.set.name,
-                                          member.connected ? "is catching up" : "is away"));
+                                          member.connected ? "is catching up" : "is unreachable"));
       }
     }
     const std::ptrdiff_t serving = serving_voters(set);
     if (voters(set) > 2 && serving - 1 <= voters(set) / 2) {
-      add_problem(at_risk, fmt::format("{} stops when one more of its {} voters goes",
+      add_problem(at_risk, fmt::format("{} loses its quorum if one more of its {} voters fails",
                                        report.set.name, voters(set)));
     }
     if (!set.waiting.empty()) add_problem(waiting, report.set.name + ": " + set.waiting);
@@ -117,11 +117,11 @@ std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
       condition("Ready", away, true, away.empty() ? "BrokersServe" : "NoLeader", Cause::kNoLeader,
                 "every broker set has a leader"),
       condition("Degraded", degraded, false, degraded.empty() ? "AllMembersFollow" : "MembersLag",
-                Cause::kMemberBehind, "every member has what its leader has"),
+                Cause::kMemberBehind, "every member has caught up with its leader"),
       condition("QuorumAtRisk", at_risk, false, at_risk.empty() ? "MembersToSpare" : "NoneToSpare",
-                Cause::kMemberBehind, "no single member is missed"),
+                Cause::kMemberBehind, "every broker set keeps its quorum if one member fails"),
       condition("Progressing", waiting, false, waiting.empty() ? "AsAskedFor" : "MembersChange",
-                Cause::kChangePending, "the members are those that are asked for")};
+                Cause::kChangePending, "the membership matches the desired state")};
 }
 
 Json summary_of(const std::vector<SetReport>& sets) {

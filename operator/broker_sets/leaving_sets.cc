@@ -64,7 +64,7 @@ Condition LeavingSets::look_after(bool act, const std::stop_token& stop) {
     const auto there = stateful_sets_.get(set.stateful_set, stop);
     if (!there && there.error().is_status(404)) continue;
     std::string why = there ? what_holds(set.broker) : there.error().describe();
-    if (why.empty() && !waiting.empty()) why = "it goes after the sets with higher numbers";
+    if (why.empty() && !waiting.empty()) why = "the sets with higher numbers are removed first";
     if (why.empty() && !act) why = "it would be deleted now";
     if (why.empty()) {
       const auto removed = stateful_sets_.remove(set.stateful_set, stop);
@@ -80,12 +80,13 @@ Condition LeavingSets::look_after(bool act, const std::stop_token& stop) {
   Condition blocked{.type = "ScaleInBlocked",
                     .status = Truth::kNo,
                     .reason = "NobodyLeaves",
-                    .message = "no broker set is to go"};
+                    .message = "no broker set is being removed"};
   if (!waiting.empty()) {
     blocked.status = Truth::kYes;
     blocked.reason = "MessagesLeft";
-    blocked.message = numbered(Cause::kMessagesLeft,
-                               waiting + ". broker.dropSets of the chart gives up what is left");
+    blocked.message =
+        numbered(Cause::kMessagesLeft,
+                 waiting + ". The chart value broker.dropSets discards the remaining messages");
   }
   return blocked;
 }
@@ -110,7 +111,7 @@ std::string LeavingSets::what_holds(const BrokerSet& set, const std::vector<Brok
     client::Broker member(connections_, address);
     const auto open = takes_messages(member);
     if (!open) return open.error().message;
-    if (*open) return address + " takes new messages until it has restarted";
+    if (*open) return address + " accepts new messages until it has restarted";
   }
   client::Broker leader(connections_, set.leader);
   const auto left = messages_left(leader, others);

@@ -35,7 +35,7 @@ Result<void> add_undecided(client::Broker& leader, std::vector<std::string>& lef
   if (delayed > 0) left.push_back(fmt::format("{} delayed messages are not due yet", delayed));
   const auto open = info->find(kOpenTransactions);
   if (open == info->end()) {  // an older version leads
-    left.emplace_back("its leader does not say whether transactions are open");
+    left.emplace_back("its leader does not report whether transactions are open");
   } else if (number(open->second) > 0) {
     left.push_back(fmt::format("{} transactions are open", open->second));
   }

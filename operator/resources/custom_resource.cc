@@ -37,7 +37,8 @@ Json object_in(const Json& json, const char* key) {
 
 Result<CustomResource> parse_custom_resource(const kube::Object& object) {
   const Json json = parse_json(object.json);
-  if (!json.is_object()) return make_error(ErrorCode::kCorrupt, object.name + ": no JSON object");
+  if (!json.is_object())
+    return make_error(ErrorCode::kCorrupt, object.name + ": not a JSON object");
   // Both annotations hold changes back, so a value that is not understood counts as true.
   const auto annotated = [&](const char* pointer) {
     const std::string value = text_at(json, pointer);

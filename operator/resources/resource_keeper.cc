@@ -97,7 +97,7 @@ std::vector<ResourceKeeper::Claim> ResourceKeeper::claims(const kube::CopyView& 
   for (const auto& [name, object] : resources.objects) {
     auto resource = parse_custom_resource(*object);
     if (!resource) {
-      kLog.warn("{} {} is not understood: {}", kind_.object().kind, name, resource.error().message);
+      kLog.warn("{} {} is invalid: {}", kind_.object().kind, name, resource.error().message);
       continue;
     }
     const std::string of = text_at(resource->spec, "/cluster");
@@ -120,7 +120,7 @@ void ResourceKeeper::look(const ClusterView& cluster) {
     if (const auto looked = kind_.look(leader, set.name); !looked) {
       set.leader.clear();
       set.problem =
-          fmt::format("the leader of {} does not answer: {}", set.name, looked.error().message);
+          fmt::format("the leader of {} is unreachable: {}", set.name, looked.error().message);
     }
   }
 }
@@ -146,8 +146,7 @@ ResourceKeeper::Judgement ResourceKeeper::judge(const Claim& claim, const Claim*
   if (resource.paused || cluster.paused) {
     return conclude(
         Truth::kUnknown, "Paused",
-        fmt::format("the annotation gantry.dev/paused of {} asks to leave everything "
-                    "as it is",
+        fmt::format("reconciliation is paused by the annotation gantry.dev/paused of {}",
                     resource.paused ? "this resource" : "GantryCluster " + cluster.name));
   }
   if (holder != &claim) {
@@ -255,7 +254,7 @@ bool ResourceKeeper::remove(const std::string& name, const ClusterView& cluster)
     }
     client::Broker leader(connections_, set.leader);
     if (const auto removed = kind_.remove(leader, name); !removed) {
-      kLog.warn("{} {} went with its resource, but broker set {} does not delete it: {}",
+      kLog.warn("the resource of {} {} was deleted, but deletion on broker set {} failed: {}",
                 kind_.thing(), name, set.name, removed.error().message);
       done = false;
     }
@@ -292,8 +291,7 @@ void ResourceKeeper::tell(const CustomResource& resource, const Judgement& judge
   if (!judgement.drift.empty()) {
     more[kLastDrift] = {{"time", kube::kube_time(now_ms)}, {"message", judgement.drift}};
     post(kube::EventType::kWarning, "ChangedByHand",
-         numbered(Cause::kChangedByHand,
-                  "what the resource says was brought back: " + judgement.drift));
+         numbered(Cause::kChangedByHand, "drift from the spec was reverted: " + judgement.drift));
   }
   std::vector<Condition> conditions = judgement.others;
   conditions.insert(conditions.begin(), judgement.ready);
@@ -303,7 +301,7 @@ void ResourceKeeper::tell(const CustomResource& resource, const Judgement& judge
                                           kFieldManager, stop);
   if (!told) {
     if (told.error().is_status(404)) return;  // it has been deleted meanwhile
-    kLog.warn("{} {} cannot be told its status: {}", kind.kind, resource.name,
+    kLog.warn("the status of {} {} cannot be updated: {}", kind.kind, resource.name,
               told.error().describe());
     settled_ = false;
     return;

@@ -101,7 +101,8 @@ Result<std::string> UserKind::password_of(const CustomResource& resource, const 
   const auto made = kube::create_secret(
       client_, {name_space_, secret, {{"username", name}, {"password", password}}, owner});
   if (!made) return make_error(ErrorCode::kUnavailable, made.error().describe());
-  if (!*made) return make_error(ErrorCode::kBusy, "somebody else has just made Secret " + secret);
+  if (!*made)
+    return make_error(ErrorCode::kBusy, "another client has just created Secret " + secret);
   return password;
 }
 
@@ -142,7 +143,7 @@ Finding UserKind::compare(const std::string& set, const std::string& name, const
   const access::User* const known = find(set, name);
   if (known == nullptr) return {.is = kMissing};
   if (known->is_super)
-    return {kImpossible, name + " is a super user, which no resource may take over"};
+    return {kImpossible, name + " is a super user, which no resource may manage"};
   if (known->password != wanted->password) return {kDifferent, "another password"};
   if (known->enabled != wanted->enabled)
     return {kDifferent, known->enabled ? "enabled" : "disabled"};

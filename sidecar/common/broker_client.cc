@@ -36,7 +36,7 @@ std::pair<Seen, std::string> failure_of(const Result<http::Response>& answer) {
   if (json.is_object()) message = text_of(json, "error");
   if (message.empty()) message = answer->body.substr(0, kTextMax);
   return {Seen::kSilent,
-          "the broker answers " + std::to_string(answer->status) + " (" + message + ")"};
+          "the broker responded with " + std::to_string(answer->status) + " (" + message + ")"};
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ std::string_view to_string(Seen seen) {
 LeadershipAnswer parse_leadership(std::string_view body) {
   const Json json = parse_json(body);
   const bool good = json.is_object() && json.contains("leading") && json["leading"].is_boolean();
-  if (!good) return {.detail = "the broker's answer has no field leading"};
+  if (!good) return {.detail = "the broker's response has no field leading"};
   const Json term = json.value("term", Json());
   return {.seen = json["leading"].get<bool>() ? Seen::kLeads : Seen::kFollows,
           .state = text_of(json, "state"),
@@ -68,7 +68,7 @@ LeadershipAnswer parse_leadership(std::string_view body) {
 MaintenanceAnswer parse_maintenance(std::string_view body) {
   const Json json = parse_json(body);
   const bool good = json.is_object() && json.contains("leading") && json["leading"].is_boolean();
-  if (!good) return {.detail = "the broker's answer has no field leading"};
+  if (!good) return {.detail = "the broker's response has no field leading"};
   return {.seen = json["leading"].get<bool>() ? Seen::kLeads : Seen::kFollows,
           .finished = is_true(json, "finished"),
           .obstacle = text_of(json, "obstacle")};

@@ -10,24 +10,25 @@ using metrics::MetricSpec;
 using metrics::MetricType;
 
 constexpr MetricSpec kPolls{"gantry_sidecar_broker_polls_total", MetricType::kCounter,
-                            "Questions to the broker, by what they have shown"};
+                            "Polls of the broker's leadership state, by result"};
 constexpr MetricSpec kLeads{"gantry_sidecar_broker_leads", MetricType::kGauge,
                             "1 while the broker counts as the leader"};
-constexpr MetricSpec kLastSuccess{"gantry_sidecar_last_success_timestamp_seconds",
-                                  MetricType::kGauge, "When the last question was answered"};
+constexpr MetricSpec kLastSuccess{
+    "gantry_sidecar_last_success_timestamp_seconds", MetricType::kGauge,
+    "Unix time of the last successful request to the broker or the Kubernetes API"};
 constexpr MetricSpec kRequests{"gantry_sidecar_api_requests_total", MetricType::kCounter,
-                               "Requests to the Kubernetes API, each attempt"};
+                               "Requests to the Kubernetes API, counting each attempt"};
 constexpr MetricSpec kErrors{"gantry_sidecar_api_errors_total", MetricType::kCounter,
                              "Requests to the Kubernetes API that have failed after all attempts"};
 constexpr MetricSpec kChanges{"gantry_sidecar_label_changes_total", MetricType::kCounter,
                               "Changes of the leader label of the pod"};
 constexpr MetricSpec kInStep{"gantry_sidecar_label_in_step", MetricType::kGauge,
-                             "1 while the pod's label says what is known of the broker"};
+                             "1 while the pod's leader label matches the broker's known role"};
 constexpr MetricSpec kEvents{"gantry_sidecar_events_total", MetricType::kCounter,
-                             "Kubernetes Events about the pod, by what became of them"};
+                             "Kubernetes Events about the pod, by result"};
 
 constexpr MetricSpec kSetSteps{"gantry_sidecar_set_steps_total", MetricType::kCounter,
-                               "Steps by which the broker set follows its StatefulSet"};
+                               "Membership reconciliation steps, by step and result"};
 
 double now_seconds() { return static_cast<double>(system_clock().wall_ms()) / 1000; }
 

@@ -25,29 +25,27 @@ struct Advice {
 
 constexpr auto kAdvice = std::to_array<Advice>({
     {reason::kNameServerUnresolvable, Cause::kNotRegistered,
-     "Correct namesrv.addresses in the values of the chart (key namesrvAddr of the broker), or "
-     "make "
-     "the name known to the DNS of the cluster. The broker tries again by itself."},
+     "Correct namesrv.addresses in the chart values (broker key namesrvAddr), or make the name "
+     "resolvable in the cluster's DNS. The broker retries automatically."},
     {reason::kNameServerUnreachable, Cause::kNotRegistered,
-     "See whether pods and Service of the NameServers are there, whether a NetworkPolicy is in the "
-     "way, and whether namesrv.addresses in the values of the chart (key namesrvAddr of the "
-     "broker) "
-     "is right. The broker tries again by itself."},
+     "Check that the NameServer pods and Service exist, that no NetworkPolicy blocks them, and "
+     "that namesrv.addresses in the chart values (broker key namesrvAddr) is correct. The broker "
+     "retries automatically."},
     {reason::kNameServerRefused, Cause::kNotRegistered,
-     "The log of the NameServer says why it refuses the broker; see whether namesrv.addresses in "
-     "the values of the chart (key namesrvAddr of the broker) leads to a NameServer."},
+     "The NameServer's log says why it rejects the broker; check that namesrv.addresses in the "
+     "chart values (broker key namesrvAddr) points to a NameServer."},
     {reason::kBrokerSetNotFormed, Cause::kSetNotFormed,
-     "See why the members that are named do not answer (kubectl get pods, kubectl describe pod). "
-     "A set forms when all of raftInitialMembers answer."},
+     "Check why the listed members are unreachable (kubectl get pods, kubectl describe pod). A "
+     "broker set forms when all of raftInitialMembers are reachable."},
     {reason::kNoLeader, Cause::kNoLeader,
-     "A leader needs a majority of the members: see whether the other pods of the set run and can "
-     "be reached (kubectl get pods). If the volumes of those that are missing are gone for ever, "
-     "gantry cluster recover shows what is left and how to go on."},
+     "Electing a leader needs a quorum: check that the other pods of the broker set are running "
+     "and reachable (kubectl get pods). If the volumes of the missing members are permanently "
+     "lost, gantry cluster recover shows what is left and how to proceed."},
     {reason::kGivenUp, Cause::kGivenUp,
      "The set was recovered without this member (gantry cluster recover): delete its volume, start "
      "it again and join it."},
     {reason::kEventLoopHangs, Cause::kNotReady,
-     "See the log of the broker, and whether its disk answers and its CPU limit is high enough."},
+     "Check the broker's log, that its disk responds, and that its CPU limit is high enough."},
 });
 constexpr std::string_view kSeeTheLog = "See the log of the broker (kubectl logs -c broker).";
 

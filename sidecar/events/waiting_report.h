@@ -20,7 +20,7 @@ namespace gantry::sidecar {
 
 // The remedy that follows a 403.
 inline constexpr const char* kGrantIt =
-    ". Give the pod's service account that right; the chart does so with rbac.create=true";
+    ". Grant that permission to the pod's service account; the chart does so with rbac.create=true";
 
 class WaitingReport {
  public:

@@ -19,7 +19,7 @@ void replace_all(std::string& text, std::string_view what, std::string_view with
 Error explained(const kube::ApiError& error, std::string_view right) {
   std::string text = error.describe();
   if (error.is_status(403))
-    text += "; this pod's service account needs the right to " + std::string(right);
+    text += "; this pod's service account needs permission to " + std::string(right);
   return {ErrorCode::kUnavailable, std::move(text)};
 }
 

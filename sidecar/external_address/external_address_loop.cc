@@ -62,8 +62,7 @@ void ExternalAddressLoop::run(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     if (system_clock().steady_us() >= look_at_us_) look(stop);
     if (found_.empty()) {
-      report_->note("Clients outside of the cluster do not see this broker set: " +
-                    status().obstacle);
+      report_->note("External clients cannot reach this broker set: " + status().obstacle);
     } else {
       report_->note({});
       tell_broker();
@@ -97,7 +96,7 @@ void ExternalAddressLoop::tell_broker() {
 void ExternalAddressLoop::note(std::string obstacle) {
   const std::lock_guard lock(mutex_);
   if (status_.obstacle == obstacle) return;
-  if (!obstacle.empty()) kLog.warn("no address for clients outside: {}", obstacle);
+  if (!obstacle.empty()) kLog.warn("no address for external clients: {}", obstacle);
   status_.obstacle = std::move(obstacle);
 }
 

@@ -33,7 +33,7 @@ class Growth {
 
   Result<std::string> grow(const std::string& name, const std::string& size) {
     const auto set = sets_.get(name);
-    if (!set && set.error().is_status(404)) return name + " is to be made with " + size;
+    if (!set && set.error().is_status(404)) return name + " will be created with " + size;
     if (!set) return failed(set.error());
     const Json json = parse_json(set->json);
     const std::string claim = text_at(json, "/spec/volumeClaimTemplates/0/metadata/name");
@@ -45,7 +45,7 @@ class Growth {
     if (!grown) return std::unexpected(grown.error());
     const auto removed = sets_.remove_alone(name, kPatience);
     if (!removed && !removed.error().is_status(404)) return failed(removed.error());
-    return fmt::format("{} claims of {} grow to {}", *grown, name, size);
+    return fmt::format("{} claims of {} are being expanded to {}", *grown, name, size);
   }
 
  private:

@@ -30,7 +30,7 @@ Result<std::string> make_certificates(const kube::ServiceAccount& account,
                                       const MakeCertificatesOptions& options) {
   const auto authority = find_authority(account, options);
   if (!authority) return std::unexpected(authority.error());
-  std::string report = "the authority is in Secret " + options.authority;
+  std::string report = "the CA is in Secret " + options.authority;
   for (const std::string& wanted : options.certificates) {
     const std::size_t sign = wanted.find('=');
     if (sign == std::string::npos) {

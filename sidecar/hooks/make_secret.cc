@@ -13,7 +13,7 @@ Result<std::string> make_secret(const kube::ServiceAccount& account,
                                 const MakeSecretOptions& options) {
   if (!kube::is_object_name(options.name)) {
     return make_error(ErrorCode::kInvalidArgument,
-                      fmt::format("'{}' is no name of a Secret", options.name));
+                      fmt::format("'{}' is not a valid Secret name", options.name));
   }
   if (account.name_space.empty()) {
     return make_error(ErrorCode::kInvalidArgument, "the service account names no namespace");
@@ -29,7 +29,7 @@ Result<std::string> make_secret(const kube::ServiceAccount& account,
   const auto made = kube::create_secret(client, secret);
   if (!made) return make_error(ErrorCode::kUnavailable, made.error().describe());
   const std::string name = fmt::format("Secret {}/{}", account.name_space, options.name);
-  return *made ? "made " + name : name + " is there already";
+  return *made ? "created " + name : name + " already exists";
 }
 
 Result<std::string> make_secrets(const kube::ServiceAccount& account,

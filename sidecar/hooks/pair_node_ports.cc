@@ -58,11 +58,11 @@ class Pairing {
   }
 
   std::string warn(const kube::Object& service, const kube::ApiError& refusal) {
-    const std::string text = numbered(
-        Cause::kNoExternalAddress,
-        fmt::format("Clients outside that use the VIP channel cannot reach {}, because the node "
-                    "port two below its own is not available ({}). Set external.nodePorts",
-                    service.name, refusal.status.message));
+    const std::string text =
+        numbered(Cause::kNoExternalAddress,
+                 fmt::format("External clients that use the VIP channel cannot reach {}, because "
+                             "its node port minus 2 is not available ({}). Set external.nodePorts",
+                             service.name, refusal.status.message));
     const auto posted = events_.post(
         {.name = service.name, .name_space = name_space_, .uid = service.uid, .kind = "Service"},
         {.type = kube::EventType::kWarning, .reason = "FastPortUnavailable", .message = text},

@@ -14,8 +14,7 @@ Step LabelKeeper::step(std::optional<bool> leads, std::int64_t term, bool look,
     if (auto end = look_at_pod(stop)) return *std::move(end);
   }
   if (!leads) {
-    return {.result = StepResult::kUnknown,
-            .obstacle = "whether the broker leads is not known yet"};
+    return {.result = StepResult::kUnknown, .obstacle = "the broker's role is not known yet"};
   }
   if (as_wanted(*leads, term)) return {.result = StepResult::kInStep};
   const kube::LabelChanges changes = *leads ? label_.setting(term) : label_.removal();
@@ -25,7 +24,7 @@ Step LabelKeeper::step(std::optional<bool> leads, std::int64_t term, bool look,
   if (as_wanted(*leads, term)) return {.result = StepResult::kInStep, .changed = *leads};
   pod_.reset();
   return {.result = StepResult::kFailed,
-          .obstacle = "the API server has taken the change of " + label_.key() +
+          .obstacle = "the API server accepted the change of " + label_.key() +
                       ", but the pod does not show it"};
 }
 

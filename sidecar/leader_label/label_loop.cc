@@ -155,8 +155,8 @@ void LabelLoop::take_step(Lock& lock) {
   const bool has_label = step.result == StepResult::kInStep && leads == true;
   const Step last = has_label ? remove_stale_labels(term, stop) : step;
   const bool refused = last.error && last.error->is_status(403);
-  refusals_->note(refused ? "The leader label cannot be kept: " + last.error->describe() + kGrantIt
-                          : "");
+  refusals_->note(
+      refused ? "The leader label cannot be updated: " + last.error->describe() + kGrantIt : "");
   const milliseconds pause = next_pause(last);
 
   lock.lock();
@@ -201,7 +201,7 @@ void LabelLoop::report(const Step& step) {
   } else if (step.result == StepResult::kUnknown) {
     kLog.info("{}", step.obstacle);
   } else {
-    kLog.warn("the leader label cannot be kept: {}", step.obstacle);
+    kLog.warn("the leader label cannot be updated: {}", step.obstacle);
   }
 }
 

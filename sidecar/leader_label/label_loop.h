@@ -34,7 +34,7 @@ struct LabelStatus {
   std::optional<bool> deleting{};  // the pod is being deleted
   bool refused = false;            // the last request lacked the right, so that may be outdated
   std::string uid{};
-  std::string obstacle{"not looked at the pod yet"};
+  std::string obstacle{"the pod has not been read yet"};
   std::int64_t last_look = 0;  // see look_now()
 };
 

@@ -98,7 +98,7 @@ std::string SetKeeper::lead(const SetState& set, const std::stop_token& stop) {
     return {};
   }
   auto pods = look_at_pods(look.set, set, stop);
-  if (!pods) return "its pods cannot be read: " + pods.error().describe() + kGrantIt;
+  if (!pods) return "the StatefulSet's pods cannot be read: " + pods.error().describe() + kGrantIt;
   const SetView view{look.set, set, *std::move(pods)};
   if (stop.stop_requested()) return {};
   const SetStep step = next_step(view);
@@ -111,9 +111,9 @@ std::string SetKeeper::too_few_pods(const SetState& set) {
   const WantedSet::Look look = wanted_.look();
   const auto voters = std::ranges::count_if(set.members, &SetMember::voter);
   if (look.known != WantedSet::Known::kThere || look.set.replicas > voters / 2) return {};
-  return std::to_string(look.set.replicas) + " replicas are no majority of " +
-         std::to_string(voters) + " voters. Ask for " + std::to_string(voters) +
-         " replicas first, and for fewer when the set has a leader";
+  return std::to_string(look.set.replicas) + " replicas are not a quorum of " +
+         std::to_string(voters) + " voters. Scale to " + std::to_string(voters) +
+         " replicas first, and scale down when the set has a leader";
 }
 
 kube::ApiResult<std::vector<PodView>> SetKeeper::look_at_pods(const kube::StatefulSet& wanted,
@@ -174,7 +174,7 @@ std::string SetKeeper::carry_out(const SetStep& step, const SetView& view,
       case Act::kDemote:
         return {"demote", pod + " becomes a learner", broker_.demote(step.uuid)};
       case Act::kRemove:
-        return {"remove", "what is left of " + pod + " is removed", broker_.remove(step.uuid)};
+        return {"remove", "the stale member of " + pod + " is removed", broker_.remove(step.uuid)};
       case Act::kReplacePod:
         return {"replace-pod", pod + " is being replaced", of_pod(pods_.remove(pod, uid, stop))};
       case Act::kFreeVolume: {
@@ -194,7 +194,7 @@ std::string SetKeeper::carry_out(const SetStep& step, const SetView& view,
   };
   const Done done = act();
   metrics_.changed(done.name, done.result.has_value());
-  if (!done.result) return done.text + ", but: " + done.result.error().message;
+  if (!done.result) return done.text + ", but the step failed: " + done.result.error().message;
   kLog.info("the broker set follows its StatefulSet step={} pod={} member={}", done.name, pod,
             step.uuid);
   return done.text;
@@ -224,7 +224,7 @@ void SetKeeper::replace_own_pod(const std::stop_token& stop) {
   if (removed) {
     kLog.info("the broker does not run, and its pod is of an earlier template: it is replaced");
   } else {
-    kLog.warn("the own pod cannot be replaced: {}", removed.error().describe());
+    kLog.warn("this pod cannot be replaced: {}", removed.error().describe());
   }
 }
 
@@ -233,7 +233,8 @@ std::string SetKeeper::pod_name(int ordinal) const {
 }
 
 void SetKeeper::tell(const std::string& waiting) {
-  report_.note(waiting.empty() ? waiting : "The broker set is not yet as asked for: " + waiting);
+  report_.note(waiting.empty() ? waiting
+                               : "The broker set has not reached its desired state: " + waiting);
   if (waiting.empty() && told_.empty()) return;
   if (waiting != told_ && !waiting.empty()) kLog.info("the broker set waits for: {}", waiting);
   if (broker_.tell_waiting(waiting)) told_ = waiting;

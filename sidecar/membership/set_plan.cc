@@ -71,8 +71,8 @@ class Plan {
     if (here == members.end()) return newcomer_at(ordinal, members, waiting);
     const SetMember& member = **here;
     if (!member.voter && !member.follows) {
-      waiting = pod_name(ordinal) + " catches up with the log, " +
-                std::to_string(member.lag_bytes.value_or(0)) + " bytes are missing";
+      waiting = pod_name(ordinal) + " is catching up with the log, " +
+                std::to_string(member.lag_bytes.value_or(0)) + " bytes behind";
       return std::nullopt;
     }
     if (lost != members.end()) {
@@ -89,11 +89,10 @@ class Plan {
   std::string why_not_a_voter() const {
     if (view_.wanted.replicas > kPodsMax) {
       return "a broker set has at most " + std::to_string(wanted_voters(kPodsMax)) +
-             " voters, and further pods do not join. Ask for fewer replicas";
+             " voters, and further pods do not join. Use fewer replicas";
     }
-    return std::to_string(view_.wanted.replicas) + " voters bear no more failures than " +
-           std::to_string(wanted_voters(view_.wanted.replicas)) +
-           ". Ask for an odd number of replicas";
+    return std::to_string(view_.wanted.replicas) + " voters tolerate no more failures than " +
+           std::to_string(wanted_voters(view_.wanted.replicas)) + ". Use an odd number of replicas";
   }
 
   std::optional<SetStep> newcomer_at(int ordinal, const Members& members,
@@ -122,7 +121,7 @@ class Plan {
       if (waiting.empty()) waiting = "there is no pod " + pod_name(ordinal) + " yet";
       return std::nullopt;
     }
-    if (waiting.empty()) waiting = "the broker of " + pod_name(ordinal) + " is not there yet";
+    if (waiting.empty()) waiting = "the broker of " + pod_name(ordinal) + " has not started yet";
     if (view_.set.members.size() > 1) return std::nullopt;  // it finds the others by itself
     // A broker that is alone has to call whoever is to join it.
     const std::string& own = view_.set.members.front().address;
@@ -133,16 +132,16 @@ class Plan {
   }
 
   std::string silence_at(int ordinal, const PodView* pod) const {
-    std::string text = "the broker of " + pod_name(ordinal) + " does not answer";
+    std::string text = "the broker of " + pod_name(ordinal) + " is unreachable";
     if (pod != nullptr && pod->deleting)
-      text += ", and its pod has not ended. If its node is lost, delete the Node object";
+      text += ", and its pod has not terminated. If its node is lost, delete the Node object";
     return text;
   }
 
   std::string without_a_node(const PodView& pod) const {
     const std::string name = pod_name(pod.ordinal);
-    return "no node can take " + name + " (" + pod.unschedulable +
-           "). If the node with its volume is gone for good, run: kubectl delete pvc " +
+    return "no node can run " + name + " (" + pod.unschedulable +
+           "). If the node with its volume is permanently lost, run: kubectl delete pvc " +
            claim_of(name) + " --wait=false; kubectl delete pod " + name;
   }
 
@@ -160,7 +159,7 @@ class Plan {
       std::string obstacle = staying_obstacle(view_.set, view_.wanted.name, view_.wanted.replicas);
       if (!obstacle.empty()) {
         return {.waiting = pod_name(*ordinal) +
-                           " is gone and is removed when everybody who stays is well: " +
+                           " is gone and will be removed when all remaining members are healthy: " +
                            std::move(obstacle)};
       }
       return {.act = Act::kRemove, .uuid = member.uuid, .ordinal = *ordinal};
@@ -175,8 +174,9 @@ class Plan {
     if (ordinal == view_.wanted.replicas || voter == members.end()) return {};
     std::string obstacle = staying_obstacle(view_.set, view_.wanted.name, ordinal);
     if (obstacle.empty()) return {.act = Act::kDemote, .uuid = (*voter)->uuid, .ordinal = ordinal};
-    return {.waiting = pod_name(ordinal) +
-                       " becomes a learner when all other voters are well: " + std::move(obstacle)};
+    return {.waiting =
+                pod_name(ordinal) +
+                " becomes a learner when all other voters are healthy: " + std::move(obstacle)};
   }
 
   SetStep restarts() const {
@@ -201,8 +201,8 @@ class Plan {
       }
     }
     if (!busy.empty()) {
-      return {.waiting = std::to_string(outdated.size()) +
-                         " pods are to be restarted, which waits for " + busy};
+      return {.waiting =
+                  std::to_string(outdated.size()) + " pods need a restart, waiting for " + busy};
     }
     const auto next =
         std::ranges::find_if(outdated.rbegin(), outdated.rend(),
@@ -260,7 +260,7 @@ std::string staying_obstacle(const SetState& set, const std::string& stateful_se
   for (const SetMember& member : set.members) {
     const auto ordinal = ordinal_at(member.address, stateful_set);
     if (!member.voter || member.follows || (ordinal && *ordinal >= replicas)) continue;
-    return member.address + (member.connected ? " has not caught up" : " does not answer");
+    return member.address + (member.connected ? " has not caught up" : " is unreachable");
   }
   return {};
 }

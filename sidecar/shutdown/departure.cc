@@ -11,8 +11,9 @@ constexpr Logger kLog("sidecar");
 DepartureAnswer Departure::ask(Leaving leaving, std::chrono::seconds left) {
   const std::lock_guard lock(mutex_);
   const DepartureAnswer answer = rules_.judge(wanted_.look_at_end(), leaving, left);
-  report_.note(answer.go ? std::string()
-                         : "The pod is to end and waits for its turn: " + answer.why);
+  report_.note(answer.go
+                   ? std::string()
+                   : "The pod is terminating and waits for permission to stop: " + answer.why);
   if (answer.go)
     kLog.info("the broker may {}: {}", answer.drain ? "go" : "end at once", answer.why);
   return answer;

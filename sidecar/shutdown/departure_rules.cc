@@ -43,7 +43,8 @@ DepartureAnswer DepartureRules::judge_restart(Leaving leaving, std::chrono::seco
   const auto own = broker_.own_state();
   if (!own) return {.why = own.error().message};
   // Whoever was told so counts as away already and is not asked twice.
-  if (leaving == Leaving::kStops && spared_) return {.why = "it has handed over"};
+  if (leaving == Leaving::kStops && spared_)
+    return {.why = "the broker has transferred leadership"};
   return judge_stop(*own, left < kHurry);
 }
 
@@ -52,7 +53,8 @@ DepartureAnswer DepartureRules::judge_in_doubt(Leaving leaving, std::chrono::sec
   if (in_doubt_us_ == 0) in_doubt_us_ = now_us;
   DepartureAnswer answer = judge_restart(leaving, left);
   if (answer.go || now_us - in_doubt_us_ < kInDoubtMaxUs) return answer;
-  return {.why = "the whole set may be ending, so it waits no longer, although " + answer.why};
+  return {.why = "the whole set may be terminating, so the broker stops waiting, although " +
+                 answer.why};
 }
 
 DepartureAnswer DepartureRules::judge_stop(const SetState& own, bool hurry) {
@@ -60,7 +62,7 @@ DepartureAnswer DepartureRules::judge_stop(const SetState& own, bool hurry) {
   if (may) {
     no_leader_us_ = 0;
     spared_ = true;
-    return {.why = "the others can do without it"};
+    return {.why = "the set keeps its quorum without this member"};
   }
   if (hurry) return {.why = "the grace period ends, although " + may.error().message};
   switch (may.error().code) {
@@ -101,24 +103,25 @@ DepartureAnswer DepartureRules::judge_leaving(const SetState& own, int replicas,
                                               bool hurry) {
   spared_ = false;  // its permit may end while it waits here
   const auto set = leaders_state(own, replicas);
-  if (!set && own.members.empty()) return {.why = "it has never joined the broker set"};
+  if (!set && own.members.empty()) return {.why = "this member has never joined the broker set"};
   if (!set) return {.go = hurry, .why = set.error().message};
   if (std::ranges::find(set->members, own.self, &SetMember::uuid) == set->members.end()) {
-    return {.why = "it does not belong to the broker set any more"};
+    return {.why = "this member no longer belongs to the broker set"};
   }
   const std::string obstacle = staying_obstacle(*set, pod_.stateful_set, replicas);
   if (!obstacle.empty() && !hurry) {
     // The leader may need its vote to replace a member that has lost its disk.
     if (leaving == Leaving::kStops) ignore_result(broker_.waits(own.self), "it is said again");
     return {.go = false,
-            .why = "it leaves the broker set when everybody who stays is well: " + obstacle};
+            .why = "this member leaves the broker set when all remaining members are healthy: " +
+                   obstacle};
   }
-  if (leaving == Leaving::kDrains) return {.why = "there are to be fewer replicas"};
+  if (leaving == Leaving::kDrains) return {.why = "the StatefulSet is scaling down"};
   const auto removed = broker_.remove(own.self);
   if (removed || removed.error().code == ErrorCode::kNotFound) {
     kLog.info("the member of this pod has left its broker set member={} replicas={}", own.self,
               replicas);
-    return {.why = "it has left the broker set"};
+    return {.why = "this member has left the broker set"};
   }
   return {.go = false, .why = removed.error().message};
 }

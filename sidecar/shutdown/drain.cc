@@ -41,14 +41,14 @@ class Drain {
  private:
   DrainOutcome hand_over() {
     bool begun = false;
-    std::string why = "it has not been asked";
+    std::string why = "no request was sent";
     while (left().count() > 0) {
       const auto answer = client_.maintenance(begun ? "GET" : "PUT", question_timeout());
       begun = begun || answer.http_status == 200;
       if (auto end = judge(answer)) return *std::move(end);
       why = !answer.detail.empty()     ? answer.detail
             : !answer.obstacle.empty() ? answer.obstacle
-                                       : "the hand-over is under way";
+                                       : "the leadership transfer is in progress";
       wait_for_change();
     }
     return {Drained::kTimedOut,
@@ -90,8 +90,9 @@ class Drain {
     if (answer.obstacle.empty() || !answer.finished) return std::nullopt;
     const auto set = set_.own_state(question_timeout());
     if (!set || std::ranges::count_if(set->members, &SetMember::voter) > 1) return std::nullopt;
-    return DrainOutcome{Drained::kAlone, "nobody can take over, the broker refuses new messages: " +
-                                             answer.obstacle};
+    return DrainOutcome{
+        Drained::kAlone,
+        "no other member can become leader, the broker rejects new messages: " + answer.obstacle};
   }
 
   // Until leadership changes, as far as the broker lets itself be waited for.

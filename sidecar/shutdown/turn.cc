@@ -44,8 +44,8 @@ Turn::Turn(std::string host_port, SetClient broker, std::chrono::seconds wait, c
       until_us_(clock.steady_us() + std::chrono::microseconds(wait).count()) {}
 
 DepartureAnswer Turn::wait_for(Leaving leaving) {
-  if (host_port_.empty()) return {.why = "nobody is to be asked"};
-  DepartureAnswer last{.why = "the sidecar does not answer"};
+  if (host_port_.empty()) return {.why = "no sidecar is configured"};
+  DepartureAnswer last{.why = "the sidecar is unreachable"};
   for (int failures = 0; failures < kFailuresMax;) {
     const auto sent =
         http::send({.host_port = host_port_,

@@ -51,7 +51,7 @@ TEST(Answer, FieldsAreChecked) {
   EXPECT_EQ(int_field(command, "offset", "b").value(), 12);
   EXPECT_EQ(int_field(command, "bad", "b").error().code, ErrorCode::kCorrupt);
   EXPECT_EQ(int_field(command, "missing", "broker b").error().message,
-            "broker b: the answer's field missing is missing");
+            "broker b: the response's field missing is missing");
   EXPECT_EQ(text_field(command, "text", "b").value(), "t");
   EXPECT_FALSE(text_field(command, "missing", "b"));
 }

@@ -70,7 +70,7 @@ TEST(Message, ACutRecordIsNamed) {
   bytes.resize(bytes.size() - 1);
   const auto messages = decode_messages(bytes);
   ASSERT_FALSE(messages);
-  EXPECT_TRUE(messages.error().message.starts_with("record 1 of the answer"))
+  EXPECT_TRUE(messages.error().message.starts_with("record 1 of the response"))
       << messages.error().message;
 }
 

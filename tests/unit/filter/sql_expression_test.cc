@@ -92,15 +92,15 @@ TEST(SqlExpression, Matches) {
 
 TEST(SqlExpression, SaysWhereAMistakeIs) {
   EXPECT_EQ(matching("n ="),
-            "at column 4: expected a property, a number, a text in quotes, TRUE, "
+            "at column 4: expected a property, a number, a quoted string, TRUE, "
             "FALSE, NULL or (, found the end");
   EXPECT_EQ(matching("n = 5 5"), "at column 7: expected AND, OR or the end, found a number");
   EXPECT_EQ(matching("s LIKE 'r%'"), "at column 3: expected AND, OR or the end, found 'LIKE'");
-  EXPECT_EQ(matching("n ~ 5"), "at column 3: '~' has no meaning");
-  EXPECT_EQ(matching("n = 'x"), "at column 5: the text has no closing quote");
-  EXPECT_EQ(matching("n /* 5"), "at column 3: the comment has no end");
+  EXPECT_EQ(matching("n ~ 5"), "at column 3: unexpected '~'");
+  EXPECT_EQ(matching("n = 'x"), "at column 5: the string has no closing quote");
+  EXPECT_EQ(matching("n /* 5"), "at column 3: the comment is not closed");
   EXPECT_THAT(matching("s > 'a'"), HasSubstr("column 5: expected a number"));
-  EXPECT_THAT(matching("n IN (1)"), HasSubstr("column 7: expected a text in quotes"));
+  EXPECT_THAT(matching("n IN (1)"), HasSubstr("column 7: expected a quoted string"));
   EXPECT_THAT(matching("n BETWEEN 10 AND 5"), HasSubstr("column 11: expected two numbers"));
   EXPECT_THAT(matching("(n = 5"), HasSubstr("column 7: expected )"));
   EXPECT_THAT(matching(""), HasSubstr("column 1"));

@@ -193,7 +193,7 @@ TEST_F(ApiClientTest, AnAnswerThatTricklesIsNotWaitedFor) {
   const auto answer = made.call({.path = kPath});
   ASSERT_FALSE(answer);
   EXPECT_EQ(answer.error().failure, Failure::kAnswer);
-  EXPECT_THAT(answer.error().describe(), HasSubstr("takes too long"));
+  EXPECT_THAT(answer.error().describe(), HasSubstr("the response timed out"));
 }
 
 TEST_F(ApiClientTest, AnAnswerWithoutEndIsRefused) {

@@ -125,7 +125,7 @@ TEST(ShortageTest, ATableKeepsItsLevelAndGrowsALittle) {
     EXPECT_TRUE(share.admit_to_reserve(1000 << 10, 25 << 10));
     const auto refused = share.admit(1000 << 10, 1);
     ASSERT_FALSE(refused);
-    EXPECT_THAT(refused.error().message, HasSubstr("is 1000 KiB while memory is short"));
+    EXPECT_THAT(refused.error().message, HasSubstr("is 1000 KiB under memory pressure"));
   }
   EXPECT_TRUE(share.admit(1000 << 10, 1));
   const Shortage next;
@@ -142,7 +142,7 @@ TEST(ShortageTest, ClientsCanConnectToAServerThatStartsDuringOne) {
 TEST(ShareTest, ARefusalFromTheReserveTellsWhatTheTableTakes) {
   const auto refused = Share("things", 3200 << 10).admit_to_reserve(4000 << 10, 1);
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("they take 4000 KiB"));
+  EXPECT_THAT(refused.error().message, HasSubstr("they use 4000 KiB"));
   EXPECT_TRUE(Share("unlimited things").admit_to_reserve(1 << 30, 1));
 }
 

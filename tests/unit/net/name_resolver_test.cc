@@ -123,7 +123,7 @@ TEST_F(Names, ThereIsALimitToNamesThatAreNotAnswered) {
   find("one more", refused);
   const auto answer = refused->wait();
   ASSERT_TRUE(answer.has_value());
-  EXPECT_NE(answer->error().message.find("names are being asked for"), std::string::npos);
+  EXPECT_NE(answer->error().message.find("name lookups are pending"), std::string::npos);
   const auto again = eventually();
   names->answer("stuck0", "10.0.0.10");
   find("stuck0", again);

@@ -57,7 +57,7 @@ TEST(ServerLimits, APeerThatNeverReadsIsClosedAfterTheStallTime) {
     connection.send(answer);
   };
   peer.send(request(10, 1));
-  EXPECT_NE(log.line_with("the peer has taken nothing for 100 ms"), "");
+  EXPECT_NE(log.line_with("the peer has read nothing for 100 ms"), "");
   ASSERT_TRUE(server.handler.closed.wait_for(1));
 }
 

@@ -71,7 +71,8 @@ TEST_F(LeavingSetsTest, SaysWhatHoldsASetBack) {
   const Condition blocked = sets.look_after(true, {});
   EXPECT_EQ(blocked.status, Truth::kYes);
   EXPECT_THAT(blocked.message, HasSubstr("broker-2: no group consumes the 7 messages of orders"));
-  EXPECT_THAT(blocked.message, HasSubstr("broker-1: it goes after the sets with higher numbers"));
+  EXPECT_THAT(blocked.message,
+              HasSubstr("broker-1: the sets with higher numbers are removed first"));
   EXPECT_TRUE(there("mq-broker-1"));
   EXPECT_TRUE(there("mq-broker-2"));
 }
@@ -87,7 +88,7 @@ TEST_F(LeavingSetsTest, AsksTheSetsThatStayWhoConsumes) {
 
 TEST_F(LeavingSetsTest, WaitsUntilNoMemberTakesMessages) {
   one.on(Code::kGetBrokerConfig, gantry::test::with_body(kOpen));
-  EXPECT_THAT(sets.look_after(true, {}).message, HasSubstr("takes new messages"));
+  EXPECT_THAT(sets.look_after(true, {}).message, HasSubstr("accepts new messages"));
   EXPECT_TRUE(there("mq-broker-1"));
   EXPECT_FALSE(there("mq-broker-2"));
 }

@@ -75,7 +75,7 @@ TEST_F(MessagesLeftTest, CountsQueuesThatNobodyReads) {
 
 TEST_F(MessagesLeftTest, TakesNoSilenceForNoTransactions) {
   leader.info.table.clear();
-  EXPECT_THAT(left(), ElementsAre("its leader does not say whether transactions are open"));
+  EXPECT_THAT(left(), ElementsAre("its leader does not report whether transactions are open"));
 }
 
 TEST_F(MessagesLeftTest, SaysWhenItCannotKnow) {

@@ -132,7 +132,7 @@ TEST(RegisterBroker, BodiesOfMoreTopicsOrBytesThanAnyClusterHasAreRefused) {
   };
   const auto many = packed(kRegisterTopicsMax + 1, 1000);
   ASSERT_FALSE(many);
-  EXPECT_THAT(many.error().message, HasSubstr("300001 topics, at most 300000 are taken"));
+  EXPECT_THAT(many.error().message, HasSubstr("300001 topics, at most 300000 are allowed"));
   const auto large = packed(0, kRegisterBodyBytesMax + 1);
   ASSERT_FALSE(large);
   EXPECT_THAT(large.error().message, HasSubstr("inflates to more than"));

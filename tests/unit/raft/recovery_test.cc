@@ -85,7 +85,7 @@ TEST_F(RecoveryTest, WhatAVoterSaidLongAgoDoesNotCount) {
 
 TEST_F(RecoveryTest, OnlyAVoterOfSeveralRecovers) {
   EXPECT_THAT(refusal(core_of("1", group_of({"1"})), {}), HasSubstr("only voter"));
-  EXPECT_THAT(refusal(core_of("9", group_of({"1", "2", "3"})), {}), HasSubstr("no voter"));
+  EXPECT_THAT(refusal(core_of("9", group_of({"1", "2", "3"})), {}), HasSubstr("not a voter"));
   std::vector<Recovery> many(8, Recovery{"r", {}});
   EXPECT_THAT(refusal(core_of("1", group_of({"1", "2", "3"}, many)), {}), HasSubstr("8 times"));
 }

@@ -108,10 +108,11 @@ TEST_F(FormationTest, FormsWithThoseThatFormedTheSameGroup) {
 TEST_F(FormationTest, AWipedMemberIsToldToJoin) {
   const auto before = group({{kOther, "a:1"}, {kTwo, "b:1"}, {kThree, "c:1"}});
   update({formed_peer(kTwo, "b:1", before)});
-  EXPECT_EQ(formation.waiting_for(),
-            "b:1 belongs to a group without this member: join it with a change of its membership "
-            "that adds member " +
-                kOne);
+  EXPECT_EQ(
+      formation.waiting_for(),
+      "b:1 belongs to a broker set without this member: join it with a change of its membership "
+      "that adds member " +
+          kOne);
   update({formed_peer(kTwo, "b:1", before), formed_peer(kThree, "c:1", before)});
   EXPECT_EQ(calls, 0);
 }
@@ -121,7 +122,7 @@ TEST_F(FormationTest, AMemberDoesNotFormAroundAWipedOne) {
   update({formed_peer(kTwo, "b:1", whole), peer(kOther, "c:1")});
   EXPECT_EQ(calls, 0);
   EXPECT_EQ(formation.waiting_for(),
-            "b:1 belongs to a group of other members or addresses than raftInitialMembers");
+            "b:1 belongs to a broker set with other members or addresses than raftInitialMembers");
 }
 
 TEST_F(FormationTest, AnotherOrderOfTheListIsNamed) {
@@ -170,7 +171,7 @@ TEST(FormationList, IsChecked) {
   EXPECT_EQ(reason({"a:1", "b:1", "[::1]:5"}), "fits");
   EXPECT_EQ(reason({}), "raftInitialMembers: no address");
   EXPECT_NE(reason({"a:1", "b:1"}).find("2 addresses"), std::string::npos);
-  EXPECT_NE(reason({"a:1", "b:1", "a:1"}).find("a:1 stands there twice"), std::string::npos);
+  EXPECT_NE(reason({"a:1", "b:1", "a:1"}).find("a:1 is listed twice"), std::string::npos);
   EXPECT_NE(reason({"a"}).find("has no port"), std::string::npos);
   EXPECT_NE(reason({"a b:1"}).find("holds a space"), std::string::npos);
 }

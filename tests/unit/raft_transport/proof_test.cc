@@ -105,7 +105,7 @@ TEST_F(PeerProofs, UntilProofsAreRequiredBothWaysWork) {
   const std::uint64_t refused = a.stats().refused;
   const auto until = std::chrono::steady_clock::now() + kPatience;
   while (a.stats().refused < refused + 3) ASSERT_LT(std::chrono::steady_clock::now(), until);
-  EXPECT_EQ(log.count("an address is no peer of this member address=" + b.hello.address), 1)
+  EXPECT_EQ(log.count("an outgoing peer connection was rejected address=" + b.hello.address), 1)
       << log.text();
   EXPECT_GE(log.count("does not prove that it knows the secret of the broker set"), 1);
 }
@@ -114,7 +114,7 @@ TEST_F(PeerProofs, WhoKnowsAnotherSecretIsRefused) {
   start(a, kSecret);
   start(b, kOtherSecret);
   a.dial({b.hello.address});
-  EXPECT_TRUE(log.wait_for("knows another secret than member"));
+  EXPECT_TRUE(log.wait_for("has a different secret than member"));
   EXPECT_TRUE(a.peers.empty());
   EXPECT_TRUE(b.peers.empty());
 }

@@ -169,8 +169,8 @@ TEST(PeerTransport, OneThatDoesNotBelongIsRefusedOnBothSides) {
     return !problem.empty();
   }));
   EXPECT_NE(problem.find("brokerClusterName"), std::string::npos) << problem;
-  EXPECT_TRUE(log.wait_for("an address is no peer of this member address=" + b.hello.address));
-  EXPECT_TRUE(log.wait_for("a peer that dialled this member is no peer"));
+  EXPECT_TRUE(log.wait_for("an outgoing peer connection was rejected address=" + b.hello.address));
+  EXPECT_TRUE(log.wait_for("an incoming peer connection was rejected"));
   EXPECT_EQ(a.stats().connected_peers, 0U);
   EXPECT_GE(a.stats().refused, 1U);
 }
@@ -223,7 +223,7 @@ TEST(PeerTransport, ARefusedPeerIsToldWhy) {
 
 class PeerComplaints : public ::testing::Test {
  protected:
-  static constexpr auto kDialledUs = "a peer that dialled this member is no peer";
+  static constexpr auto kDialledUs = "an incoming peer connection was rejected";
 
   PeerComplaints() { a.start(); }
   Hello newcomer(char digit) const {
@@ -319,7 +319,7 @@ TEST_F(PeerComplaints, AnAddressThatIsNoPeerIsNamedOnce) {
   a.dial({local(*port)});
   EXPECT_TRUE(refuser.board.wait([&] { return refuser.opened == 4; }));
   a.dial({});
-  EXPECT_EQ(log.count("an address is no peer of this member"), 1) << log.text();
+  EXPECT_EQ(log.count("an outgoing peer connection was rejected"), 1) << log.text();
   shard.stop();
   shard.join();
 }

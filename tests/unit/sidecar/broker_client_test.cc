@@ -31,7 +31,7 @@ TEST(BrokerClient, tells_a_broker_that_is_gone_from_a_silent_one) {
   broker.answer_all_with(503);
   const auto refused = client.leadership({}, 0ms, 5s);
   EXPECT_EQ(refused.seen, Seen::kSilent);
-  EXPECT_EQ(refused.detail, "the broker answers 503 (not now)");
+  EXPECT_EQ(refused.detail, "the broker responded with 503 (not now)");
   broker.hang();
   EXPECT_EQ(client.leadership({}, 0ms, 50ms).seen, Seen::kSilent);
   broker.stop();

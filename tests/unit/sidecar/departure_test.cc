@@ -70,7 +70,7 @@ TEST_F(DepartureTest, APodThatComesBackGoesWhenTheOthersCanDoWithoutIt) {
 TEST_F(DepartureTest, APodTooManyLeavesTheSetFirst) {
   set.replicas = 1;
   broker.silence(0);
-  expect_wait(ask(), "does not answer");
+  expect_wait(ask(), "is unreachable");
   broker.silence(-1);
   EXPECT_TRUE(ask().go);
   EXPECT_EQ(broker.removed(), "") << "it has not handed over yet";
@@ -82,7 +82,7 @@ TEST_F(DepartureTest, APodTooManyLeavesTheSetFirst) {
 TEST_F(DepartureTest, AtTheEndOfItsTimeAPodTooManyLeavesIfTheRestKeepAMajority) {
   set.replicas = 2;
   broker.silence(1);
-  expect_wait(ask(Leaving::kStops), "does not answer");
+  expect_wait(ask(Leaving::kStops), "is unreachable");
   broker.refuse_removal("the others would have no majority");
   expect_wait(ask(Leaving::kStops, seconds(10)), "no majority");
   EXPECT_EQ(broker.removed(), "");
@@ -160,7 +160,7 @@ TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarNeverAnswers) {
   const testing::FreePort nobody;
   Turn turn("127.0.0.1:" + std::to_string(nobody.number()), SetClient(broker.host_port()),
             seconds(1000));
-  EXPECT_EQ(turn.wait_for(Leaving::kDrains).why, "the others can do without it");
+  EXPECT_EQ(turn.wait_for(Leaving::kDrains).why, "the set keeps its quorum without this member");
 }
 
 TEST_F(DepartureTest, TheHookDoesNotWaitIfItsSidecarManagesNoMembers) {
@@ -186,7 +186,7 @@ TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarEndsWhileItWaits) {
   broker.allow_stop_after(2);
   const DepartureAnswer answer = turn.wait_for(Leaving::kDrains);
   EXPECT_TRUE(answer.go);
-  EXPECT_EQ(answer.why, "the others can do without it");
+  EXPECT_EQ(answer.why, "the set keeps its quorum without this member");
 }
 
 // Its store is that of a removed member, and knows only members that have been replaced since.
@@ -217,7 +217,7 @@ TEST(DepartureRulesTest, APodThatKnowsNoMemberAnyMoreAsksThePodsThatStay) {
   broker.has_leader = true;
   const DepartureAnswer answer = rules.judge(look, Leaving::kDrains, seconds(1000));
   EXPECT_TRUE(answer.go);
-  EXPECT_THAT(answer.why, HasSubstr("does not belong"));
+  EXPECT_THAT(answer.why, HasSubstr("no longer belongs"));
 }
 
 TEST_F(DepartureTest, AMemberThatIsNotConnectedIsAskedAtTheHttpPortOfItsPod) {

@@ -48,7 +48,7 @@ TEST_F(GrowVolumesTest, EnlargesClaimsAndTakesTheStatefulSetAway) {
   for (const char* name : {"store-b-0", "store-b-2", "store-b-3", "store-c-0"}) add_claim(name);
   const auto done = grow_volumes(api.account(), {"b=40Gi"});
   ASSERT_TRUE(done) << done.error().message;
-  EXPECT_EQ(*done, "3 claims of b grow to 40Gi");
+  EXPECT_EQ(*done, "3 claims of b are being expanded to 40Gi");
   for (const char* name : {"store-b-0", "store-b-2", "store-b-3"}) {
     EXPECT_EQ(spec(name), Json::parse(R"({"storageClassName": "fast",
                                           "resources": {"requests": {"storage": "40Gi"}}})"));

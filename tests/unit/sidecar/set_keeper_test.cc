@@ -75,7 +75,7 @@ TEST_F(SetKeeperTest, SaysThatItMayNotReadTheStatefulSet) {
 TEST_F(SetKeeperTest, SaysThatItMayNotReadThePods) {
   pod_status = 403;
   start(alone);
-  EXPECT_TRUE(an_event_says("its pods cannot be read", "rbac.create=true"));
+  EXPECT_TRUE(an_event_says("the StatefulSet's pods cannot be read", "rbac.create=true"));
 }
 
 TEST_F(SetKeeperTest, SaysThatItMayNotReplaceAPod) {
@@ -94,7 +94,7 @@ TEST_F(SetKeeperTest, SaysThatTooFewReplicasAreNoMajority) {
   one_of_three.silence(0);
   set.replicas = 1;
   start(one_of_three);
-  EXPECT_TRUE(an_event_says("no majority of 3 voters", "Ask for 3 replicas"));
+  EXPECT_TRUE(an_event_says("not a quorum of 3 voters", "Scale to 3 replicas"));
 }
 
 TEST_F(SetKeeperTest, ReplacesItsOwnOutdatedPodIfItsBrokerDoesNotRun) {

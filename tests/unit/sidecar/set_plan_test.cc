@@ -70,7 +70,7 @@ TEST_F(SetPlanTest, DemotesTheSurplusVoterThatAScaleInHasLeft) {
   have(4);
   expect(Act::kDemote, "m3", 3);
   view.set.members[1].follows = false;
-  expect_waiting("b-3 becomes a learner when all other voters are well");
+  expect_waiting("b-3 becomes a learner when all other voters are healthy");
   view.set.members[1].follows = true;
   view.set.members[3].voter = false;
   expect_waiting("b-3 stays a learner");
@@ -98,7 +98,7 @@ TEST_F(SetPlanTest, FreesAVolumeOnlyIfAllOthersAreWell) {
   view.set.members.erase(view.set.members.begin() + 2);  // its claim is from an earlier time
   expect(Act::kFreeVolume, "", 2);
   view.set.members.back().follows = false;
-  expect_waiting("no node can take b-2");
+  expect_waiting("no node can run b-2");
 }
 
 TEST_F(SetPlanTest, AddsMembersThatComeAndPromotesThemWhenTheyHaveCaughtUp) {
@@ -106,12 +106,12 @@ TEST_F(SetPlanTest, AddsMembersThatComeAndPromotesThemWhenTheyHaveCaughtUp) {
   view.wanted.replicas = 5;
   expect_waiting("there is no pod b-3");
   add_pod(3);
-  expect_waiting("the broker of b-3 is not there yet");
+  expect_waiting("the broker of b-3 has not started yet");
   add_candidate(3, "m3");
   expect(Act::kJoin, "m3", 3);
   view.set.candidates.clear();
   add_member(3, "m3", false).follows = false;
-  expect_waiting("b-3 catches up");
+  expect_waiting("b-3 is catching up");
   view.set.members.back().follows = true;
   expect(Act::kPromote, "m3", 3);
 }
@@ -119,12 +119,12 @@ TEST_F(SetPlanTest, AddsMembersThatComeAndPromotesThemWhenTheyHaveCaughtUp) {
 TEST_F(SetPlanTest, ReplacesALostDiskByLearnerThenGhostThenVoter) {
   have(3);
   silence(2);
-  expect_waiting("the broker of b-2 does not answer");
+  expect_waiting("the broker of b-2 is unreachable");
   add_candidate(2, "new");
   expect(Act::kJoin, "new", 2);
   view.set.candidates.clear();
   add_member(2, "new", false).follows = false;
-  expect_waiting("b-2 catches up");
+  expect_waiting("b-2 is catching up");
   view.set.members.back().follows = true;
   expect(Act::kRemove, "m2", 2);
   std::erase_if(view.set.members, [](const SetMember& m) { return m.uuid == "m2"; });
@@ -156,7 +156,7 @@ TEST_F(SetPlanTest, KeepsTheSurplusOfAnEvenNumberALearner) {
   view.wanted.replicas = 4;
   add_pod(3);
   add_member(3, "m3", false);
-  expect_waiting("b-3 stays a learner: 4 voters bear no more failures than 3");
+  expect_waiting("b-3 stays a learner: 4 voters tolerate no more failures than 3");
 }
 
 TEST_F(SetPlanTest, PodsThatTheRoleDoesNotNameNeverJoinAndHoldUpNoRestart) {
@@ -179,7 +179,7 @@ TEST_F(SetPlanTest, RemovesWhoHasEndedWithoutAWordWhenTheOthersAreWell) {
   silence(3);
   view.pods.at(3) = {.ordinal = 3, .gone = true};
   silence(1);
-  expect_waiting("the broker of b-1 does not answer");
+  expect_waiting("the broker of b-1 is unreachable");
   view.set.members.at(1).connected = view.set.members.at(1).follows = true;
   expect(Act::kRemove, "m3", 3);
 }
@@ -189,12 +189,12 @@ TEST_F(SetPlanTest, RestartsOnePodAtATimeTheLeaderLast) {
   for (PodView& pod : view.pods) pod.outdated = true;
   expect(Act::kRestartPod, "", 2);
   view.pods.at(2).deleting = true;
-  expect_waiting("2 pods are to be restarted, which waits for b-2");
+  expect_waiting("2 pods need a restart, waiting for b-2");
   view.pods.at(2) = {.ordinal = 2, .uid = "p2b", .ready = true};
   expect(Act::kRestartPod, "", 1);
   view.pods.at(1) = {.ordinal = 1, .uid = "p1b", .ready = true};
   view.set.members.at(1).follows = false;
-  expect_waiting("1 pods are to be restarted, which waits for b-1");
+  expect_waiting("1 pods need a restart, waiting for b-1");
   view.set.members.at(1).follows = true;
   expect(Act::kRestartPod, "", 0);
 }
@@ -211,7 +211,7 @@ TEST_F(SetPlanTest, RestartsNobodyWhileAMemberIsMissing) {
   for (PodView& pod : view.pods) pod.outdated = true;
   silence(0);
   view.pods.at(0).outdated = false;  // its disk is gone, its pod is new
-  expect_waiting("the broker of b-0 does not answer");
+  expect_waiting("the broker of b-0 is unreachable");
 }
 
 TEST_F(SetPlanTest, LeavesRestartsToKubernetesWhereItMakesThem) {

@@ -63,8 +63,8 @@ TEST(Trouble, is_the_first_check_that_needs_somebody) {
 TEST(Trouble, keeps_the_advice_whatever_the_broker_says) {
   const auto trouble =
       trouble_of(not_ready(reason::kNoLeader, std::string(699, 'a') + "ä" + "rest"));
-  EXPECT_THAT(trouble->message, HasSubstr(std::string(699, 'a') + "…. A leader needs"));
-  EXPECT_THAT(trouble->message, EndsWith("what is left and how to go on. [GTY-401]"));
+  EXPECT_THAT(trouble->message, HasSubstr(std::string(699, 'a') + "…. Electing a leader needs"));
+  EXPECT_THAT(trouble->message, EndsWith("what is left and how to proceed. [GTY-401]"));
   EXPECT_LE(trouble->message.size(), 1024U);
 }
 

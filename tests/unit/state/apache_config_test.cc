@@ -154,7 +154,7 @@ TEST_F(ApacheConfigTest, ADamagedFileFallsBackToItsBackup) {
   ASSERT_TRUE(config) << config.error().message;
   EXPECT_EQ(config->state.topics.size(), 17U);
   ASSERT_EQ(config->notes.size(), 1U);
-  EXPECT_THAT(config->notes[0], HasSubstr("topics.json is damaged"));
+  EXPECT_THAT(config->notes[0], HasSubstr("topics.json is corrupt"));
   EXPECT_THAT(config->notes[0], HasSubstr("topics.json.bak was used"));
 }
 
