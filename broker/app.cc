@@ -407,7 +407,7 @@ void Serving::hand_over(std::function<void()> done) {
     if (leader) {
       kLog.info("leadership handed over to member {}", *leader);
     } else {
-      kLog.warn("leaving without a successor: {}", leader.error().message);
+      kLog.warn("stopping without a leadership transfer: {}", leader.error().message);
     }
     done();
   });
@@ -540,7 +540,7 @@ void BrokerApp::Impl::stop(const Interrupted& interrupted) {
 }
 
 Result<config::Reread> BrokerApp::Impl::reread(config::BrokerConfig read) {
-  if (!serving_) return make_error(ErrorCode::kUnavailable, "the broker does not run");
+  if (!serving_) return make_error(ErrorCode::kUnavailable, "the broker is not running");
   config::Reread result;
   complete([&](const std::function<void()>& done) {
     result = serving_->reread(std::move(read));

@@ -223,9 +223,9 @@ Result<void> NamesrvApp::Impl::start() {
 
 Result<void> NamesrvApp::Impl::start_remoting(KvNamespaces kv) {
   writer_ = std::make_unique<BackgroundFileWriter>(shard(), io::posix_file_system());
-  Result<void> result = make_error(ErrorCode::kUnavailable, "the event loop does not run");
+  Result<void> result = make_error(ErrorCode::kUnavailable, "the event loop is not running");
   const bool ran = shard().call([&] { result = listen_on_shard(std::move(kv)); });
-  if (!ran && result) return make_error(ErrorCode::kTimeout, "the event loop does not answer");
+  if (!ran && result) return make_error(ErrorCode::kTimeout, "the event loop does not respond");
   return result;
 }
 
@@ -305,7 +305,7 @@ void NamesrvApp::Impl::stop() {
     run_on_shard([this] {
       // Connections that we close say nothing about the brokers behind them.
       on_shard_->services.tell_brokers = [](const MinBrokerIdChange&) {};
-      on_shard_->server->close_all("NameServer stops");
+      on_shard_->server->close_all("the NameServer is stopping");
       on_shard_->server.reset();
     });
     // A second turn: answers of refused writes that were under way come before it.

@@ -24,7 +24,7 @@ constexpr MetricSpec kBytesIn{"gantry_namesrv_received_bytes_total", MetricType:
 constexpr MetricSpec kBytesOut{"gantry_namesrv_sent_bytes_total", MetricType::kCounter,
                                "Bytes sent over remoting"};
 constexpr MetricSpec kProtocolErrors{"gantry_namesrv_protocol_errors_total", MetricType::kCounter,
-                                     "Connections closed because of bytes that are no frame"};
+                                     "Connections closed because of malformed frames"};
 
 void advance(metrics::Counter& counter, std::uint64_t now) {
   counter.add(static_cast<std::int64_t>(now) - counter.value());
@@ -39,8 +39,9 @@ void add_health_checks(http::HealthChecks& health, const NodeState& state, const
     if (last == 0 || state.stopping) return {};
     const std::int64_t silent_ms = clock.steady_us() / 1000 - last;
     if (silent_ms < kLoopStallMs) return {};
-    return NotReady{.text = "no turn for " + std::to_string(silent_ms) + " ms",
-                    .reason = reason::kEventLoopHangs};
+    return NotReady{
+        .text = "the event loop has been stalled for " + std::to_string(silent_ms) + " ms",
+        .reason = reason::kEventLoopHangs};
   });
   const auto listening = [&]() -> CheckResult {
     if (state.stopping) return NotReady{.text = "stopping", .reason = reason::kStopping};
@@ -75,7 +76,7 @@ http::Response node_response(const NodeStatus& status) {
     body["brokers"] = status.routes.registrations;
   } else {
     response.status = 503;
-    body["error"] = "the event loop did not answer in time";
+    body["error"] = "the event loop did not respond in time";
   }
   response.body = body.dump() + "\n";
   return response;

@@ -22,7 +22,7 @@ using protocol::ResponseCode;
 using protocol::to_int;
 
 constexpr MetricSpec kRequests{"gantry_namesrv_requests_total", MetricType::kCounter,
-                               "Requests by name and by response code of the answer"};
+                               "Requests by name and response code"};
 constexpr MetricSpec kTopics{"gantry_namesrv_topics", MetricType::kGauge,
                              "Topics in the route table"};
 constexpr MetricSpec kClusters{"gantry_namesrv_clusters", MetricType::kGauge,
@@ -36,9 +36,9 @@ constexpr MetricSpec kContested{"gantry_namesrv_contested_brokers", MetricType::
 constexpr MetricSpec kConnections{"gantry_namesrv_connections", MetricType::kGauge,
                                   "Open remoting connections"};
 constexpr MetricSpec kCachedRoutes{"gantry_namesrv_route_cache_entries", MetricType::kGauge,
-                                   "Encoded route answers kept"};
+                                   "Encoded route responses in the cache"};
 constexpr MetricSpec kCachedBytes{"gantry_namesrv_route_cache_bytes", MetricType::kGauge,
-                                  "Bytes of encoded route answers kept"};
+                                  "Bytes of encoded route responses in the cache"};
 
 constexpr std::int32_t kNoAnswer = -1;  // to a one-way request
 
@@ -53,9 +53,9 @@ std::string request_label(std::int32_t code) {
 
 bool taken_at_this_port(Services& /*services*/, const Row& row, Exchange& exchange) {
   if (!exchange.side_port() || row.traits.from_outside) return true;
-  exchange.reply(ResponseCode::kNoPermission, Cause::kNotRegistered,
-                 "this is the port for clients outside (externalListenPort); brokers register at "
-                 "listenPort");
+  exchange.reply(
+      ResponseCode::kNoPermission, Cause::kNotRegistered,
+      "this is the port for external clients (externalListenPort); brokers register at listenPort");
   return false;
 }
 
@@ -79,8 +79,8 @@ std::string_view doubt_about(Services& services, const Exchange& exchange) {
   }
   // Only guesses count. Users of the brokers are unknown here, and must not lock a broker out.
   if (names_a_user) services.logins.failed(address, now_us);
-  return "only brokers and administrators may change something here: expected AccessKey and "
-         "Signature of innerClientAuthenticationCredentials or initAuthenticationUser";
+  return "only brokers and administrators may make changes on this NameServer: expected AccessKey "
+         "and Signature of innerClientAuthenticationCredentials or initAuthenticationUser";
 }
 
 bool may_change(Services& services, const Row& row, Exchange& exchange) {

@@ -271,7 +271,7 @@ Result<Command> register_topic(Services& s, Exchange& exchange,
   constexpr std::size_t kTopicBytesMax = 1024;
   if (registered.topic.size() > kTopicBytesMax) {
     return make_error(ErrorCode::kInvalidArgument,
-                      fmt::format("the name of the topic has {} bytes, at most {} are taken",
+                      fmt::format("the topic name has {} bytes, at most {} are allowed",
                                   registered.topic.size(), kTopicBytesMax));
   }
   GANTRY_TRY(s.routes.register_topic(registered.topic, route->queue_datas));

@@ -26,7 +26,8 @@ Result<KvTable> decode_table(const std::string& name, const Json& json) {
   for (const auto& [key, value] : json.items()) {
     if (value.is_null()) continue;  // Apache RocketMQ keeps null values
     if (!value.is_string()) {
-      return make_error(ErrorCode::kCorrupt, "configTable." + name + "." + key + " is not a text");
+      return make_error(ErrorCode::kCorrupt,
+                        "configTable." + name + "." + key + " is not a string");
     }
     table.emplace(key, value.get<std::string>());
   }
@@ -55,7 +56,7 @@ std::size_t footprint(const KvNamespaces& namespaces) {
 Result<void> check_size(std::size_t bytes) {
   if (bytes <= KvConfig::kEntryBytesMax) return {};
   return make_error(ErrorCode::kInvalidArgument, Cause::kRequestTooLarge,
-                    fmt::format("namespace, key and value have {} bytes, at most {} are taken",
+                    fmt::format("namespace, key and value have {} bytes, at most {} are allowed",
                                 bytes, KvConfig::kEntryBytesMax));
 }
 
@@ -97,22 +98,20 @@ Result<KvNamespaces> load_kv_namespaces(io::FileSystem& fs, const std::string& p
   auto backup = load_one(fs, path + ".bak");
   if (missing) {
     if (backup) {
-      kLog.warn("the KV table is gone, its backup is used path={}", path);
+      kLog.warn("the KV table is missing, its backup is used path={}", path);
       return backup;
     }
     if (backup.error().code == ErrorCode::kNotFound) return KvNamespaces{};
     return backup;
   }
   if (!backup) {
-    return make_error(ErrorCode::kCorrupt,
-                      main.error().message +
-                          "; no usable backup beside it. Mend the file, or move "
-                          "it away to start with an empty KV table");
+    return make_error(ErrorCode::kCorrupt, main.error().message +
+                                               "; there is no usable backup. Repair the file, or "
+                                               "move it away to start with an empty KV table");
   }
   GANTRY_TRY(fs.rename(path, path + ".damaged"));
   kLog.error(
-      "the KV table is damaged; it was set aside as {}.damaged and the backup is used "
-      "reason={}",
+      "the KV table is corrupt; it was set aside as {}.damaged and the backup is used reason={}",
       path, main.error().message);
   return backup;
 }

@@ -20,8 +20,8 @@ bool RivalClaims::claimed(const std::string& broker_name, std::int64_t broker_id
   claim.last_ms = now_ms;
   if (now_ms - claim.first_ms >= kProofMs && !std::exchange(contest.proven, true)) {
     kLog.warn(
-        "two brokers claim one place, clients are sent to the one or to the other broker={} id={} "
-        "addr={} other={}; give each broker set a brokerName of its own",
+        "two brokers register with the same brokerName and brokerId, so clients may be routed to "
+        "either broker={} id={} addr={} other={}; give each broker set a brokerName of its own",
         broker_name, broker_id, addr, holder);
   }
   return contest.proven;

@@ -151,8 +151,8 @@ std::optional<protocol::BrokerData> RouteTable::shown(const Broker& broker, Rout
   if (addr.empty()) {
     if (!std::exchange(broker.said_to_be_missing, true)) {
       kLog.warn(
-          "clients at the external port are not told of a broker set without an external address "
-          "(its key leaderExternalAddress) broker={}",
+          "routes at the external port omit a broker set that has no external address (its key "
+          "leaderExternalAddress) broker={}",
           broker.data.broker_name);
     }
     return std::nullopt;
@@ -236,7 +236,7 @@ Result<protocol::TopicList> RouteTable::topics_where(Wanted is_wanted) const {
     bytes += name.size() + kJsonBytesPerName;
     if (bytes > protocol::kFrameBytesMax) {
       return make_error(ErrorCode::kInvalidArgument,
-                        "the names of the topics do not fit into an answer of 16 MiB");
+                        "the topic names do not fit into a response of 16 MiB");
     }
     out.topics.push_back(name);
   }

@@ -86,7 +86,7 @@ Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
   const LogPosition end = storage.log().committed();
   if (snapshot_ && snapshot_->end == end) return find_snapshot(end);
   if (end.v == 0 || storage.state().applied() > end || storage.state().import_open()) {
-    return make_error(ErrorCode::kBusy, "this member does not have the whole log yet");
+    return make_error(ErrorCode::kBusy, "this member does not have the complete log yet");
   }
   const std::int64_t began_us = context_.clock.steady_us();
   if (began_us < next_snapshot_us_)
@@ -103,8 +103,9 @@ Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
 
 Result<const BackupSource::Snapshot*> BackupSource::find_snapshot(LogPosition end) {
   if (!snapshot_ || snapshot_->end != end) {
-    return make_error(ErrorCode::kNotFound,
-                      fmt::format("the snapshot at {} is gone; is another backup running?", end.v));
+    return make_error(
+        ErrorCode::kNotFound,
+        fmt::format("the snapshot at {} no longer exists; is another backup running?", end.v));
   }
   forget_timer_ = context_.loop.after(kSnapshotKept, [this] { snapshot_.reset(); });
   return &*snapshot_;

@@ -45,7 +45,7 @@ std::expected<Outcome, Refusal> change(const BrokerContext& context, config::Bro
     if (names_the_set(context, entry)) {
       return refuse(ResponseCode::kSystemError, Cause::kBadConfiguration,
                     fmt::format("key \"{}\" has the value \"{}\": the other members of the broker "
-                                "set would refuse this one after its next start",
+                                "set would reject this member after its next start",
                                 entry.key, entry.value));
     }
     switch ((*updated)[i]) {
@@ -110,7 +110,8 @@ std::expected<std::string, Refusal> finish_update(BrokerContext& context,
   take_effect(context, std::move(changed));
   for (const config::Entry& entry : outcome->accepted)
     kLog.info("configuration changed {}={}", entry.key, entry.value);
-  if (!stored) kLog.warn("a changed configuration is not stored: {}", stored.error().message);
+  if (!stored)
+    kLog.warn("the changed configuration could not be saved: {}", stored.error().message);
   if (!outcome->at_restart.empty()) {
     kLog.info("takes effect at the next start keys={}", outcome->at_restart);
   }

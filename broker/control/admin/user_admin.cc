@@ -40,7 +40,7 @@ std::expected<state::UserChange, Refusal> change_of(const protocol::UserInfo& us
                        });
   if (!is_name) {
     return refuse(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
-                  fmt::format("username '{}': expected 1 to {} characters without blanks",
+                  fmt::format("username '{}': expected 1 to {} characters without whitespace",
                               user.username, kNameBytesMax));
   }
   const auto is_super = either("userType", user.type, kSuper, kNormal);
@@ -60,7 +60,8 @@ Refusal no_such_user(std::string_view name) {
   return not_permitted(fmt::format("there is no user {}", name));
 }
 
-constexpr std::string_view kOnlySupers = "only super users make, change and delete super users";
+constexpr std::string_view kOnlySupers =
+    "only super users may create, update and delete super users";
 
 }  // namespace
 
@@ -73,7 +74,7 @@ void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by
   }
   if (!change->password) return done(not_permitted("the user has no password"));
   if (find(context, change->name) != nullptr) {
-    return done(not_permitted(fmt::format("there is a user {} already", change->name)));
+    return done(not_permitted(fmt::format("user {} already exists", change->name)));
   }
   change->is_new = true;
   context.storage.proposals().change_user(*change, when_applied(std::move(done)));
@@ -136,7 +137,7 @@ void delete_rules(BrokerContext& context, std::string_view subject, std::string_
     change.remove_all = true;
   } else {
     auto parsed = access::Resource::parse(resource);
-    if (!parsed) return done(not_permitted(fmt::format("'{}' is no resource", resource)));
+    if (!parsed) return done(not_permitted(fmt::format("'{}' is not a valid resource", resource)));
     change.remove = {*std::move(parsed), policy == "Default"};
   }
   context.storage.proposals().change_rules(change, when_applied(std::move(done)));

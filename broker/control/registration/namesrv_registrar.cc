@@ -177,8 +177,9 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   if (!namesrv.takes_parts) {
     static RateLimit limit(3'600'000);
     kLog.warn(limit,
-              "the topics do not fit into one registration, so a NameServer that takes no parts "
-              "gets several; it must not have deleteTopicWithBrokerRegistration topics={}",
+              "the topics do not fit into one registration, so a NameServer that does not support "
+              "multi-part registration receives several; it must not enable "
+              "deleteTopicWithBrokerRegistration topics={}",
               table.size());
     // Unless the version is new, it ignores the topics that it knows already.
     part.version.counter += ++parts_as_whole_;
@@ -261,7 +262,7 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
   if (!reply) {
     error = reply.error().message;
   } else if (reply->code != 0) {
-    error = fmt::format("answer {} {}", reply->code, reply->remark.value_or(""));
+    error = fmt::format("response code {} {}", reply->code, reply->remark.value_or(""));
   }
   if (!error.empty()) {
     // One line a change of state, not one a try. The retry timer goes on.
@@ -394,7 +395,7 @@ void NamesrvRegistrar::ask(protocol::Command request, Answer done) {
   std::vector<std::string> addresses;
   for (const auto& [address, namesrv] : namesrvs_) addresses.push_back(address);
   if (addresses.empty()) {
-    return done(make_error(ErrorCode::kUnavailable, "namesrvAddr names no NameServer"));
+    return done(make_error(ErrorCode::kUnavailable, "namesrvAddr lists no NameServer"));
   }
   ask_next(std::move(addresses), std::move(request), std::move(done));
 }
@@ -438,7 +439,7 @@ std::optional<NotReady> NamesrvRegistrar::obstacle() const {
     const auto rank = std::ranges::find(kTroubles, trouble_with(address, namesrv));
     worst = std::min(worst, static_cast<std::size_t>(rank - kTroubles.begin()));
   }
-  return NotReady{.text = "registered at none of the NameServers of namesrvAddr yet: " + tried,
+  return NotReady{.text = "not yet registered with any NameServer of namesrvAddr: " + tried,
                   .reason = kTroubles.at(worst)};
 }
 

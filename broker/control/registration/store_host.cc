@@ -51,8 +51,8 @@ void StoreHost::on_found(const Result<std::string>& ip) {
                  : Result<protocol::RecordHost>(std::unexpected(ip.error()));
   if (host) return take(*host);
   if (!std::exchange(warned_, true)) {
-    kLog.warn("records name {} until the advertised name is known: {}", value_.text(),
-              host.error().message);
+    kLog.warn("records use {} as their store host until the advertised name resolves: {}",
+              value_.text(), host.error().message);
   }
   retry_timer_ = shard_.after(kRetryAfter, [this] { look_up(); });
 }

@@ -23,7 +23,7 @@ constexpr std::int64_t kClocksTooFarApartMs = 60000;
 constexpr std::chrono::seconds kHandOverMax{3};
 
 std::unexpected<Error> not_leader() {
-  return make_error(ErrorCode::kUnavailable, "this member does not lead its broker set");
+  return make_error(ErrorCode::kUnavailable, "this member is not the leader of its broker set");
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ GroupMembers::~GroupMembers() {
 Result<raft_transport::Hello> GroupMembers::candidate(const raft::MemberId& uuid,
                                                       const std::string& address) {
   if (uuid.empty() && address.empty()) {
-    return make_error(ErrorCode::kInvalidArgument, "a uuid or an address is needed");
+    return make_error(ErrorCode::kInvalidArgument, "a uuid or an address is required");
   }
   if (!address.empty()) {
     const auto valid = net::parse_host_port(address);
@@ -68,8 +68,8 @@ Result<raft_transport::Hello> GroupMembers::candidate(const raft::MemberId& uuid
   if (!problem.empty()) return make_error(ErrorCode::kConflict, problem);
   return make_error(
       ErrorCode::kUnavailable,
-      fmt::format("{} is being connected; ask again in a moment. Who joins has an empty "
-                  "store and raftInitialMembers: a broker that is alone does not listen",
+      fmt::format("connecting to {}; retry in a moment. A joining member needs an empty store and "
+                  "raftInitialMembers: a standalone broker does not listen on its Raft port",
                   who));
 }
 
@@ -86,8 +86,8 @@ Result<void> GroupMembers::check_candidate(const raft_transport::Hello& hello) c
   if (std::abs(ahead_ms) >= kClocksTooFarApartMs) {
     return make_error(
         ErrorCode::kConflict,
-        fmt::format("the clock of {} is {} ms {} the leader's: set the clocks right, "
-                    "start that member again and repeat",
+        fmt::format("the clock of {} is {} ms {} the leader's: synchronize the clocks, restart "
+                    "that member and retry",
                     hello.address, std::abs(ahead_ms), ahead_ms > 0 ? "ahead of" : "behind"));
   }
   if (!hello.formed || ours.find(hello.member_uuid) != nullptr) return {};
@@ -108,10 +108,11 @@ Result<void> GroupMembers::check_address(const raft::Membership& group,
   for (const raft::Member& other : group.members) {
     if (other.id == member.id || other.address != member.address) continue;
     if (!member.voter && !peers_.hello_of(other.id)) continue;
-    return make_error(ErrorCode::kConflict,
-                      fmt::format("member {} has the address {} as well; remove it first if it is "
-                                  "gone for ever",
-                                  other.id, other.address));
+    return make_error(
+        ErrorCode::kConflict,
+        fmt::format(
+            "member {} already has the address {}; remove it first if it is permanently lost",
+            other.id, other.address));
   }
   return {};
 }
@@ -125,7 +126,7 @@ Result<GroupMembers::Plan> GroupMembers::plan_join(const raft::MemberId& uuid,
     const auto there = peers_.hello_at(address);
     if (!there || there->member_uuid != hello->member_uuid) {
       return make_error(ErrorCode::kConflict,
-                        fmt::format("member {} says that it is at {}, not at {}",
+                        fmt::format("member {} advertises the address {}, not {}",
                                     hello->member_uuid, hello->address, address));
     }
   }
@@ -167,8 +168,9 @@ Result<GroupMembers::Plan> GroupMembers::plan_promotion(const raft::MemberId& uu
 Result<void> GroupMembers::hand_over_if_self(const raft::MemberId& uuid) {
   if (uuid != core().self()) return {};
   GANTRY_TRY(begin_transfer({}, true));
-  return make_error(ErrorCode::kUnavailable,
-                    "the leader hands over before it gives up its vote; ask again in a moment");
+  return make_error(
+      ErrorCode::kUnavailable,
+      "the leader must transfer leadership before it stops being a voter; retry in a moment");
 }
 
 Result<GroupMembers::Plan> GroupMembers::plan_demotion(const raft::MemberId& uuid) {
@@ -244,7 +246,7 @@ void GroupMembers::carry_out(const std::string& request, Result<Plan> plan, Done
         if (result) {
           kLog.info("membership: {}", what);
         } else {
-          kLog.warn("membership not changed so that {}: {}", what, result.error().message);
+          kLog.warn("membership change failed wanted=\"{}\": {}", what, result.error().message);
         }
         done(std::move(result));
       });
@@ -253,7 +255,7 @@ void GroupMembers::carry_out(const std::string& request, Result<Plan> plan, Done
 void GroupMembers::refused(const std::string& request, const Error& why) {
   // Who asks again in a moment is not refused.
   if (why.code == ErrorCode::kUnavailable || !news_.is_new(request, why.message)) return;
-  kLog.warn("a change of the membership is refused request={} reason=\"{}\"", request, why.message);
+  kLog.warn("membership change rejected request={} reason=\"{}\"", request, why.message);
 }
 
 // By the same request: there is a new group, which has given up all of them.
@@ -271,17 +273,18 @@ Result<void> GroupMembers::check_recovery(const Recovery& recovery) const {
   const raft::Membership& group = core().membership();
   for (const raft::MemberId& id : recovery.given_up) {
     if (id == core().self() || !group.is_voter(id)) {
-      return make_error(ErrorCode::kInvalidArgument,
-                        fmt::format("{} is no other voter of this broker set", id));
+      return make_error(
+          ErrorCode::kInvalidArgument,
+          fmt::format("{} must be a voter of this broker set, and not this member itself", id));
     }
   }
   for (const raft::Member& member : group.members) {
     if (!member.voter || member.id == core().self()) continue;
     if (in(recovery.survivors, member.id) == in(recovery.given_up, member.id)) {
-      return make_error(ErrorCode::kInvalidArgument,
-                        fmt::format("voter {} at {} must be one of the survivors or of those that "
-                                    "are given up",
-                                    member.id, member.address));
+      return make_error(
+          ErrorCode::kInvalidArgument,
+          fmt::format("voter {} at {} must be listed either as a survivor or as given up",
+                      member.id, member.address));
     }
   }
   for (const raft::MemberId& id : recovery.given_up) {
@@ -289,11 +292,11 @@ Result<void> GroupMembers::check_recovery(const Recovery& recovery) const {
     if (!hello) continue;
     return make_error(
         ErrorCode::kConflict,
-        fmt::format("member {} at {} answers: it cannot be given up", id, hello->address));
+        fmt::format("member {} at {} is reachable: it cannot be given up", id, hello->address));
   }
   if (storage_.state().applied() < storage_.log().begin()) {
     return make_error(ErrorCode::kConflict,
-                      "this member has not got the state of its leader completely");
+                      "this member has not finished installing its leader's snapshot");
   }
   return storage_.replica().core().may_recover(recovery.survivors);
 }
@@ -320,8 +323,9 @@ Result<void> GroupMembers::recover(const Recovery& recovery) {
         fmt::format("{} {} at {}", member.voter ? "voter" : "learner", member.id, member.address));
   }
   kLog.warn(
-      "the broker set begins again with this member alone, the others are given up with all that "
-      "is not in its log recovery={} term={} lastTerm={} end={} committed={} givenUp=\"{}\"",
+      "forced recovery: the broker set restarts with only this member; the other members are given "
+      "up, and data that is not in this member's log is lost recovery={} term={} lastTerm={} "
+      "end={} committed={} givenUp=\"{}\"",
       core().membership().recoveries.back().id, core().term().v, end.last_term.v, end.end.v,
       committed.v, fmt::join(gone, ", "));
   return {};
@@ -350,7 +354,8 @@ void GroupMembers::wait_for_leader(const Result<void>& begun, HandedOver done) {
   if (!begun) return done(std::unexpected(begun.error()));
   handing_over_.push_back(std::move(done));
   hand_over_timer_ = context_.loop.after(kHandOverMax, [this] {
-    end_hand_over(make_error(ErrorCode::kTimeout, "no leader is known after the hand-over"));
+    end_hand_over(
+        make_error(ErrorCode::kTimeout, "no leader is known after the leadership transfer"));
   });
   settle_hand_over();
 }

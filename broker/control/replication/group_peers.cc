@@ -82,8 +82,8 @@ Result<void> GroupPeers::load_secrets() {
   if (security_.raft_secrets.empty()) {
     if (!hard.proofs_required) return {};
     kLog.warn(
-        "raftSecretFile is not set any more: members that have it refuse this one, and whoever "
-        "knows a member's uuid is taken for it");
+        "raftSecretFile is no longer set: members that have the secret reject this member, and any "
+        "peer that knows a member's uuid can impersonate it");
     hard.proofs_required = false;
     return file.save(std::move(hard));
   }
@@ -117,7 +117,7 @@ void GroupPeers::consider_proofs() {
       kLog.info(
           "all voters know the secret of the broker set: who does not is refused from now on");
     } else {
-      kLog.warn("members are not required to know the secret yet: {}", saved.error().message);
+      kLog.warn("the Raft secret is not enforced yet: {}", saved.error().message);
     }
   }
   transport_.require_proofs(!formed || file.state().proofs_required);
@@ -224,10 +224,9 @@ void GroupPeers::log_given_up(const raft::Membership& newer) const {
     if (member.voter) voters.push_back(fmt::format("{} at {}", member.id, member.address));
   }
   kLog.warn(
-      "this member was given up: its broker set was recovered without it and does not hold all "
-      "that "
-      "is here recovery={} voters=\"{}\" end={}; stop this member, keep its store or empty it, and "
-      "join an empty one",
+      "this member was given up: its broker set was recovered without it and lacks some of this "
+      "member's data recovery={} voters=\"{}\" end={}; stop this member, keep its store or empty "
+      "it, and join with an empty store",
       newer.recoveries.back().id, fmt::join(voters, ", "), storage_.log().end().v);
 }
 

@@ -60,7 +60,7 @@ void Maintenance::leads_on(const std::string& why) {
   if (obstacle_.empty()) obstacle_since_us_ = now_us;
   if (obstacle_ != why) {
     obstacle_ = why;
-    kLog.warn("maintenance: this member leads on: {}", obstacle_);
+    kLog.warn("maintenance: still the leader, cannot transfer leadership reason={}", obstacle_);
   }
   const bool alone = context_.storage.replica().core().membership().voter_count() == 1;
   const bool lasts = now_us - obstacle_since_us_ >= kSuccessorWaitMax.count();
@@ -71,7 +71,7 @@ void Maintenance::leads_on(const std::string& why) {
 
 void Maintenance::refuse_messages(bool refuse) {
   if (std::exchange(context_.refuses_messages, refuse) == refuse) return;
-  if (refuse) return kLog.warn("maintenance: messages are refused");
+  if (refuse) return kLog.warn("maintenance: messages are rejected");
   context_.registrar->set_read_only(false);
 }
 

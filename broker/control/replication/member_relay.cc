@@ -48,16 +48,17 @@ bool is_passed_on(std::string_view method, std::string_view path) {
 
 Result<void> check_request(const protocol::AskMemberHeader& asked, std::string_view body) {
   if (asked.path.size() + asked.token.size() + body.size() > kTextBytesMax) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      fmt::format("path, token and body may have {} bytes in all", kTextBytesMax));
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        fmt::format("path, token and body may have at most {} bytes in total", kTextBytesMax));
   }
   if (std::ranges::any_of(asked.token, [](unsigned char c) { return std::iscntrl(c) != 0; })) {
     return make_error(ErrorCode::kInvalidArgument, "the token has a control character");
   }
   if (is_passed_on(asked.method, asked.path)) return {};
-  return make_error(ErrorCode::kInvalidArgument,
-                    "only requests that show or change the members, or move leadership, are "
-                    "passed on");
+  return make_error(
+      ErrorCode::kInvalidArgument,
+      "only requests that show or change the membership, or transfer leadership, are forwarded");
 }
 
 }  // namespace
@@ -86,7 +87,8 @@ void MemberRelay::ask(const protocol::AskMemberHeader& asked, std::string_view b
                            "no connected member of this broker set has that HTTP address"));
   }
   if (under_way_ == kUnderWayMax) {
-    return done(make_error(ErrorCode::kBusy, "too many requests for members are under way"));
+    return done(
+        make_error(ErrorCode::kBusy, "too many requests forwarded to members are in flight"));
   }
   ++under_way_;
   const config::BrokerConfig& config = context_.config;

@@ -15,14 +15,14 @@ Result<void> check_promotion(const raft::Core& leader, const StopPermits& permit
                      leader.answers(progress->second);
   if (!heard) {
     return make_error(ErrorCode::kUnavailable,
-                      fmt::format("learner {} does not follow the log yet", learner.id));
+                      fmt::format("learner {} is not replicating the log yet", learner.id));
   }
   const std::int64_t lag = leader.end() - progress->second.written();
   if (lag > kKeepsUpLagMax || progress->second.recovering) {
     return make_error(
         ErrorCode::kUnavailable,
-        fmt::format("learner {} lags by {} bytes, at most {} are allowed; ask again later",
-                    learner.id, lag, kKeepsUpLagMax));
+        fmt::format("learner {} lags by {} bytes, at most {} are allowed; retry later", learner.id,
+                    lag, kKeepsUpLagMax));
   }
   if (!permits.stays(leader, learner)) {
     return make_error(ErrorCode::kUnavailable,
@@ -31,9 +31,8 @@ Result<void> check_promotion(const raft::Core& leader, const StopPermits& permit
   const raft::Membership& group = leader.membership();
   const raft::Member* const self = group.find(leader.self());  // null: it is being removed
   if (group.voter_count() == 1 && self != nullptr && !permits.stays(leader, *self)) {
-    return make_error(
-        ErrorCode::kUnavailable,
-        "the only voter is about to stop, and two voters would have no majority then");
+    return make_error(ErrorCode::kUnavailable,
+                      "the only voter is about to stop, and two voters would then have no quorum");
   }
   return {};
 }
@@ -52,10 +51,11 @@ Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits
     return make_error(ErrorCode::kConflict,
                       "the last voter of a broker set cannot be removed or demoted");
   }
-  return make_error(ErrorCode::kConflict,
-                    fmt::format("of the {} voters that would stay only {} answer, {} are needed; "
-                                "a voter that is far behind or in maintenance does not count",
-                                next.voter_count(), answering, next.quorum()));
+  return make_error(
+      ErrorCode::kConflict,
+      fmt::format("of the {} remaining voters only {} are reachable, and a quorum needs {}; a "
+                  "voter that is far behind or in maintenance does not count",
+                  next.voter_count(), answering, next.quorum()));
 }
 
 Result<void> check_removal(const raft::Core& leader, StopPermits& permits,

@@ -40,23 +40,25 @@ std::string why_no_leader(const raft::Core& core, const GroupPeers& peers) {
   const raft::Membership& group = core.membership();
   const Voters voters = look(core, peers);
   std::string text = "the broker set has no leader at the moment";
-  if (voters.missing.empty()) return text + ": all of its voters answer and elect one";
+  if (voters.missing.empty())
+    return text + ": all of its voters are reachable and are electing one";
   const std::string missing = fmt::format("{}", fmt::join(voters.missing, ", "));
   if (voters.sound >= group.quorum()) {
-    return text + fmt::format(": {} of its {} voters answer and elect one; missing: {}",
-                              voters.answering, group.voter_count(), missing);
+    return text +
+           fmt::format(": {} of its {} voters are reachable and are electing one; missing: {}",
+                       voters.answering, group.voter_count(), missing);
   }
   if (voters.answering < group.quorum()) {
-    text += fmt::format(": {} of its {} voters answer, {} are needed", voters.answering,
-                        group.voter_count(), group.quorum());
+    text += fmt::format(": {} of its {} voters are reachable, and a quorum needs {}",
+                        voters.answering, group.voter_count(), group.quorum());
   } else {
     text += fmt::format(
-        ": of the {} voters that answer only {} cannot have forgotten what they acknowledged (a "
-        "power cut, damage), so that all {} have to answer",
+        ": of the {} reachable voters only {} cannot have lost acknowledged data (power loss, "
+        "corruption), so all {} must be reachable",
         voters.answering, voters.sound, group.voter_count());
   }
   return text + fmt::format(
-                    "; missing: {}. Start what is missing; if it is gone for ever, see "
+                    "; missing: {}. Start the missing members; if they are permanently lost, see "
                     "gantry cluster recover",
                     missing);
 }

@@ -28,8 +28,10 @@ Result<void> check_directory(const std::string& store) {
 }
 
 void log_that_it_stays(const Error& why) {
-  kLog.warn("this is the store of a removed member, and it can only join as it is: {}",
-            why.message);
+  kLog.warn(
+      "this is the store of a removed member; it cannot be set aside, so it can only rejoin with "
+      "its existing data: {}",
+      why.message);
 }
 
 }  // namespace
@@ -70,7 +72,7 @@ Result<void> RemovalWatch::check_way_back(const raft::Membership& group) const {
   };
   const std::vector<std::string>& asked = context_.config.raft_initial_members;
   if (std::ranges::any_of(asked, is_listed) || std::ranges::any_of(asked, leads_there)) return {};
-  return make_error(ErrorCode::kConflict, "raftInitialMembers names no member of its broker set");
+  return make_error(ErrorCode::kConflict, "raftInitialMembers lists no member of its broker set");
 }
 
 // A member whose disk is too full would delete messages early as soon as it leads.
@@ -99,7 +101,7 @@ void set_store_aside(io::FileSystem& files, const std::string& store, const std:
   ignore_result(files.sync_directory(io::parent_directory(path)),
                 "making the new store syncs this directory again");
   kLog.warn(
-      "the store of a removed member is set aside, and takes room until you delete it path={}",
+      "the store of a removed member is set aside, and uses disk space until you delete it path={}",
       path);
 }
 

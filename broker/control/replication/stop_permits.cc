@@ -54,7 +54,7 @@ Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& me
   if (who->voter && group.voter_count() > 1) {
     if (member != leader.self() && start == 0) {
       return make_error(ErrorCode::kUnavailable,
-                        fmt::format("member {} has not been heard yet", member));
+                        fmt::format("the leader has not heard from member {} yet", member));
     }
     if (auto spared = check_others_stay(leader, member); !spared) {
       note_waiting(member);
@@ -95,8 +95,8 @@ Result<void> StopPermits::check_others_stay(const raft::Core& leader,
   }
   if (staying < group.quorum()) {
     return make_error(ErrorCode::kConflict,
-                      fmt::format("the others would have no majority: {} of {} voters {} away, far "
-                                  "behind or about to stop: {}",
+                      fmt::format("the other voters would have no quorum: {} of {} voters {} "
+                                  "unreachable, far behind or about to stop: {}",
                                   away.size(), group.voter_count(), away.size() == 1 ? "is" : "are",
                                   fmt::join(away, ", ")));
   }

@@ -42,7 +42,7 @@ void FirstUser::make() {
         if (made) {
           kLog.info("user {} is there: it may do everything", name);
         } else {
-          kLog.warn("user {} of initAuthenticationUser was not made: {}", name,
+          kLog.warn("user {} of initAuthenticationUser was not created: {}", name,
                     made.error().message);
         }
       });

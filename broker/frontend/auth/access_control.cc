@@ -73,7 +73,7 @@ bool AccessControl::admit(const Row& row, Exchange& exchange) {
   }
   if (!session.is_member && says_it_is_forwarded(exchange.request())) {
     return refuse(exchange, Cause::kNotAuthenticated,
-                  "only members of the broker set may pass requests on");
+                  "only members of the broker set may forward requests");
   }
   if (!session.is_super && config.authorization_enabled &&
       !is_listed(config.authorization_whitelist, code)) {
@@ -115,7 +115,7 @@ void AccessControl::find_needs(const Row& row, const Exchange& exchange) {
 
 std::optional<std::string> AccessControl::prove(Session& session, const Claim& claim) {
   const std::string_view name = claim.user;
-  if (name.empty()) return "the request names no user: AccessKey and Signature are expected";
+  if (name.empty()) return "the request has no credentials: AccessKey and Signature are expected";
   const std::string& address = claim.address;
   const std::int64_t now_us = context_.clock.steady_us();
   if (!logins_.has_tries(address, now_us)) {
@@ -131,7 +131,7 @@ std::optional<std::string> AccessControl::prove(Session& session, const Claim& c
   if (!is_member && !is_first && (known == nullptr || !claim.is_signed_with(known->password))) {
     logins_.failed(address, now_us);
     session = {};
-    return fmt::format("user {} is unknown, or the signature is not that of the password", name);
+    return fmt::format("user {} is unknown, or the signature does not match the password", name);
   }
   if (!is_member && !is_first && !known->enabled) {
     session = {};
@@ -149,7 +149,7 @@ std::optional<std::string> AccessControl::prove(Session& session, const Claim& c
 std::optional<std::string> AccessControl::forbids(Session& session, const Needs& needs,
                                                   const std::string& address) {
   if (needs.only_super()) {
-    return fmt::format("user {} is not a super user, and only they may do this", session.user);
+    return fmt::format("user {} is not a super user, which this request requires", session.user);
   }
   const access::User* const user = context_.storage.state().users().find(session.user);
   for (const access::Wanted& wanted : needs.all()) {

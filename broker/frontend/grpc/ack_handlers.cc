@@ -18,7 +18,8 @@ Problem malformed() {
 }
 Problem outdated() {
   return {wire::INVALID_RECEIPT_HANDLE,
-          "the receipt handle is outdated: the message has another one, or is finished"};
+          "the receipt handle is outdated: the message has a newer one, or was already "
+          "acknowledged or dead-lettered"};
 }
 
 // A delivery as the leader of its set sees it.
@@ -64,7 +65,7 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
   constexpr int kAcksMax = 1024;
   if (request.acks().empty() || request.acks_size() > kAcksMax) {
     return call->refuse(
-        {wire::BAD_REQUEST, fmt::format("the request names {} messages, 1 to {} are expected",
+        {wire::BAD_REQUEST, fmt::format("the request has {} messages; expected 1 to {}",
                                         request.acks_size(), kAcksMax)});
   }
   const std::string &group = request.group().name(), &topic = request.topic().name();

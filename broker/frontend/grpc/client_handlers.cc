@@ -77,8 +77,8 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
         if (status == wire::OK) return call->answer(status, std::move(frames));
         static RateLimit limit(10000);
         kLog.warn(limit,
-                  "the leader could not be asked about a group, so its consumer gets the settings "
-                  "that this broker knows group={:.255} status={}",
+                  "querying the leader about a group failed, so its consumer gets this broker's "
+                  "local settings group={:.255} status={}",
                   request.settings().consuming().group().name(), static_cast<int>(status));
         answer_consumer(service, *call, request);
       });
@@ -188,7 +188,8 @@ void on_lites(Service& service, const CallPtr& call, wire::LiteRequest& request)
     if (protocol::is_valid_lite_name(lite)) continue;
     return call->refuse(
         {wire::ILLEGAL_LITE_TOPIC,
-         fmt::format("a lite topic has 1 to 64 letters, digits, '-' and '_': {}", lite)});
+         fmt::format("a lite topic name must have 1 to 64 letters, digits, '-' and '_': {}",
+                     lite)});
   }
   if (call->chosen_set.empty()) return pass_to_all_sets(service, call, request);
   if (!service.relay.stays_here(call, request.topic().name(), call->chosen_set)) return;

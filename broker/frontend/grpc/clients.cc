@@ -28,7 +28,7 @@ constexpr std::size_t kLeftMax = 4096;
 constexpr std::int64_t kSilentMaxMs = 75'000;
 
 Problem no_room() {
-  return {wire::TOO_MANY_REQUESTS, "more gRPC clients do not fit into the memory of this broker"};
+  return {wire::TOO_MANY_REQUESTS, "the broker's memory budget for gRPC clients is exhausted"};
 }
 
 std::size_t memory_of(const Caller& caller, const wire::Settings& settings) {

@@ -111,10 +111,10 @@ void Leases::confirm_if(const Call& call, const std::function<bool(const Batch&)
 void Leases::add(const BatchPtr& batch, std::int64_t asked_us) {
   if (!ceiling_.has_room(count_max_, count_)) {
     static RateLimit limit(10000);
-    kLog.warn(
-        limit,
-        "push consumers hold {} messages; further ones come again after defaultInvisibleTimeMills",
-        count_);
+    kLog.warn(limit,
+              "push consumers hold {} messages; further messages are not renewed and are "
+              "redelivered after defaultInvisibleTimeMills",
+              count_);
     return;
   }
   std::weak_ptr<Holder>& known = holders_[batch->caller.key()];
@@ -236,8 +236,8 @@ void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
         if (status != wire::OK) {
           static RateLimit limit(10000);
           kLog.warn(limit,
-                    "messages were not renewed, so other consumers may get them too group={} "
-                    "client={} status={}",
+                    "renewing the invisible time of messages failed, so they may be redelivered to "
+                    "other consumers group={} client={} status={}",
                     group, kept.caller.client_id, static_cast<int>(status));
         }
         wire::KeepResponse response;

@@ -99,19 +99,20 @@ std::optional<Problem> check_system(const wire::SystemProperties& system) {
     return not_plain(wire::ILLEGAL_MESSAGE_GROUP, "the message group");
   if (group.size() > kGroupBytesMax) {
     return Problem{wire::ILLEGAL_MESSAGE_GROUP,
-                   fmt::format("the message group has {} bytes; at most {} are taken", group.size(),
-                               kGroupBytesMax)};
+                   fmt::format("the message group has {} bytes; at most {} are allowed",
+                               group.size(), kGroupBytesMax)};
   }
   if (!system.lite().empty() && !protocol::is_valid_lite_name(system.lite())) {
     return Problem{wire::ILLEGAL_LITE_TOPIC,
-                   "a lite topic has 1 to 64 letters, digits, '-' and '_'"};
+                   "a lite topic name must have 1 to 64 letters, digits, '-' and '_'"};
   }
   if (has_control_character(system.born_host()) || has_control_character(system.trace_context())) {
     return not_plain(wire::BAD_REQUEST, "the born host or the trace context");
   }
   if (system.priority() < 0) return Problem{wire::BAD_REQUEST, "the priority is negative"};
   if (to_ms(system.first_check()) > kFirstCheckMaxMs) {
-    return Problem{wire::BAD_REQUEST, "the recovery duration of a transaction is an hour at most"};
+    return Problem{wire::BAD_REQUEST,
+                   "the recovery duration of a transaction must be at most one hour"};
   }
   return std::nullopt;
 }
@@ -131,8 +132,8 @@ std::optional<Problem> check_properties(const wire::Message& message) {
   if (message.properties_size() <= kPropertiesMax && bytes <= kPropertyBytesMax)
     return std::nullopt;
   return Problem{wire::MESSAGE_PROPERTIES_TOO_LARGE,
-                 fmt::format("there are {} properties of {} bytes, with tag and keys; at most {} "
-                             "of {} bytes are taken",
+                 fmt::format("there are {} properties of {} bytes, including tag and keys; at most "
+                             "{} of {} bytes are allowed",
                              message.properties_size(), bytes, kPropertiesMax, kPropertyBytesMax)};
 }
 

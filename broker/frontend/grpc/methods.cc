@@ -144,8 +144,9 @@ void serve(Service& service, const CallPtr& call) {
   if (is_too_large<Request>(call->request)) {
     return call->refuse(
         {wire::PAYLOAD_TOO_LARGE,
-         fmt::format("the request has more than {} bytes besides bodies: send less at a time",
-                     kFieldBytesMax)});
+         fmt::format(
+             "the request has more than {} bytes excluding message bodies: send smaller batches",
+             kFieldBytesMax)});
   }
   alignas(std::max_align_t) std::array<char, kArenaBytes> memory;
   google::protobuf::Arena arena(memory.data(), memory.size());
@@ -153,7 +154,8 @@ void serve(Service& service, const CallPtr& call) {
   if (!parse(call->request, request)) {
     return call->refuse(
         {wire::BAD_REQUEST,
-         fmt::format("this is no request of {}, or a text in it is not UTF-8", call->method.name)});
+         fmt::format("the request is not a valid request of {}, or a string in it is not UTF-8",
+                     call->method.name)});
   }
   // Java clients take the handle of the answer before they look at its status.
   if constexpr (std::is_same_v<Request, wire::HideRequest>)

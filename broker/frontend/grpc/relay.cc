@@ -84,7 +84,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
            fmt::format("the broker set {} has no leader at the moment", set), Cause::kNoLeader});
   } else if (passed_bytes_[set] >= kPassedBytesMax) {
     again(call, {wire::TOO_MANY_REQUESTS,
-                 fmt::format("too many calls are on their way to the broker set {}", set)});
+                 fmt::format("too many forwarded calls are in flight to the broker set {}", set)});
   } else {
     pass_on(call, topic, to, queue_id);
   }
@@ -110,7 +110,7 @@ void Relay::on_leader_changed() {
   former_leaders_timer_ = service_.context.loop.after(kDelay, [this] {
     const std::string leader = leader_route_.address();
     for (const std::string& address : std::exchange(own_leaders_, {})) {
-      if (address != leader) client_.close(address, "another member leads");
+      if (address != leader) client_.close(address, "the leader has changed");
     }
     if (!leader.empty()) own_leaders_.insert(leader);
   });
@@ -154,7 +154,7 @@ void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::
     }
     if (is_served) return call->answer(status, std::move(answer->body));
     again(call, {wire::INTERNAL_SERVER_ERROR,
-                 fmt::format("the broker set {} does not answer at {}: {}", to.name, to.address,
+                 fmt::format("the broker set {} is unreachable at {}: {}", to.name, to.address,
                              answer ? answer->remark.value_or("") : answer.error().message)});
   };
   client_.call(to.address, std::move(request),
@@ -170,7 +170,7 @@ void Relay::on_call(Exchange& exchange) {
   const Method* const method = find_method(header->method);
   if (method == nullptr || method->kind == Method::Kind::kManyRequests) {
     return exchange.reply(ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
-                          fmt::format("the method {} is not passed on", header->method));
+                          fmt::format("the method {} cannot be forwarded", header->method));
   }
   const CallPtr call =
       service_.make_call(*method,
@@ -209,7 +209,8 @@ void Relay::on_request(net::Connection& connection, protocol::CommandView& reque
         if (const auto open = dialled_.find(id); open != dialled_.end())
           open->second->send(response);
       });
-  if (session == nullptr) return reply(make_error(ErrorCode::kUnavailable, "the client has left"));
+  if (session == nullptr)
+    return reply(make_error(ErrorCode::kUnavailable, "the client has disconnected"));
   session->ask(std::move(command), std::move(reply), header->hops + 1);
 }
 

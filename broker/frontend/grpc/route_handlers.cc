@@ -47,10 +47,10 @@ bool refuse_long_answer(const CallPtr& call, const wire::Queue& pattern, const R
              (pattern.ByteSizeLong() + set.name.size() + kPlaceBytes);
   }
   if (bytes <= kBytesMax) return false;
-  call->refuse({wire::ILLEGAL_ACCESS_POINT,
-                fmt::format("each queue of the topic repeats the endpoints, so the answer would "
-                            "have {} bytes; at most {} are sent",
-                            bytes, kBytesMax)});
+  call->refuse(
+      {wire::ILLEGAL_ACCESS_POINT, fmt::format("each queue of the topic repeats the endpoints, so "
+                                               "the response would have {} bytes; the limit is {}",
+                                               bytes, kBytesMax)});
   return true;
 }
 
@@ -76,7 +76,7 @@ void on_route(Service& service, const CallPtr& call, wire::RouteRequest& request
   }
   if (response.queues().empty())
     return call->refuse(
-        {wire::FORBIDDEN, "the topic may be neither read nor written", Cause::kNotReadable});
+        {wire::FORBIDDEN, "the topic is neither readable nor writable", Cause::kNotReadable});
   response.mutable_status()->set_code(wire::OK);
   call->answer(response);
 }

@@ -112,7 +112,8 @@ void Routes::take(const std::string& topic, const Result<protocol::Command>& ans
     std::ranges::sort(route->sets, {}, &Route::Set::name);
     entry.route = *std::move(route);
   } else if (!entry.route) {
-    entry.route = Route{{}, "no NameServer says where the topic is: " + route.error().message};
+    entry.route =
+        Route{{}, "no NameServer returned a route for the topic: " + route.error().message};
   }
   put_own_set(topic, *entry.route);
   for (auto& then : std::exchange(entry.waiting, {})) then();

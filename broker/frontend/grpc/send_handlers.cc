@@ -113,7 +113,7 @@ std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& 
         std::ranges::count(types_taken_by(*topic), type) == 0) {
       return Problem{
           wire::MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-          fmt::format("the message is of the type {}, which the message.type of {} does not take",
+          fmt::format("the message has the type {}, which the message.type of {} does not allow",
                       wire::MessageType_Name(type), name)};
     }
     if (system.has_due() &&
@@ -162,7 +162,7 @@ void answer_when_committed(Service& service, const CallPtr& call, LogPosition en
         if (outcome == Outcome::kCommitted) return call->answer(status, std::move(frame));
         service.fail(call, {outcome == Outcome::kFlushTimeout ? ResponseCode::kFlushDiskTimeout
                                                               : ResponseCode::kServiceNotAvailable,
-                            Cause::kMaybeStored, "the message is not known to be stored"});
+                            Cause::kMaybeStored, "it is unknown whether the message was stored"});
       }));
 }
 
@@ -221,8 +221,9 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
     if (!context.storage.state().transactions().all().contains(id->position))
       return call->succeed();
     return service.relay.again(
-        call, {wire::INTERNAL_SERVER_ERROR, "the outcome is not known to be stored",
-               Cause::kMaybeStored});
+        call,
+        {wire::INTERNAL_SERVER_ERROR,
+         "it is unknown whether the outcome of the transaction was stored", Cause::kMaybeStored});
   }
   // Not all clients say whether they answer a check, so all outcomes count as such.
   context.transactions->end(

@@ -107,9 +107,9 @@ void Service::start(const CallPtr& call) {
   if (of_others <= ceiling_.of(waits ? call_bytes_max_ / 4 * 3 : call_bytes_max_, of_others))
     return serve(call);
   call->refuse(
-      {wire::TOO_MANY_REQUESTS, fmt::format("gRPC calls that are not answered yet hold {} bytes, "
-                                            "which is their share of the broker's memory",
-                                            *call_bytes_)});
+      {wire::TOO_MANY_REQUESTS,
+       fmt::format("gRPC calls in flight hold {} bytes, which exhausts their memory budget",
+                   *call_bytes_)});
 }
 
 void Service::serve(const CallPtr& call) {

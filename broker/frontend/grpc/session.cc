@@ -68,7 +68,7 @@ void Session::tell(const wire::Telemetry& command, std::int32_t hops) const {
 void Session::ask(wire::Telemetry question, WhenReplied done, std::int32_t hops) {
   if (!is_open() || asked_.size() == kQuestionsMax) {
     return done(make_error(ErrorCode::kUnavailable,
-                           "the client has no Telemetry stream, or does not answer on it"));
+                           "the client has no Telemetry stream, or does not respond on it"));
   }
   if (!has_stream()) {
     return relay()->call(relayed(question, hops), kReplyTimeout,
@@ -85,7 +85,8 @@ void Session::ask(wire::Telemetry question, WhenReplied done, std::int32_t hops)
   (question.has_consume() ? question.mutable_consume() : question.mutable_print_stack())
       ->set_nonce(nonce);
   const auto give_up = [this, nonce] {
-    settle(nonce, make_error(ErrorCode::kTimeout, "the client does not answer this question"));
+    settle(nonce,
+           make_error(ErrorCode::kTimeout, "the client did not respond to this request in time"));
   };
   asked_.emplace(nonce, Asked{std::move(done), context_.loop.after(kReplyTimeout, give_up)});
   tell(question);
@@ -97,7 +98,7 @@ void Session::take_reply(const wire::Telemetry& reply) {
 
 void Session::fail_questions() {
   for (auto& [nonce, asked] : std::exchange(asked_, {}))
-    asked.done(make_error(ErrorCode::kUnavailable, "the client has left"));
+    asked.done(make_error(ErrorCode::kUnavailable, "the client has disconnected"));
 }
 
 void Session::settle(const std::string& nonce, const Result<wire::Telemetry>& reply) {
@@ -123,7 +124,7 @@ void Session::ask_outcome(const protocol::RecordView& half, std::int32_t /*check
 
 void Session::hand_reply(const SendRequest& /*reply*/, std::string_view /*properties*/,
                          std::move_only_function<void(Result<void>)> done) {
-  done(make_error(ErrorCode::kUnsupported, "gRPC clients take no replies"));
+  done(make_error(ErrorCode::kUnsupported, "gRPC clients cannot receive reply messages"));
 }
 
 void Session::ask_report(const std::string& /*group*/, const std::string& /*client_id*/,

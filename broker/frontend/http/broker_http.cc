@@ -70,7 +70,7 @@ class BrokerHttp::Impl {
       const std::int64_t silent_us = system_clock().steady_us() - tick;
       if (silent_us < kTickMissingUs) return std::nullopt;
       return NotReady{
-          .text = fmt::format("the event loop has not turned for {} s", silent_us / 1'000'000),
+          .text = fmt::format("the event loop has been stalled for {} s", silent_us / 1'000'000),
           .reason = reason::kEventLoopHangs};
     });
     const auto running = [this]() -> http::CheckResult {
@@ -89,7 +89,7 @@ class BrokerHttp::Impl {
     health_.add(http::Probe::kReady, "group", [this]() -> http::CheckResult {
       if (phase_ != BrokerPhase::kRunning) return std::nullopt;  // "broker" says so
       auto why = std::make_shared<http::CheckResult>(
-          NotReady{.text = "the event loop does not answer", .reason = reason::kEventLoopHangs});
+          NotReady{.text = "the event loop does not respond", .reason = reason::kEventLoopHangs});
       shard_.call(
           [this, why] {
             const auto& group = group_.sources();

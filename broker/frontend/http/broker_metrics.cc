@@ -99,8 +99,9 @@ void collect_storage(const ScrapeTurn& turn) {
 void collect_volume(const ScrapeTurn& turn) {
   static constexpr MetricSpec kSize{.name = "gantry_volume_size_bytes",
                                     .help = "Size of the file system that holds the log"};
-  static constexpr MetricSpec kAvailable{.name = "gantry_volume_available_bytes",
-                                         .help = "What of it can still be written"};
+  static constexpr MetricSpec kAvailable{
+      .name = "gantry_volume_available_bytes",
+      .help = "Available space on the file system that holds the log"};
   BrokerContext& context = turn.sources.context;
   const auto space = context.files.space(context.config.store_path_commit_log);
   if (!space) return;
@@ -115,20 +116,20 @@ void collect_own(const ScrapeTurn& turn) {
   static constexpr MetricSpec kProtocolErrors{
       .name = "gantry_protocol_errors_total",
       .type = MetricType::kCounter,
-      .help = "Connections closed because of bytes that are not the protocol"};
+      .help = "Connections closed because of protocol errors"};
   static constexpr MetricSpec kRotten{.name = "gantry_log_damaged_reads_total",
                                       .type = MetricType::kCounter,
-                                      .help = "Stored records found damaged and not served"};
+                                      .help = "Stored records found corrupt and not served"};
   static constexpr MetricSpec kDamaged{.name = "gantry_log_damaged_ranges",
-                                       .help = "Damaged ranges of the log found at start"};
+                                       .help = "Corrupt ranges of the log found at start-up"};
   static constexpr MetricSpec kTail{.name = "gantry_tail_cache_bytes",
                                     .help = "Memory of the tail cache"};
-  static constexpr MetricSpec kShort{
-      .name = "gantry_memory_short",
-      .help = "1 while tables can hardly grow because the process nears its memory limit"};
+  static constexpr MetricSpec kShort{.name = "gantry_memory_short",
+                                     .help =
+                                         "1 under memory pressure: the process is near its memory "
+                                         "limit, so memory budgets are reduced"};
   static constexpr MetricSpec kQueues{.name = "gantry_consume_queues", .help = "Consume queues"};
-  static constexpr MetricSpec kTimers{.name = "gantry_timers",
-                                      .help = "Messages that wait for a time of their own"};
+  static constexpr MetricSpec kTimers{.name = "gantry_timers", .help = "Pending timer messages"};
   static constexpr MetricSpec kDropped{.name = "gantry_dropped_messages_total",
                                        .type = MetricType::kCounter,
                                        .help =
@@ -137,12 +138,12 @@ void collect_own(const ScrapeTurn& turn) {
   static constexpr MetricSpec kAnonymous{
       .name = "gantry_anonymous_requests_total",
       .type = MetricType::kCounter,
-      .help = "Requests served although they name no user (anonymousAllowed)"};
+      .help = "Requests served without credentials (anonymousAllowed)"};
   static constexpr MetricSpec kRefused{.name = "gantry_refused_requests_total",
                                        .type = MetricType::kCounter,
-                                       .help = "Requests refused by access control, by reason"};
-  static constexpr MetricSpec kDiskFull{.name = "gantry_disk_full",
-                                        .help = "1 while messages are refused because of the disk"};
+                                       .help = "Requests rejected by access control, by reason"};
+  static constexpr MetricSpec kDiskFull{
+      .name = "gantry_disk_full", .help = "1 while messages are rejected because of disk usage"};
   storage::Storage& storage = turn.sources.context.storage;
   const replog::Log& log = storage.log();
   const auto stats = log.stats();

@@ -37,7 +37,7 @@ void sample_rate(const ScrapeTurn& turn, const MetricSpec& spec, StatName name,
 
 void collect_followers(const ScrapeTurn& turn) {
   static constexpr MetricSpec kDiff{.name = "rocketmq_broker_commitlog_diff",
-                                    .help = "Bytes that a follower is behind the leader"};
+                                    .help = "Replication lag of a follower in bytes"};
   const raft::Core& core = turn.sources.context.storage.replica().core();
   for (const auto& [id, progress] : core.progress()) {
     const auto hello = turn.sources.peers.hello_of(id);
@@ -49,9 +49,9 @@ void collect_followers(const ScrapeTurn& turn) {
 
 void export_broker(const ScrapeTurn& turn) {
   static constexpr MetricSpec kPuts{.name = "rocketmq_broker_tps",
-                                    .help = "Messages stored a second"};
+                                    .help = "Messages stored per second"};
   static constexpr MetricSpec kGets{.name = "rocketmq_broker_qps",
-                                    .help = "Messages delivered a second"};
+                                    .help = "Messages delivered per second"};
   const BrokerContext& context = turn.sources.context;
   if (!context.storage.leading()) return;
   turn.sources.reports.refresh();  // for the next scrape
@@ -71,18 +71,21 @@ void append(std::string& list, std::string_view item) {
 
 void collect_reports(const ScrapeTurn& turn, const std::string& group, const ClientChannel& client,
                      const ConsumerReports::Topics& topics) {
-  static constexpr MetricSpec kFailed{.name = "rocketmq_client_consume_fail_msg_count",
-                                      .help = "Messages that a consumer failed on in an hour"};
-  static constexpr MetricSpec kFailedRate{.name = "rocketmq_client_consume_fail_msg_tps",
-                                          .help = "Messages that a consumer fails on a second"};
-  static constexpr MetricSpec kRate{.name = "rocketmq_client_consume_ok_msg_tps",
-                                    .help = "Messages that a consumer is done with a second"};
+  static constexpr MetricSpec kFailed{
+      .name = "rocketmq_client_consume_fail_msg_count",
+      .help = "Messages that a consumer failed to consume in an hour"};
+  static constexpr MetricSpec kFailedRate{
+      .name = "rocketmq_client_consume_fail_msg_tps",
+      .help = "Messages that a consumer fails to consume per second"};
+  static constexpr MetricSpec kRate{
+      .name = "rocketmq_client_consume_ok_msg_tps",
+      .help = "Messages that a consumer consumes successfully per second"};
   static constexpr MetricSpec kTime{.name = "rocketmq_client_consume_rt",
-                                    .help = "Time for a message in milliseconds"};
+                                    .help = "Time to consume a message in milliseconds"};
   static constexpr MetricSpec kPullTime{.name = "rocketmq_client_consumer_pull_rt",
-                                        .help = "Time for a pull in milliseconds"};
+                                        .help = "Pull latency in milliseconds"};
   static constexpr MetricSpec kPullRate{.name = "rocketmq_client_consumer_pull_tps",
-                                        .help = "Messages that a consumer pulls a second"};
+                                        .help = "Messages that a consumer pulls per second"};
   for (const auto& [topic, status] : topics) {
     const Labels labels = {{"clientAddr", client.address},
                            {"clientId", client.client_id},
@@ -127,14 +130,14 @@ void export_group(const ScrapeTurn& turn, const std::string& name) {
 void export_deliveries(const ScrapeTurn& turn, const std::string& group, const std::string& topic,
                        const Labels& labels) {
   static constexpr MetricSpec kMessages{.name = "rocketmq_consumer_tps",
-                                        .help = "Messages delivered to a group a second"};
+                                        .help = "Messages delivered to a group per second"};
   static constexpr MetricSpec kSameMessages{.name = "rocketmq_group_consume_tps",
                                             .help = kMessages.help};
   static constexpr MetricSpec kBytes{.name = "rocketmq_consumer_message_size",
-                                     .help = "Bytes delivered to a group a second"};
+                                     .help = "Bytes delivered to a group per second"};
   static constexpr MetricSpec kSentBack{
       .name = "rocketmq_send_back_nums",
-      .help = "Messages that a group has sent back in the last minute"};
+      .help = "Messages that a group sent back for redelivery in the last minute"};
   const BrokerStats& stats = turn.sources.context.stats;
   const std::string key = BrokerStats::group_topic_key(topic, group);
   sample_rate(turn, kMessages, StatName::kGroupGetNums, key, labels);
@@ -159,18 +162,19 @@ Labels labels_of_diff(const ScrapeTurn& turn, const std::string& group, const st
 // Where consumers keep their offsets themselves, nothing is known of their lag.
 void export_group_topic(const ScrapeTurn& turn, const std::string& group,
                         const std::string& topic) {
-  static constexpr MetricSpec kOffset{.name = "rocketmq_consumer_offset",
-                                      .help = "Offsets of a group, added up over the queues"};
+  static constexpr MetricSpec kOffset{
+      .name = "rocketmq_consumer_offset",
+      .help = "Consumer offsets of a group, summed over the queues"};
   static constexpr MetricSpec kSameOffset{.name = "rocketmq_group_consume_total_offset",
                                           .help = kOffset.help};
   static constexpr MetricSpec kAge{
       .name = "rocketmq_group_get_latency_by_storetime",
       .help = "Age of the oldest message not yet consumed in milliseconds"};
   static constexpr MetricSpec kDiff{.name = "rocketmq_group_diff",
-                                    .help = "Messages that a group has not consumed"};
+                                    .help = "Consumer lag of a group in messages"};
   static constexpr MetricSpec kRetryDiff{
       .name = "rocketmq_group_retrydiff",
-      .help = "Messages to be consumed again that a group has not consumed"};
+      .help = "Consumer lag of a group on its retry topic in messages"};
   const MetricSources& sources = turn.sources;
   if (!sources.context.storage.leading() || state::is_dlq_topic(topic)) return;
   const Labels labels = with_broker(turn, {{"topic", topic}, {"group", group}});
@@ -188,18 +192,20 @@ void export_group_topic(const ScrapeTurn& turn, const std::string& group,
 
 void export_topic(const ScrapeTurn& turn, const std::string& topic) {
   static constexpr MetricSpec kOffset{.name = "rocketmq_producer_offset",
-                                      .help = "Ends of a topic's queues, added up"};
+                                      .help = "Maximum offsets of a topic's queues, summed"};
   static constexpr MetricSpec kRetryOffset{
       .name = "rocketmq_topic_retry_offset",
-      .help = "Ends of the queues of messages to be consumed again, added up"};
-  static constexpr MetricSpec kDlqOffset{.name = "rocketmq_topic_dlq_offset",
-                                         .help = "Ends of a group's dead-letter queues, added up"};
-  static constexpr MetricSpec kDlqDiff{.name = "rocketmq_group_dlqdiff",
-                                       .help = "Dead letters that their group has not consumed"};
+      .help = "Maximum offsets of a retry topic's queues, summed"};
+  static constexpr MetricSpec kDlqOffset{
+      .name = "rocketmq_topic_dlq_offset",
+      .help = "Maximum offsets of a group's dead-letter queues, summed"};
+  static constexpr MetricSpec kDlqDiff{
+      .name = "rocketmq_group_dlqdiff",
+      .help = "Consumer lag of a group on its dead-letter topic in messages"};
   static constexpr MetricSpec kMessages{.name = "rocketmq_producer_tps",
-                                        .help = "Messages stored a second"};
+                                        .help = "Messages stored per second"};
   static constexpr MetricSpec kBytes{.name = "rocketmq_producer_message_size",
-                                     .help = "Bytes stored a second"};
+                                     .help = "Bytes stored per second"};
   BrokerContext& context = turn.sources.context;
   const auto* config = context.storage.state().topics().find(topic);
   if (!context.storage.leading() || config == nullptr) return;

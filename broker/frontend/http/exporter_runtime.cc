@@ -14,7 +14,7 @@ using metrics::Labels;
 using metrics::MetricSpec;
 
 // In the order of BrokerStats::put_latency.
-constexpr std::string_view kPutTimeHelp = "Messages stored, by the time that it took";
+constexpr std::string_view kPutTimeHelp = "Messages stored, by store latency";
 constexpr std::array<MetricSpec, 13> kPutTimes = {{
     {.name = "rocketmq_brokeruntime_pmdt_0ms", .help = kPutTimeHelp},
     {.name = "rocketmq_brokeruntime_pmdt_0to10ms", .help = kPutTimeHelp},
@@ -43,23 +43,25 @@ constexpr auto kCounted = std::to_array<Counted>({
       .help = "Messages delivered since the broker started"},
      [](const BrokerStats& s) { return number(s.get_messages); }},
     {{.name = "rocketmq_brokeruntime_msg_puttotal_todaymorning",
-      .help = "Messages stored until midnight"},
+      .help = "Messages stored up to the start of today"},
      [](const BrokerStats& s) { return number(s.day().put_today_morning); }},
     {{.name = "rocketmq_brokeruntime_msg_gettotal_todaymorning",
-      .help = "Messages delivered until midnight"},
+      .help = "Messages delivered up to the start of today"},
      [](const BrokerStats& s) { return number(s.day().get_today_morning); }},
     {{.name = "rocketmq_brokeruntime_msg_puttotal_yesterdaymorning",
-      .help = "Messages stored until the midnight before"},
+      .help = "Messages stored up to the start of yesterday"},
      [](const BrokerStats& s) { return number(s.day().put_yesterday_morning); }},
     {{.name = "rocketmq_brokeruntime_msg_gettotal_yesterdaymorning",
-      .help = "Messages delivered until the midnight before"},
+      .help = "Messages delivered up to the start of yesterday"},
      [](const BrokerStats& s) { return number(s.day().get_yesterday_morning); }},
     {{.name = "rocketmq_brokeruntime_putmessage_times_total",
       .help = "Messages stored since the broker started"},
      [](const BrokerStats& s) { return number(s.put_messages); }},
-    {{.name = "rocketmq_brokeruntime_put_message_size_total", .help = "Their bytes"},
+    {{.name = "rocketmq_brokeruntime_put_message_size_total",
+      .help = "Bytes of the messages stored since the broker started"},
      [](const BrokerStats& s) { return number(s.put_bytes); }},
-    {{.name = "rocketmq_brokeruntime_put_message_average_size", .help = "Their mean size in bytes"},
+    {{.name = "rocketmq_brokeruntime_put_message_average_size",
+      .help = "Mean size of the messages stored since the broker started, in bytes"},
      [](const BrokerStats& s) {
        return s.put_messages == 0 ? 0 : number(s.put_bytes) / number(s.put_messages);
      }},
@@ -67,13 +69,13 @@ constexpr auto kCounted = std::to_array<Counted>({
       .help = "Longest time to store a message in milliseconds"},
      [](const BrokerStats& s) { return number(s.put_entire_time_max_ms); }},
     {{.name = "rocketmq_brokeruntime_getmessage_entire_time_max",
-      .help = "Longest time to answer a pull in milliseconds"},
+      .help = "Longest time to respond to a pull in milliseconds"},
      [](const BrokerStats& s) { return number(s.get_entire_time_max_ms); }},
     {{.name = "rocketmq_brokeruntime_put_latency_99",
-      .help = "99 % of messages were stored within it, in milliseconds; from rough buckets"},
+      .help = "99th percentile of store latency in milliseconds, estimated from coarse buckets"},
      [](const BrokerStats& s) { return number(s.put_latency_ms(0.99)); }},
     {{.name = "rocketmq_brokeruntime_put_latency_999",
-      .help = "99.9 % of messages were stored within it, in milliseconds; from rough buckets"},
+      .help = "99.9th percentile of store latency in milliseconds, estimated from coarse buckets"},
      [](const BrokerStats& s) { return number(s.put_latency_ms(0.999)); }},
 });
 
@@ -82,11 +84,11 @@ struct Rates {
   std::array<MetricSpec, 3> specs;
   double (*value)(const BrokerStats& stats, std::int64_t seconds);
 };
-constexpr std::string_view kPutHelp = "Messages stored a second";
-constexpr std::string_view kFoundHelp = "Pulls that found messages a second";
-constexpr std::string_view kMissHelp = "Pulls that found none a second";
-constexpr std::string_view kTotalHelp = "Pulls a second";
-constexpr std::string_view kTransferredHelp = "Messages delivered a second";
+constexpr std::string_view kPutHelp = "Messages stored per second";
+constexpr std::string_view kFoundHelp = "Pulls that found messages per second";
+constexpr std::string_view kMissHelp = "Pulls that found no messages per second";
+constexpr std::string_view kTotalHelp = "Pulls per second";
+constexpr std::string_view kTransferredHelp = "Messages delivered per second";
 constexpr auto kRates = std::to_array<Rates>({
     {{{{.name = "rocketmq_brokeruntime_put_tps10", .help = kPutHelp},
        {.name = "rocketmq_brokeruntime_put_tps60", .help = kPutHelp},
@@ -116,7 +118,7 @@ constexpr std::array<std::int64_t, 3> kRateSeconds = {10, 60, 600};
 // Requests are handled in the order in which they come, whatever they ask for: what a scrape waited
 // for the shard, they wait as well.
 constexpr std::string_view kWaitHelp =
-    "How long a request waits that comes now, in milliseconds; the same for all kinds";
+    "Current queueing delay of a new request in milliseconds; the same for all request types";
 constexpr std::array<MetricSpec, 3> kWaits = {{
     {.name = "rocketmq_brokeruntime_send_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
     {.name = "rocketmq_brokeruntime_pull_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
@@ -141,7 +143,7 @@ void export_log(const ScrapeTurn& turn, const Labels& labels) {
   static constexpr MetricSpec kMax{.name = "rocketmq_brokeruntime_commitlog_maxoffset",
                                    .help = "Commit position of the log"};
   static constexpr MetricSpec kMin{.name = "rocketmq_brokeruntime_commitlog_minoffset",
-                                   .help = "Where the log begins"};
+                                   .help = "Start position of the log"};
   static constexpr MetricSpec kToFlush{.name = "rocketmq_brokeruntime_remain_howmanydata_toflush",
                                        .help = "Bytes written and not yet synced"};
   static constexpr MetricSpec kBehind{.name = "rocketmq_brokeruntime_dispatch_behind_bytes",
@@ -151,7 +153,7 @@ void export_log(const ScrapeTurn& turn, const Labels& labels) {
       .help = "When the oldest message was stored, in Unix time in milliseconds"};
   static constexpr MetricSpec kAccepts{
       .name = "rocketmq_brokeruntime_start_accept_sendrequest_time",
-      .help = "When messages are accepted from on, in Unix time in milliseconds"};
+      .help = "Time from which messages are accepted, in Unix time in milliseconds"};
   const BrokerContext& context = turn.sources.context;
   const replog::Log& log = context.storage.log();
   turn.sink.sample(kMax, labels, number(log.committed().v));
@@ -167,13 +169,15 @@ void export_log(const ScrapeTurn& turn, const Labels& labels) {
 void collect_disks(const ScrapeTurn& turn, const Labels& labels) {
   static constexpr MetricSpec kTotal{.name = "rocketmq_brokeruntime_commitlogdir_capacity_total",
                                      .help = "Size of the file system of the log in bytes"};
-  static constexpr MetricSpec kFree{.name = "rocketmq_brokeruntime_commitlogdir_capacity_free",
-                                    .help = "What of it can still be written"};
-  static constexpr MetricSpec kLogRatio{.name = "rocketmq_brokeruntime_commitlog_disk_ratio",
-                                        .help = "Used part of it, 0 to 1"};
+  static constexpr MetricSpec kFree{
+      .name = "rocketmq_brokeruntime_commitlogdir_capacity_free",
+      .help = "Available space on the file system of the log in bytes"};
+  static constexpr MetricSpec kLogRatio{
+      .name = "rocketmq_brokeruntime_commitlog_disk_ratio",
+      .help = "Used fraction of the file system of the log, 0 to 1"};
   static constexpr MetricSpec kQueueRatio{
       .name = "rocketmq_brokeruntime_consumequeue_disk_ratio",
-      .help = "Used part of the file system of the consume queues, 0 to 1"};
+      .help = "Used fraction of the file system of the consume queues, 0 to 1"};
   const BrokerContext& context = turn.sources.context;
   const auto used = [](const io::DiskSpace& space) {
     return space.total_bytes <= 0 ? 0

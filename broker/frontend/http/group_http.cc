@@ -111,7 +111,8 @@ Result<GroupMembers::Recovery> parse_recovery(const std::string& body) {
     (key == "survivors" ? recovery.survivors : recovery.given_up) =
         value.get<std::vector<std::string>>();
   }
-  if (!accepted) return bad("acceptLoss has to be true: what others held is lost");
+  if (!accepted)
+    return bad("acceptLoss must be true: data that only the other members held is lost");
   return recovery;
 }
 
@@ -263,7 +264,7 @@ http::Response GroupHttp::change(const http::Request& request, Change change) {
   if (outcome->redirect) return to_leader(outcome->leader, request);
   if (result.wait_for(kCommitTimeout) != std::future_status::ready) {
     return http_error(504, Cause::kChangePending,
-                      "the change is not committed yet; ask again, it is made only once");
+                      "the change is not committed yet; retry, it is applied only once");
   }
   if (const Result<void> done = result.get(); !done) {
     return refused(done.error());
@@ -298,8 +299,9 @@ http::Response GroupHttp::transfer(const http::Request& request) {
   const Result<raft::MemberId> next = leader.get();
   if (!next) return refused(next.error());
   if (!target.empty() && *next != target) {
-    return http_error(503, Cause::kChangePending,
-                      "the target did not take over in time, member " + *next + " leads");
+    return http_error(
+        503, Cause::kChangePending,
+        "the leadership transfer to the target timed out, member " + *next + " leads");
   }
   return {200, "application/json", Json{{"leader", *next}}.dump(), {}};
 }

@@ -23,15 +23,16 @@ void histogram(Sink& sink, const MetricSpec& spec, const replog::Durations& dura
 
 void collect_log(storage::Storage& storage, const replog::Log& log, Sink& sink) {
   static constexpr MetricSpec kBegin{.name = "gantry_log_begin_position",
-                                     .help = "Where the log begins"};
+                                     .help = "Start position of the log"};
   static constexpr MetricSpec kWritten{.name = "gantry_log_written_position",
                                        .help = "End of the log in the page cache"};
   static constexpr MetricSpec kDurable{.name = "gantry_log_durable_position",
                                        .help = "End of the log on disk"};
   static constexpr MetricSpec kCommit{.name = "gantry_log_commit_position",
                                       .help = "Commit position of the log"};
-  static constexpr MetricSpec kApplied{.name = "gantry_log_applied_position",
-                                       .help = "Everything below is applied and visible"};
+  static constexpr MetricSpec kApplied{
+      .name = "gantry_log_applied_position",
+      .help = "Log position below which all records are applied and visible"};
   static constexpr MetricSpec kSyncSeconds{.name = "gantry_log_sync_seconds",
                                            .type = MetricType::kHistogram,
                                            .help = "Duration of syncs of the log",
@@ -39,7 +40,7 @@ void collect_log(storage::Storage& storage, const replog::Log& log, Sink& sink) 
   static constexpr MetricSpec kCommitSeconds{
       .name = "gantry_log_commit_seconds",
       .type = MetricType::kHistogram,
-      .help = "From the append on the leader until it is committed and visible there",
+      .help = "Time from the append on the leader until the record is committed and visible there",
       .buckets = replog::Durations::kBounds};
   sink.sample(kBegin, {}, bytes_of(log.begin()));
   sink.sample(kWritten, {}, bytes_of(log.written()));
@@ -53,24 +54,26 @@ void collect_log(storage::Storage& storage, const replog::Log& log, Sink& sink) 
 void collect_raft(const replog::Replica& replica, Sink& sink) {
   static constexpr MetricSpec kTerm{.name = "gantry_raft_term", .help = "Current Raft term"};
   static constexpr MetricSpec kLeader{.name = "gantry_raft_is_leader",
-                                      .help = "1 on the member that leads its broker set"};
+                                      .help = "1 on the leader of a broker set"};
   static constexpr MetricSpec kHasLeader{.name = "gantry_raft_has_leader",
                                          .help = "1 while this member knows a leader"};
-  static constexpr MetricSpec kRecovering{
-      .name = "gantry_raft_recovering",
-      .help = "1 while this member catches up and its vote does not count alone"};
+  static constexpr MetricSpec kRecovering{.name = "gantry_raft_recovering",
+                                          .help =
+                                              "1 while this member is recovering: it is catching "
+                                              "up, and its vote does not count alone"};
   static constexpr MetricSpec kMembers{.name = "gantry_raft_members",
                                        .help = "Members of the broker set"};
   static constexpr MetricSpec kElections{.name = "gantry_raft_elections_total",
                                          .type = MetricType::kCounter,
-                                         .help = "Elections that this member has stood in"};
+                                         .help = "Elections in which this member was a candidate"};
   static constexpr MetricSpec kChanges{.name = "gantry_raft_leader_changes_total",
                                        .type = MetricType::kCounter,
-                                       .help = "Changes to another leader seen by this member"};
+                                       .help = "Leader changes seen by this member"};
   static constexpr MetricSpec kMatch{.name = "gantry_raft_match_position",
                                      .help = "Written position of a member, known to the leader"};
-  static constexpr MetricSpec kLag{.name = "gantry_raft_lag_bytes",
-                                   .help = "How far a member is behind the leader's end"};
+  static constexpr MetricSpec kLag{
+      .name = "gantry_raft_lag_bytes",
+      .help = "Replication lag of a member behind the end of the leader's log"};
   const raft::Core& core = replica.core();
   sink.sample(kTerm, {}, static_cast<double>(core.term().v));
   sink.sample(kLeader, {}, replica.leading() ? 1 : 0);
@@ -90,28 +93,30 @@ void collect_raft(const replog::Replica& replica, Sink& sink) {
 }
 
 void collect_peers(const GroupPeers& peers, const LeaderGate& gate, Sink& sink) {
-  static constexpr MetricSpec kConnected{.name = "gantry_peer_connected_members",
-                                         .help = "Members and candidates connected with this one"};
+  static constexpr MetricSpec kConnected{
+      .name = "gantry_peer_connected_members",
+      .help = "Members and joining brokers connected to this member"};
   static constexpr MetricSpec kBytes{.name = "gantry_peer_bytes_total",
                                      .type = MetricType::kCounter,
-                                     .help = "Bytes between members"};
-  static constexpr MetricSpec kDropped{
-      .name = "gantry_peer_dropped_messages_total",
-      .type = MetricType::kCounter,
-      .help = "Messages to members without a connection or with a full one; Raft repeats itself"};
+                                     .help = "Bytes transferred between members"};
+  static constexpr MetricSpec kDropped{.name = "gantry_peer_dropped_messages_total",
+                                       .type = MetricType::kCounter,
+                                       .help =
+                                           "Messages to members dropped because the connection was "
+                                           "down or full; Raft retransmits them"};
   static constexpr MetricSpec kReconnects{.name = "gantry_peer_reconnects_total",
                                           .type = MetricType::kCounter,
-                                          .help = "Connections to members that were made again"};
+                                          .help = "Reconnections to members"};
   static constexpr MetricSpec kRefused{.name = "gantry_peer_refused_total",
                                        .type = MetricType::kCounter,
                                        .help = "Peers that do not belong to this broker set"};
   static constexpr MetricSpec kStale{
       .name = "gantry_stale_route_requests_total",
       .type = MetricType::kCounter,
-      .help = "Requests for the leader that reached another member, by what became of them"};
+      .help = "Requests for the leader that reached another member, by outcome"};
   static constexpr MetricSpec kWaiting{
       .name = "gantry_stale_route_waiting",
-      .help = "Requests that wait until the next leader may decide"};
+      .help = "Requests held until the next leader can handle them"};
   const raft_transport::TransportStats stats = peers.stats();
   sink.sample(kConnected, {}, static_cast<double>(stats.connected_peers));
   sink.sample(kBytes, {{"direction", "in"}}, static_cast<double>(stats.bytes_in));

@@ -94,13 +94,13 @@ std::optional<NotReady> group_obstacle(const BrokerContext& context, const Group
     return NotReady{.text = why_no_leader(core, peers), .reason = reason::kNoLeader};
   }
   if (core.recovering() || !core.has_caught_up()) {
-    return NotReady{.text = "this member catches up with its broker set",
+    return NotReady{.text = "this member is catching up with its broker set",
                     .reason = reason::kCatchingUp};
   }
   if (!core.membership().is_voter(core.self())) {
     return NotReady{.text =
-                        "this member is a learner: its broker set does not count on it until "
-                        "it is promoted to a voter",
+                        "this member is a learner: it does not count toward the quorum until it is "
+                        "promoted to a voter",
                     .reason = reason::kLearner};
   }
   return {};

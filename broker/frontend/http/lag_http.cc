@@ -15,7 +15,7 @@
 namespace gantry::broker {
 namespace {
 
-constexpr metrics::MetricSpec kBehind{.name = "behind", .help = "Messages not consumed"};
+constexpr metrics::MetricSpec kBehind{.name = "behind", .help = "Consumer lag in messages"};
 
 void nothing(const ScrapeTurn&) {}
 void nothing(const ScrapeTurn&, const std::string&) {}
@@ -56,7 +56,7 @@ http::Response LagHttp::answer() {
   SeriesLimit unlimited(sum, std::numeric_limits<std::size_t>::max());
   const ScrapeResult result = Scrape(shard_, sources_, kLag, unlimited).run();
   if (!result.begun || result.groups_left_out > 0) {
-    return http_error(503, Cause::kBusy, "not every group could be counted");
+    return http_error(503, Cause::kBusy, "the consumer lag of some groups could not be computed");
   }
   return {200, "application/json", nlohmann::json{{"messages", sum.value()}}.dump()};
 }

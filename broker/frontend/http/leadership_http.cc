@@ -63,7 +63,7 @@ http::Response LeadershipHttp::answer(const http::Request& request) {
                        : board_.wait(known->second, std::chrono::milliseconds(*wait_ms));
   if (now.leading && !shard_.call([] {}, kLoopTimeout)) {
     now = board_.now();
-    if (now.leading) return http_error(503, Cause::kNotReady, "the event loop does not answer");
+    if (now.leading) return http_error(503, Cause::kNotReady, "the event loop does not respond");
   }
   return {200,
           "application/json",

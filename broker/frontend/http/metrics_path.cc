@@ -16,7 +16,7 @@ constexpr Logger kLog("metrics");
 constexpr std::string_view kSeriesMaxKey = "metricsOtelCardinalityLimit";
 constexpr metrics::MetricSpec kLeftOut{
     .name = "gantry_metrics_left_out",
-    .help = "Groups and topics that this page does not show, or not with all of their series"};
+    .help = "Groups and topics whose series are partly or entirely omitted from this page"};
 
 }  // namespace
 
@@ -42,14 +42,14 @@ void MetricsPath::collect(metrics::Sink& sink) {
   if (limit.reached()) {
     tell(result, fmt::format("there are more series than {}={}", kSeriesMaxKey, series_max_));
   } else if (result.too_slow) {
-    tell(result, fmt::format("a scrape ends after {} s", Scrape::kTimeMax.count() / 1000));
+    tell(result, fmt::format("a scrape is limited to {} s", Scrape::kTimeMax.count() / 1000));
   }
 }
 
 void MetricsPath::tell(const ScrapeResult& result, const std::string& why) {
   if (!news_.is_new(path_, why)) return;
-  kLog.warn("{} does not show everything of {} groups and {} topics, the last ones by name: {}",
-            path_, result.groups_left_out, result.topics_left_out, why);
+  kLog.warn("{} omits series of {} groups and {} topics, the last ones by name: {}", path_,
+            result.groups_left_out, result.topics_left_out, why);
 }
 
 }  // namespace gantry::broker

@@ -39,9 +39,8 @@ Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
     if (bytes > protocol::kFrameBytesMax) {
       return make_error(
           ErrorCode::kInvalidArgument,
-          fmt::format(
-              "a list of the topic's queues would have {} bytes or more, at most {} are sent",
-              bytes, protocol::kFrameBytesMax));
+          fmt::format("a list of the topic's queues would have {} bytes or more; the limit is {}",
+                      bytes, protocol::kFrameBytesMax));
     }
     for (std::int32_t id = 0; id < data.read_queue_nums; ++id) {
       queues.push_back({topic, data.broker_name, id});

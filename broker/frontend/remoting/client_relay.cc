@@ -91,7 +91,7 @@ void on_consume_directly(BrokerContext& context, Exchange& exchange,
       return late.reply(ResponseCode::kSystemError, Cause::kNoMessage, record.error().message);
     if (check && !check(record->topic, access::kSub)) {
       return late.reply(ResponseCode::kNoPermission, Cause::kNotAllowed,
-                        "the message is of a topic that this user may not consume");
+                        "the message belongs to a topic that this user may not consume");
     }
     Command with_message = forward;
     storage::append_served(with_message.body, *record);

@@ -249,7 +249,7 @@ void LeaderGate::forward(const std::string& address, protocol::Command request,
   if (!fits_into_a_frame(request)) {
     return late.reply(
         ResponseCode::kMessageIllegal, Cause::kRequestTooLarge,
-        fmt::format("a request with a body of {} bytes is too large to be passed on to the leader",
+        fmt::format("a request with a body of {} bytes is too large to be forwarded to the leader",
                     request.body.size()));
   }
   ++stats_.forwarded;
@@ -263,28 +263,29 @@ void LeaderGate::forward(const std::string& address, protocol::Command request,
   }
   ++in_flight_;
   const auto timeout = kForwardTimeout + poll_time_of(request);
-  client_.call(address, std::move(request), timeout,
-               lifetime_.guard([this, late, address](Result<protocol::Command> reply) {
-                 --in_flight_;
-                 passed_on_.answered(late.connection_id());
-                 if (reply) {
-                   late.reply(std::move(*reply));
-                 } else {
-                   late.reply(
-                       ResponseCode::kServiceNotAvailable, Cause::kMaybeStored,
-                       fmt::format("service not available now: the master {} of broker {} "
-                                   "does not answer: {}",
-                                   address, context_.config.broker_name, reply.error().message));
-                 }
-                 close_if_passed_on(late);
-               }));
+  client_.call(
+      address, std::move(request), timeout,
+      lifetime_.guard([this, late, address](Result<protocol::Command> reply) {
+        --in_flight_;
+        passed_on_.answered(late.connection_id());
+        if (reply) {
+          late.reply(std::move(*reply));
+        } else {
+          late.reply(ResponseCode::kServiceNotAvailable, Cause::kMaybeStored,
+                     fmt::format(
+                         "service not available now: the master {} of broker {} is unreachable: {}",
+                         address, context_.config.broker_name, reply.error().message));
+        }
+        close_if_passed_on(late);
+      }));
 }
 
 void LeaderGate::close_if_passed_on(const LateReply& late) {
   if (!passed_on_.may_close(late.connection_id(), context_.clock.steady_us())) return;
   passed_on_.forget(late.connection_id());
   net::Connection* connection = late.connection();
-  if (connection != nullptr) connection->close("another member leads, at the leader's address");
+  if (connection != nullptr)
+    connection->close("another member is now the leader at the leader's address");
 }
 
 std::string LeaderGate::refusal(const std::string& leader) const {

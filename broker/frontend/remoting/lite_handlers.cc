@@ -66,7 +66,7 @@ std::optional<Refusal> refuses_pop(const BrokerContext& context,
                                    const protocol::PopLiteHeader& header) {
   if (context.clock.wall_ms() - kPopLateMs > saturating_add(header.born_ms, header.poll_ms)) {
     return Refusal{ResponseCode::kPollingTimeout, Cause::kBusy,
-                   "the client has given up waiting for this"};
+                   "the request expired before the broker could handle it"};
   }
   if (header.messages_max < 1 || header.messages_max > kPopMessagesMax) {
     return Refusal{

@@ -172,8 +172,7 @@ void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHea
       std::move(request), {}, {}, [late = exchange.late()](const PopAnswer& answer) {
         if (answer.batch != nullptr && answer.batch->messages > 0)
           return write_pop(late, {}, answer);
-        late.reply(ResponseCode::kPullNotFound, Cause::kNoMessage,
-                   "there is no message to look at");
+        late.reply(ResponseCode::kPullNotFound, Cause::kNoMessage, "there is no message to peek");
         return true;
       });
   if (!accepted) reply(exchange, accepted.error());
@@ -235,7 +234,7 @@ void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeade
 void on_batch_ack(BrokerContext& context, Exchange& exchange) {
   if (exchange.request().body.empty()) {
     return exchange.reply(ResponseCode::kNoMessage, Cause::kMalformedRequest,
-                          "the request names no messages");
+                          "the request contains no messages");
   }
   const auto body = protocol::BatchAckRequest::from_json(exchange.request().body);
   if (!body)
@@ -260,7 +259,7 @@ void on_batch_ack(BrokerContext& context, Exchange& exchange) {
     if (messages > kAcksMax) {
       return exchange.reply(
           ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
-          fmt::format("at most {} messages are acknowledged at a time", kAcksMax));
+          fmt::format("at most {} messages can be acknowledged at a time", kAcksMax));
     }
     all.push_back(std::move(finished));
   }

@@ -67,12 +67,12 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
         context.clock.steady_us() - began_us);
     if (answer.code == ResponseCode::kGoAway) {
       return late.reply(answer.code, Cause::kNoLeader,
-                        "another member leads, at the leader's address");
+                        "another member is now the leader at the leader's address");
     }
     if (answer.code == ResponseCode::kSystemBusy) {
       return late.reply(answer.code, Cause::kBusy,
-                        "too many pulls wait for the disk or for clients to read their responses, "
-                        "or the disk is failing");
+                        "backpressure: too many pulls wait for the disk or for clients to read "
+                        "their responses, or the disk is failing");
     }
     write_pull(late, answer);
   };

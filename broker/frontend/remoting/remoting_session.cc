@@ -60,7 +60,8 @@ void RemotingSession::ask_outcome(const protocol::RecordView& half, std::int32_t
 void RemotingSession::hand_reply(const SendRequest& reply, std::string_view properties,
                                  std::move_only_function<void(Result<void>)> done) {
   net::Connection* const open = connection();
-  if (open == nullptr) return done(make_error(ErrorCode::kUnavailable, "the client has left"));
+  if (open == nullptr)
+    return done(make_error(ErrorCode::kUnavailable, "the client has disconnected"));
   Command command = Command::request(protocol::to_int(RequestCode::kPushReplyMessageToClient))
                         .with("producerGroup", std::string(reply.producer_group))
                         .with("topic", std::string(reply.topic))
@@ -89,26 +90,29 @@ void RemotingSession::hand_reply(const SendRequest& reply, std::string_view prop
 void RemotingSession::ask_report(const std::string& group, const std::string& client_id,
                                  WhenReported done) {
   net::Connection* const open = connection();
-  if (open == nullptr) return done(make_error(ErrorCode::kUnavailable, "the client has left"));
-  open->call(Command::request(protocol::to_int(RequestCode::kGetConsumerRunningInfo))
-                 .with("consumerGroup", group)
-                 .with("clientId", client_id)
-                 .with("jstackEnable", "false"),
-             kReportTimeout, [done = std::move(done)](const Result<Command>& answer) mutable {
-               if (!answer) return done(std::unexpected(answer.error()));
-               if (const auto fits = remoting::check_body_size(answer->body); !fits)
-                 return done(std::unexpected(fits.error()));
-               if (answer->code == 0) {
-                 return done(protocol::ConsumerRunningInfo::from_json(answer->body));
-               }
-               done(make_error(ErrorCode::kUnavailable,
-                               fmt::format("the client has no report: code {}", answer->code)));
-             });
+  if (open == nullptr)
+    return done(make_error(ErrorCode::kUnavailable, "the client has disconnected"));
+  open->call(
+      Command::request(protocol::to_int(RequestCode::kGetConsumerRunningInfo))
+          .with("consumerGroup", group)
+          .with("clientId", client_id)
+          .with("jstackEnable", "false"),
+      kReportTimeout, [done = std::move(done)](const Result<Command>& answer) mutable {
+        if (!answer) return done(std::unexpected(answer.error()));
+        if (const auto fits = remoting::check_body_size(answer->body); !fits)
+          return done(std::unexpected(fits.error()));
+        if (answer->code == 0) {
+          return done(protocol::ConsumerRunningInfo::from_json(answer->body));
+        }
+        done(make_error(ErrorCode::kUnavailable,
+                        fmt::format("the client returned no report: code {}", answer->code)));
+      });
 }
 
 void RemotingSession::ask_for_tool(Command question, WhenAnswered done) {
   net::Connection* const open = connection();
-  if (open == nullptr) return done(make_error(ErrorCode::kUnavailable, "the client has left"));
+  if (open == nullptr)
+    return done(make_error(ErrorCode::kUnavailable, "the client has disconnected"));
   open->call(std::move(question), kReplyTimeout, std::move(done));
 }
 

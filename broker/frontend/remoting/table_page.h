@@ -35,8 +35,8 @@ std::expected<std::ranges::subrange<typename Order::const_iterator>, Refusal> ta
   if (end != all.end() && std::next(end) == all.end()) ++end;
   if (first || end == all.end()) return std::ranges::subrange(begin, end);
   return refuse(protocol::ResponseCode::kSystemError, Cause::kRequestTooLarge,
-                fmt::format("the {} entries of this table do not fit into an answer of 16 MiB: ask "
-                            "for pages, as the tools of RocketMQ 5.5 do",
+                fmt::format("the {} entries of this table do not fit into a response of 16 MiB: "
+                            "request pages, as the tools of RocketMQ 5.5 do",
                             all.size()));
 }
 

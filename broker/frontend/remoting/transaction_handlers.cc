@@ -47,7 +47,7 @@ void on_resume(BrokerContext& context, Exchange& exchange,
   const auto id = protocol::decode_message_id(header.message_id);
   if (!id) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
-                          fmt::format("msgId {} is no offset id of a message", header.message_id));
+                          fmt::format("msgId {} is not an offset message id", header.message_id));
   }
   context.transactions->resume(id->position, context.access->topic_check(exchange),
                                reply_later(exchange));

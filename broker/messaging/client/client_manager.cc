@@ -43,15 +43,15 @@ void drop_repeated_groups(std::vector<protocol::ConsumerData>& consumers) {
 std::string too_much(const protocol::HeartbeatData& data) {
   const std::size_t groups = data.consumers.size() + data.producer_groups.size();
   if (groups > kHeartbeatGroupsMax) {
-    return fmt::format("the heartbeat names {} groups, at most {} are taken from one client",
-                       groups, kHeartbeatGroupsMax);
+    return fmt::format("the heartbeat has {} groups, at most {} are allowed per client", groups,
+                       kHeartbeatGroupsMax);
   }
   std::size_t subscriptions = 0;
   for (const protocol::ConsumerData& consumer : data.consumers) {
     subscriptions += consumer.subscriptions.size();
   }
   if (subscriptions <= kHeartbeatSubscriptionsMax) return {};
-  return fmt::format("the heartbeat holds {} subscriptions, at most {} are taken from one client",
+  return fmt::format("the heartbeat has {} subscriptions, at most {} are allowed per client",
                      subscriptions, kHeartbeatSubscriptionsMax);
 }
 
@@ -83,7 +83,7 @@ ClientManager::ClientManager(MessagingContext& context)
       start_ms_(context.clock.wall_ms() - context.clock.steady_us() / 1000),
       share_("clients and their subscriptions",
              client_bytes(runtime::process_limits().memory_bytes), memory::Holds::kOfConnections),
-      waiting_share_("heartbeats that wait for their turn", share_.bytes_max(),
+      waiting_share_("heartbeats waiting to be processed", share_.bytes_max(),
                      memory::Holds::kOfConnections) {
   context_.storage.add_role_observer(*this);
   expiry_timer_ = context_.loop.every(kExpiryPeriod, [this] { expire(); });

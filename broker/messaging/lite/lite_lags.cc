@@ -38,7 +38,7 @@ void LiteLags::count(std::string_view group, std::size_t listed_max, WhenCounted
   if (counts_.size() == kCountsMax) {
     return count.done(refuse(protocol::ResponseCode::kSystemBusy, Cause::kBusy,
                              fmt::format("[OVERLOAD]system busy, start flow control for a while: "
-                                         "{} lags of lite topics are being counted",
+                                         "{} consumer lag queries for lite topics are running",
                                          kCountsMax)));
   }
   counts_.push_back(std::move(count));

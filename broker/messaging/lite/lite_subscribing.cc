@@ -66,7 +66,7 @@ std::optional<Refusal> refuse_size(const MessagingContext& context,
   constexpr std::size_t kPlanBytesMax = 64U << 20, kBytesPerSubscription = 100;
   const auto too_much = [](std::string_view what, std::size_t count, std::size_t max) {
     return Refusal{ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
-                   fmt::format("{} {}, at most {} are taken", count, what, max)};
+                   fmt::format("{} {}, at most {} are allowed", count, what, max)};
   };
   if (wanted.size() > kEntriesMax)
     return too_much("entries in subscriptionSet", wanted.size(), kEntriesMax);
@@ -129,7 +129,7 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
   if (plan.added > 0 && now + plan.added > max) {
     return done(Refusal{ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
                         fmt::format("{} subscriptions to lite topics and {} new ones: at most {} "
-                                    "are taken (maxLiteSubscriptionCount)",
+                                    "are allowed (maxLiteSubscriptionCount)",
                                     now, plan.added, max)});
   }
   if (const auto admitted = context_.storage.offsets().room_for(plan.offsets); !admitted) {
@@ -149,7 +149,7 @@ std::optional<Refusal> LiteSubscribing::refuse_consumer(
   }
   return Refusal{
       ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
-      fmt::format("{} consumers subscribe to lite topics, more are not taken", alive_.size())};
+      fmt::format("{} consumers subscribe to lite topics, which is the limit", alive_.size())};
 }
 
 std::optional<Refusal> LiteSubscribing::plan(const protocol::LiteSubscription& wanted, Plan& plan) {
@@ -157,8 +157,9 @@ std::optional<Refusal> LiteSubscribing::plan(const protocol::LiteSubscription& w
   const auto* const group = adds ? find_or_create_group(context_, wanted.group)
                                  : context_.storage.proposals().find_group(wanted.group);
   if (adds && (group == nullptr || !group->consume_enable)) {
-    return Refusal{ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
-                   fmt::format("group {} does not exist or must not consume", wanted.group)};
+    return Refusal{
+        ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
+        fmt::format("group {} does not exist or is not allowed to consume", wanted.group)};
   }
   if (group == nullptr) return std::nullopt;
   if (wanted.offset && wanted.offset->type == protocol::LiteOffsetType::kTimestamp) {

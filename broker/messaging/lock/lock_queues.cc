@@ -19,7 +19,7 @@ constexpr std::size_t kQueuesMax = 5000;
 std::optional<Refusal> too_many(const QueuesOfClient& asked) {
   if (asked.queues.size() <= kQueuesMax) return std::nullopt;
   return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge,
-                 fmt::format("the request names {} queues, at most {} are taken at a time",
+                 fmt::format("the request has {} queues, at most {} are allowed at a time",
                              asked.queues.size(), kQueuesMax)};
 }
 
@@ -32,7 +32,7 @@ std::optional<Refusal> too_long(const QueuesOfClient& asked) {
     if (bytes <= kNameBytesMax) continue;
     return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge,
                    fmt::format("the names of group, client, topic and broker have {} bytes "
-                               "together, at most {} are taken for a lock",
+                               "together, at most {} are allowed for a lock",
                                bytes, kNameBytesMax)};
   }
   return std::nullopt;

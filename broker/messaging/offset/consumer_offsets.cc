@@ -67,8 +67,8 @@ std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, const
   if (const auto offset = context.storage.offsets().query(group, topic, queue_id)) return *offset;
   if (!context.storage.leading()) {
     return refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                  "service not available now: this broker has no master at the moment that would "
-                  "know whether the group has an offset");
+                  "service not available now: this broker has no master at the moment, so it is "
+                  "unknown whether the group has an offset");
   }
   context.recreated_topics->note_restarted(queue);
   if (!may_begin)

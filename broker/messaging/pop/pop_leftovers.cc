@@ -140,8 +140,10 @@ void PopLeftovers::move(Round round, WhenMoved done) {
                        done = std::move(done)](const std::optional<Refusal>& refusal) mutable {
         if (!refusal) return finish(one, std::move(round), std::move(done));
         static RateLimit limit(10000);
-        kLog.warn(limit, "a message that {} does not acknowledge stays in {}: {}", one.of.group,
-                  one.of.topic, refusal->remark);
+        kLog.warn(
+            limit,
+            "a message that group {} has not acknowledged cannot be moved and stays in {}: {}",
+            one.of.group, one.of.topic, refusal->remark);
         round.stuck_groups.insert(one.of.group);
         move(std::move(round), std::move(done));
       }));

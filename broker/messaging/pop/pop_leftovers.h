@@ -28,7 +28,7 @@ class PopLeftovers final : public LogUser {
 
   explicit PopLeftovers(MessagingContext& context);
 
-  std::string_view needs() const override { return "messages that were taken by POP"; }
+  std::string_view needs() const override { return "unacknowledged POP messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void make_way(LogPosition limit, std::move_only_function<void()> done) override;
 

@@ -274,8 +274,8 @@ bool PopReader::has_room(const PopQueues::View& view, const PoppedQueue& queue, 
     static RateLimit rate(60'000);
     kLog.warn(rate, "{} group={} topic={} unacknowledged_of_all_groups={}",
               numbered(Cause::kNoRoom,
-                       "there is no room for more messages that are taken by POP, so consumers "
-                       "wait until some are acknowledged"),
+                       "the memory budget for unacknowledged POP messages is exhausted, so "
+                       "consumers wait until some are acknowledged"),
               queue.of.group, queue.of.topic, all);
     return false;
   }

@@ -206,7 +206,7 @@ void PopService::hold(HeldPop pop, bool more) {
   }
   if (!polls_.has_capacity()) {
     return answer(pop, ResponseCode::kPollingFull,
-                  numbered(Cause::kBusy, "too many consumers wait for messages"));
+                  numbered(Cause::kBusy, "too many consumers are long polling"));
   }
   polls_.hold(std::move(pop));
 }
@@ -216,7 +216,8 @@ bool PopService::may_stall(HeldPop& pop) {
   if (polls_.admit_stalled(pop)) return true;
   answer(pop, ResponseCode::kPollingFull,
          numbered(Cause::kBusy,
-                  "too many pops wait for the disk, or for clients to read their answers"));
+                  "backpressure: too many POP requests wait for the disk, or for clients to read "
+                  "their responses"));
   return false;
 }
 

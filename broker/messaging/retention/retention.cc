@@ -166,7 +166,7 @@ LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const 
 void Retention::trim(LogPosition keep) {
   kLog.info("log files before {} may be deleted disk_used={:.1f}", keep.v, disk_ratio() * 100);
   context_.storage.propose_trim(keep, [this](const Result<void>& done) {
-    if (!done) kLog.warn("the trim was refused: {}", done.error().message);
+    if (!done) kLog.warn("trimming the log was rejected: {}", done.error().message);
     end_round();
   });
 }

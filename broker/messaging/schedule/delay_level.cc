@@ -126,8 +126,9 @@ std::optional<DelayLevel::Wait> DelayLevel::deliver_head() {
   index::ConsumeQueue* queue = context_.storage.queues().find(state::kScheduleTopic, level_ - 1);
   if (queue == nullptr || next_ >= queue->max()) return Wait{kWhenWoken};
   if (next_ < queue->min()) {
-    kLog.warn("level {} continues at the queue's begin: {} messages before it are gone", level_,
-              queue->min() - next_);
+    kLog.warn(
+        "delay level {} continues at the start of its queue: {} earlier messages no longer exist",
+        level_, queue->min() - next_);
     next_ = queue->min();
   }
   const auto entry = queue->at(next_);
@@ -172,8 +173,8 @@ std::optional<DelayLevel::Wait> DelayLevel::deliver(const protocol::RecordView& 
   assert(stored);
   const auto target = storage::real_target(stored->properties);
   if (!target || target->topic == state::kTransHalfTopic) {
-    kLog.error("the delayed message at level={} offset={} names no target and is skipped", level_,
-               next_.v);
+    kLog.error("the delayed message at level={} offset={} has no target topic and is skipped",
+               level_, next_.v);
     skip();
     return std::nullopt;
   }
@@ -190,7 +191,7 @@ std::optional<DelayLevel::Wait> DelayLevel::deliver(const protocol::RecordView& 
   message.lite = lite_of(context_, message.topic, message.properties);
   if (const auto appended = context_.appender->append(message); !appended) {
     static RateLimit limit(10000);
-    kLog.warn(limit, "delivering delayed messages waits: {}", appended.error().message);
+    kLog.warn(limit, "delivery of delayed messages is postponed: {}", appended.error().message);
     return Wait{kRetryAfter};
   }
   ++next_;
@@ -253,7 +254,7 @@ bool DelayLevel::make_timer(const index::QueueEntry& entry, std::string_view byt
   if (!target || target->topic == state::kTransHalfTopic) {
     if (!entry.blank()) {
       kLog.error(
-          "the delayed message at level={} offset={} is unreadable or names no target, and is "
+          "the delayed message at level={} offset={} is unreadable or has no target topic, and is "
           "skipped",
           level_, next_.v);
     }

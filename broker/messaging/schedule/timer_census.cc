@@ -21,7 +21,7 @@ constexpr std::int64_t kEntriesAtOnce = 1024;  // most of them may have been del
 
 void TimerCensus::begin() {
   answer(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                "the leader has changed, ask again"));
+                "the leader has changed, retry"));
   metrics_ = {};
   next_ = QueueOffset(0);
   counted_below_ = LogPosition(0);
@@ -32,7 +32,7 @@ void TimerCensus::begin() {
 void TimerCensus::ask(Done done) {
   if (!timers_.delivers()) {
     return done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                       "only the leader knows which messages wait for their time"));
+                       "only the leader knows which timer messages are pending"));
   }
   if (complete_) return done(metrics_);
   waiting_.push_back(std::move(done));
@@ -51,7 +51,7 @@ void TimerCensus::read_on() {
 void TimerCensus::read_piece(LogLookup& lookup) {
   if (!timers_.delivers()) {
     return answer(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                         "the leader has changed, ask again"));
+                         "the leader has changed, retry"));
   }
   const QueueOffset before = next_;
   const auto piece =

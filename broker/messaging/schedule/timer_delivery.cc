@@ -144,7 +144,7 @@ TimerDelivery::Wait TimerDelivery::wait_for_part() {
   if (*wait.next > milliseconds(0)) return wait;
   const auto filled = window_.fill(context_.storage.state().timers());
   if (filled) return {kAtOnce};
-  kLog.error("reading the index of timers failed: {}", filled.error().message);
+  kLog.error("reading the timer index failed: {}", filled.error().message);
   return {kRetryTimersAfter};
 }
 
@@ -167,8 +167,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::take_first() {
   if (would_block) return fetch(timer);
   if (std::exchange(time_ms_, timer.key.out_ms) != timer.key.out_ms) recalled_.clear();
   if (!record) {
-    kLog.error("the message at {} that waited for its time cannot be read and is skipped: {}",
-               timer.key.position.v, record.error().message);
+    kLog.error("the timer message at {} cannot be read and is skipped: {}", timer.key.position.v,
+               record.error().message);
     if (!timer.recall) newest_ = timer.key;
   } else if (timer.recall) {
     recalled_.emplace(storage::RecordFacts::of(record->properties).recalled_key);
@@ -205,8 +205,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
   const std::string_view unique_key =
       protocol::find_property(stored->properties, property::kUniqKey).value_or("");
   if (!target || target->topic == state::kTimerTopic) {
-    kLog.error("the message at {} that waited for its time names no target and is skipped",
-               timer.position.v);
+    kLog.error("the timer message at {} has no target topic and is skipped", timer.position.v);
   } else if (!recalled(target->topic, unique_key)) {
     const std::int64_t early_ms = too_early_ms(*stored);
     // Not worth a record: the clocks of two leaders may differ by so much.
@@ -215,7 +214,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
         early_ms > 0 ? postpone(*stored, timer, early_ms) : send_to_topic(*stored, *target, timer);
     if (!done) {
       static RateLimit limit(10000);
-      kLog.warn(limit, "delivering messages that are due waits: {}", done.error().message);
+      kLog.warn(limit, "delivery of due timer messages is postponed: {}", done.error().message);
       return Wait{kRetryTimersAfter};
     }
   }
@@ -340,7 +339,8 @@ Result<std::vector<StoredTimer>> TimerDelivery::next_stored(QueueOffset& from, L
 std::optional<LogPosition> TimerDelivery::needed_before(LogPosition limit) const {
   const auto next = next_stored(limit, 1);
   if (!next) {
-    kLog.error("no log files are deleted, as messages may wait in them: {}", next.error().message);
+    kLog.error("no log files are deleted, because they may hold pending timer messages: {}",
+               next.error().message);
     return context_.storage.log().begin();
   }
   return next->empty() ? std::nullopt : std::optional(next->front().timer.key.position);
@@ -378,7 +378,7 @@ bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
   timer.key.out_ms = facts.timer_out_ms;
   timer.recall = !facts.recalled_key.empty();
   if (!record) {
-    kLog.error("the message at {} that waits for its time cannot be read and is lost: {}",
+    kLog.error("the pending timer message at {} cannot be read and is lost: {}",
                timer.key.position.v, record.error().message);
   } else if (waits(timer)) {
     OutgoingMessage message = written_again(*record);
@@ -429,7 +429,8 @@ void TimerDelivery::leave() {
   if (queue == nullptr || !storage.leading() || !storage.alone()) return;
   const auto found = first_waiting(kHandedOverMax + 1);
   if (!found) {
-    return kLog.warn("Apache RocketMQ would deliver timers again: {}", found.error().message);
+    return kLog.warn("Apache RocketMQ would redeliver timer messages from this store: {}",
+                     found.error().message);
   }
   const std::map<LogPosition, TimerEntry>& waiting = *found;
   const auto bytes_at = [this](LogPosition position) {
@@ -444,8 +445,8 @@ void TimerDelivery::leave() {
   const bool mixed = queue->max() - from > std::ssize(waiting);
   if (waiting.size() > kHandedOverMax) {
     kLog.warn(
-        "more than {} messages wait for their time: Apache RocketMQ would deliver again what "
-        "was stored behind the first of them",
+        "more than {} timer messages are pending: Apache RocketMQ would redeliver those stored "
+        "after the first of them",
         kHandedOverMax);
   } else if (mixed) {
     from = queue->max();
@@ -457,7 +458,8 @@ void TimerDelivery::leave() {
       storage::leave_timers_to_apache(context_.files, context_.config.store_path_root_dir, from,
                                       context_.storage.log().store_time_ms());
   if (!left) {
-    kLog.warn("Apache RocketMQ would deliver timers again: {}", left.error().message);
+    kLog.warn("Apache RocketMQ would redeliver timer messages from this store: {}",
+              left.error().message);
   }
 }
 

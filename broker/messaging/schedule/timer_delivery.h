@@ -79,7 +79,7 @@ class TimerDelivery final : private Scheduler::Source,
                                                std::size_t max, std::int64_t entries_max) const;
 
   // LogUser: those that wait.
-  std::string_view needs() const override { return "messages that wait for their time"; }
+  std::string_view needs() const override { return "pending timer messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void make_way(LogPosition limit, std::move_only_function<void()> done) override;
 

@@ -33,7 +33,7 @@ void count_dropped(MessagingContext& context, std::string_view topic) {
   ++(of_group ? context.stats.dropped_with_group : context.stats.dropped_with_topic);
   static constexpr Logger kDropLog("schedule");
   static RateLimit limit(10000);
-  kDropLog.warn(limit, "waiting messages are dropped, because their {} was deleted topic={}",
+  kDropLog.warn(limit, "pending messages are dropped, because their {} was deleted topic={}",
                 of_group ? "group" : "topic", topic);
 }
 

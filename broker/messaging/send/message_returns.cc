@@ -100,7 +100,7 @@ void MessageReturns::read_and_store(GivenBack message, Rules rules, WhenDone don
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
     if (record && message.check && !message.check(record->topic, access::kSub)) {
       return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
-                          "the message is of a topic that this user may not consume"});
+                          "the message belongs to a topic that this user may not consume"});
     }
     if (record && is_in_its_queue(context_, *record, message.position)) {
       return store(message, rules, *record, std::move(done));

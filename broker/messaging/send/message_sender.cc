@@ -39,8 +39,8 @@ std::optional<Refusal> refuses_for_room(std::string_view properties, std::size_t
   const std::size_t most = kRoom - std::min(name_bytes, kRoom);
   if (properties.size() <= most) return std::nullopt;
   return Refusal{ResponseCode::kMessageIllegal, Cause::kBadMessage,
-                 fmt::format("the properties have {} bytes with those of the broker, but a message "
-                             "that is delivered later may have only {}",
+                 fmt::format("the properties have {} bytes including the broker's own, but a "
+                             "message that is delivered later may have only {}",
                              properties.size(), most)};
 }
 
@@ -138,7 +138,7 @@ std::optional<Refusal> MessageSender::refuses_half() const {
   const std::size_t open = context_.storage.state().transactions().all().size();
   if (!transaction_ceiling_.has_room(open_transactions_max_, open)) {
     return Refusal{ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
-                   fmt::format("{} transactions are open, more are not taken", open)};
+                   fmt::format("{} transactions are open, which is the limit", open)};
   }
   return std::nullopt;
 }
@@ -163,8 +163,8 @@ std::optional<Refusal> MessageSender::refuses_lite(std::string_view topic,
   if (lite_ceiling_.has_room(lites_max_, lites.size()) || lites.find(topic, lite) != nullptr)
     return std::nullopt;
   return Refusal{ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
-                 fmt::format("there are {} lite topics, more do not fit into the memory of this "
-                             "broker; see lite.topic.expiration",
+                 fmt::format("there are {} lite topics, which exhausts the broker's memory budget "
+                             "for them; see lite.topic.expiration",
                              lites.size())};
 }
 
@@ -218,7 +218,7 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
     if (auto refusal = refuses_half()) return std::unexpected(*std::move(refusal));
     if (properties.timer.waits()) {
       return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
-                    "a message of a transaction cannot have a delivery time of its own (TIMER_*)");
+                    "a transactional message cannot have a delivery time (TIMER_*)");
     }
   }
   std::int64_t out_ms = 0;

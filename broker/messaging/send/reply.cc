@@ -36,7 +36,7 @@ void send_reply(MessagingContext& context, const SendRequest& reply,
       sent.queue_offset = stored->queue_offset;
     } else {
       static RateLimit limit(10000);
-      kLog.warn(limit, "a reply is not stored: {}", stored.error().remark);
+      kLog.warn(limit, "storing a reply message failed: {}", stored.error().remark);
     }
   }
   const auto client_id = protocol::find_property(reply.properties, property::kReplyToClient);

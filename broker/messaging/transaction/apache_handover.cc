@@ -69,7 +69,7 @@ void leave_transactions(MessagingContext& context, const TransactionEnder& ender
     if (ender.find(position) != nullptr) open.push_back(transaction.queue_offset);
   }
   if (const auto written = append_ops(context, open, halves); !written) {
-    kLog.warn("Apache RocketMQ would ask about transactions that have ended: {}",
+    kLog.warn("Apache RocketMQ would check transactions of this store that have already ended: {}",
               written.error().message);
     return;
   }

@@ -128,7 +128,7 @@ void CheckService::act(const std::shared_ptr<Slice>& slice) {
   context_.storage.proposals().count_checks(
       asked, guard([this, slice](const Result<void>& counted) {
         if (counted) return ask(slice, 0);
-        kLog.warn("open transactions are not checked now: {}", counted.error().message);
+        kLog.warn("checks of open transactions are postponed: {}", counted.error().message);
         wake(*end_round());
       }));
 }
@@ -152,8 +152,8 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
     if (session == nullptr) {
       ++unheard_;
       static RateLimit limit(10000);
-      kLog.warn(limit, "no producer of group {} is online to be asked about the half message at {}",
-                group, due.half.v);
+      kLog.warn(limit, "no producer of group {} is online to check the half message at {}", group,
+                due.half.v);
       continue;
     }
     ++asked_;
@@ -194,10 +194,11 @@ void CheckService::give_up(const protocol::RecordView& half) {
   static RateLimit limit(10000);
   if (done) {
     kLog.warn(limit,
-              "transactions are given up, the half message at {} among them: it is in {} now",
+              "unresolved transactions are discarded, including the half message at {}: it was "
+              "moved to {}",
               half.position.v, state::kTransCheckMaxTimeTopic);
   } else {
-    kLog.warn(limit, "the half message at {} is to be given up, which fails: {}", half.position.v,
+    kLog.warn(limit, "discarding the half message at {} failed: {}", half.position.v,
               done.error().message);
   }
 }

@@ -68,9 +68,11 @@ std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
   const std::int64_t age_ms =
       saturating_sub(context_.storage.store_time().now_ms(half.position), half.born_timestamp_ms);
   if (!request.from_check && immunity >= 0 && age_ms > immunity) {
-    return Refusal{ResponseCode::kIllegalOperation, Cause::kNoTransaction,
-                   fmt::format("the message is {} ms old, its {} are over: wait for the check",
-                               age_ms, protocol::property::kCheckImmunityTime)};
+    return Refusal{
+        ResponseCode::kIllegalOperation, Cause::kNoTransaction,
+        fmt::format(
+            "the message is {} ms old and its {} has passed: wait for the transaction check",
+            age_ms, protocol::property::kCheckImmunityTime)};
   }
   const auto group = protocol::find_property(half.properties, protocol::property::kProducerGroup);
   if (!group || *group != request.producer_group) {
@@ -86,7 +88,7 @@ std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
   }
   if (ender_.find(half.position) == nullptr) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
-                   fmt::format("{}: the transaction has ended already", kNotFound)};
+                   fmt::format("{}: the transaction has already ended", kNotFound)};
   }
   return std::nullopt;
 }
@@ -102,7 +104,8 @@ void EndRequests::end(const EndRequest& request, const protocol::RecordView& hal
             done(Refusal{outcome == MessageAppender::Outcome::kFlushTimeout
                              ? ResponseCode::kFlushDiskTimeout
                              : ResponseCode::kServiceNotAvailable,
-                         Cause::kMaybeStored, "the outcome is not known to be stored"});
+                         Cause::kMaybeStored,
+                         "it is unknown whether the outcome of the transaction was stored"});
           });
     }
     refused = appended.error().code == ErrorCode::kNotFound
@@ -110,7 +113,7 @@ void EndRequests::end(const EndRequest& request, const protocol::RecordView& hal
                   : put_failure(appended.error());
   }
   static RateLimit limit(10000);
-  kLog.warn(limit, "the outcome of a transaction is refused half={} group={} message={}: {}",
+  kLog.warn(limit, "the outcome of a transaction was rejected half={} group={} message={}: {}",
             request.half.v, request.producer_group, request.message_id, refused->remark);
   done(std::move(refused));
 }

@@ -63,10 +63,10 @@ class BoundedRequests : public ::testing::Test {
 
 TEST_F(BoundedRequests, AHeartbeatHoldsNoMoreThanAClientHas) {
   EXPECT_EQ(refusal(RequestCode::kHeartBeat, {}, heartbeat_of(2001).to_json()),
-            "the heartbeat names 2001 groups, at most 2000 are taken from one client [GTY-103]");
+            "the heartbeat has 2001 groups, at most 2000 are allowed per client [GTY-103]");
   EXPECT_EQ(
       refusal(RequestCode::kHeartBeat, {}, heartbeat_of(11, 1000).to_json()),
-      "the heartbeat holds 11000 subscriptions, at most 10000 are taken from one client [GTY-103]");
+      "the heartbeat has 11000 subscriptions, at most 10000 are allowed per client [GTY-103]");
   EXPECT_THAT(refusal(RequestCode::kHeartBeat, {}, std::string((2 << 20) + 1, ' ')),
               HasSubstr("at most 2097152 are taken"));
   EXPECT_EQ(rig_.call(RequestCode::kGetConsumerListByGroup, {{"consumerGroup", "G0"}}).code, 1);
@@ -122,7 +122,7 @@ TEST_F(BoundedRequests, QueueLocksAreTakenAFewThousandAtATime) {
   for (int i = 0; i < 5001; ++i) lock.mq_set.push_back({"T", "b", i});
   for (const auto code : {RequestCode::kLockBatchMq, RequestCode::kUnlockBatchMq}) {
     EXPECT_EQ(refusal(code, {}, lock.to_json()),
-              "the request names 5001 queues, at most 5000 are taken at a time [GTY-103]");
+              "the request has 5001 queues, at most 5000 are allowed at a time [GTY-103]");
   }
 }
 

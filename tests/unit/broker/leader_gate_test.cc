@@ -297,8 +297,7 @@ TEST_F(LeaderGateTest, ALeaderThatGoesAwayIsSaidSo) {
   start();
   rig_.hear_leader('b', 1);
   leader_.go_away();
-  expect_refused("the master " + leader_.address() + " of broker broker-a does not answer",
-                 asked());
+  expect_refused("the master " + leader_.address() + " of broker broker-a is unreachable", asked());
 }
 
 TEST_F(LeaderGateTest, SoManyRequestsAreOnTheirWayAtOnce) {

@@ -27,7 +27,7 @@ using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 using ::testing::Matches;
 
-constexpr auto kRefused = "a change of the membership is refused";
+constexpr auto kRefused = "membership change rejected";
 
 // Fits into the rig's broker set.
 class Newcomer : public Station {
@@ -113,14 +113,14 @@ TEST_F(MembersTest, ANewcomerWhoseClockIsAMinuteBehindIsRefused) {
   rig_.clock.set(std::chrono::seconds(65));
   Newcomer newcomer(rig_, 'b');
   newcomer.start();
-  expect_join_refused("ms behind the leader's: set the clocks right", newcomer);
+  expect_join_refused("ms behind the leader's: synchronize the clocks", newcomer);
 }
 
 TEST_F(MembersTest, ANewcomerWhoseClockIsAMinuteAheadIsRefused) {
   rig_.clock.set(std::chrono::seconds(-65));
   Newcomer newcomer(rig_, 'b');
   newcomer.start();
-  expect_join_refused("ms ahead of the leader's: set the clocks right", newcomer);
+  expect_join_refused("ms ahead of the leader's: synchronize the clocks", newcomer);
 }
 
 TEST_F(MembersTest, ANewcomerWhoseClockIsHalfAMinuteOffJoins) {
@@ -158,7 +158,7 @@ TEST_F(MembersTest, ANewcomerIsNotJoinedAtTheAddressOfAnother) {
   ASSERT_TRUE(member.board.wait([&] { return !member.peers.empty(); }));
   newcomer.dial({member.peers[0].hello.address});
   expect_refused(
-      409, "says that it is at " + newcomer.hello.address + ", not at " + member.hello.address,
+      409, "advertises the address " + newcomer.hello.address + ", not " + member.hello.address,
       "PUT", "/v1/members",
       R"({"uuid": ")" + member_id('c') + R"(", "address": ")" + member.hello.address + R"("})");
 }
@@ -252,11 +252,11 @@ TEST_F(TwoMembers, AMemberInMaintenanceCountsWhileItSaysThatItWaits) {
   ASSERT_EQ(second_.http("PUT", "/v1/maintenance").status, 200);
   ASSERT_TRUE(
       first_.eventually([&] { return members()["members"].dump().contains("\"passive\":true"); }));
-  EXPECT_THAT(first_.http("POST", demote).body, HasSubstr("only 0 answer"));
+  EXPECT_THAT(first_.http("POST", demote).body, HasSubstr("only 0 are reachable"));
   EXPECT_EQ(first_.http("POST", "/v1/members/" + member_id('0') + "/wait").status, 404);
   EXPECT_TRUE(first_.eventually([&] {
     EXPECT_EQ(first_.http("POST", "/v1/members/" + second_id_ + "/wait").status, 200);
-    return first_.http("POST", demote).body.contains("hands over");
+    return first_.http("POST", demote).body.contains("must transfer leadership");
   }));
 }
 

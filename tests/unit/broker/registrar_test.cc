@@ -79,7 +79,7 @@ TEST_F(Registrar, WhoHasNeverBeenRegisteredIsNotReadyAndSaysWhy) {
   const auto ready = [&] { return rig.http_get("/readyz?verbose"); };
   EXPECT_TRUE(rig.eventually([&] { return ready().find("not today") != std::string::npos; }))
       << ready();
-  EXPECT_THAT(ready(), ::testing::HasSubstr("[-]namesrv failed: registered at none"));
+  EXPECT_THAT(ready(), ::testing::HasSubstr("[-]namesrv failed: not yet registered with any"));
   EXPECT_THAT(ready(), ::testing::HasSubstr(names.address()));
   EXPECT_THAT(rig.http_get("/readyz?format=json"),
               ::testing::HasSubstr(R"("reason":"NameServerRefused")"));

@@ -105,7 +105,7 @@ TEST_F(KvFileTest, DamagedFileIsSetAsideForItsBackup) {
   EXPECT_EQ(table->at("n").at("k"), "old");
   EXPECT_EQ(read(path + ".damaged"), R"({"configTable":{"n":{"k)");
   EXPECT_EQ(read(path), "<none>");
-  EXPECT_THAT(lines, HasSubstr("damaged"));
+  EXPECT_THAT(lines, HasSubstr("the KV table is corrupt"));
 }
 
 TEST_F(KvFileTest, DamagedFileWithoutBackupIsAnErrorThatNamesIt) {

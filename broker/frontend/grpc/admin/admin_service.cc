@@ -44,11 +44,11 @@ Outcome<std::string> check_names(const Request& request, Optional optional) {
     for (const wire::Resource& topic : request.topics()) check("Topic", topic, true);
   }
   if constexpr (requires { request.client_id(); }) {
-    if (request.client_id().empty()) return bad_request("the request names no client");
+    if (request.client_id().empty()) return bad_request("the request specifies no client");
   }
   if (error) return bad_request(error->message);
   if (optional == kTopicOrGroup && names.empty())
-    return bad_request("the request names neither a topic nor a group");
+    return bad_request("the request specifies neither a topic nor a group");
   return names;
 }
 
@@ -59,7 +59,8 @@ std::optional<Request> read(const AdminCall& call, std::string_view bytes, Optio
   if (!parse(bytes, request)) {
     call.stream->finish(
         GrpcStatus::kInvalidArgument,
-        fmt::format("this is no request of {}, or a text in it is not UTF-8", call.method));
+        fmt::format("the request is not a valid request of {}, or a string in it is not UTF-8",
+                    call.method));
     return std::nullopt;
   }
   const auto names = check_names(request, optional);
@@ -204,10 +205,9 @@ void AdminService::ask_cluster(const AdminCall& call, Work work) {
                  security = context.member_security, &loop = context.loop, is_over, finish,
                  work = std::move(work)]() mutable {
     Cluster cluster(name, servers, security, is_over);
-    auto frame =
-        is_over()
-            ? std::unexpected(Problem{wire::TOO_MANY_REQUESTS, "earlier calls have taken too long"})
-            : work(cluster);
+    auto frame = is_over() ? std::unexpected(Problem{wire::TOO_MANY_REQUESTS,
+                                                     "the call timed out behind earlier calls"})
+                           : work(cluster);
     loop.post([then = finish, frame = std::move(frame)]() mutable { then(std::move(frame)); });
   });
 }

@@ -59,7 +59,7 @@ Outcome<Cluster::Leaders> Cluster::leaders(const std::string& topic) {
 
 Outcome<std::string> Cluster::call(const std::string& address, protocol::Command request) {
   using enum protocol::ResponseCode;
-  if (is_over_()) return failed("the call has taken too long");
+  if (is_over_()) return failed("the call timed out");
   auto answer = connections_.call(address, std::move(request));
   if (!answer) return failed("broker " + answer.error().message);
   const auto code = static_cast<protocol::ResponseCode>(answer->code);

@@ -177,7 +177,7 @@ wire::Rates rates_of(const protocol::ConsumeStatus& status) {
 Outcome<void> keep_subscribers_of_lite(Cluster& cluster, const wire::ConsumersRequest& request,
                                        Group& group) {
   const std::string& topic = request.topic().name();
-  if (topic.empty()) return bad_request("a liteTopic needs the topic that it is in");
+  if (topic.empty()) return bad_request("a liteTopic requires its parent topic");
   const auto sets = cluster.ask_all<protocol::LiteTopicInfo>(
       topic, make_request(RequestCode::kGetLiteTopicInfo,
                           protocol::LiteTopicHeader{.topic = topic, .lite = request.lite()}));
@@ -275,7 +275,7 @@ Outcome<wire::Answer> print_stack(Cluster& cluster, const wire::ClientRequest& r
   answer.set_text(as_utf8(info->stack.value_or("")));
   if (!answer.text().empty()) return answer;
   return std::unexpected(
-      Problem{wire::NOT_FOUND, "the client gives no stack trace", Cause::kClientDoesNotAnswer});
+      Problem{wire::NOT_FOUND, "the client returned no stack trace", Cause::kClientDoesNotAnswer});
 }
 
 }  // namespace gantry::broker::grpc::admin

@@ -45,7 +45,7 @@ void change_log_level(AdminService& admin, const AdminCall& call,
   changed.log_level = logging::to_string(kLevels[number]);
   context.swap_config(std::move(changed));
   wire::LogLevelResponse response;
-  response.set_remark(fmt::format("the log level is {} until the configuration is read again",
+  response.set_remark(fmt::format("the log level is {} until the configuration is reloaded",
                                   context.config.log_level));
   kLog.warn("{}", response.remark());  // an empty request means trace
   logging::set_level(kLevels[number]);

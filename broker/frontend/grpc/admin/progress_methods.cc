@@ -67,7 +67,7 @@ Outcome<void> add_topic(Cluster& cluster, const std::string& group, const std::s
 
 Outcome<wire::LagResponse> lag_of_lite(Cluster& cluster, const wire::ProgressRequest& request) {
   if (request.topics_size() != 1)
-    return bad_request("a lite_topic needs the one topic that it is in");
+    return bad_request("a lite_topic requires exactly one parent topic");
   const auto sets = cluster.ask_all<protocol::LiteGroupInfo>(
       request.topics(0).name(),
       make_request(RequestCode::kGetLiteGroupInfo,
@@ -117,7 +117,7 @@ Outcome<wire::LagResponse> tell_lag(Cluster& cluster, const wire::ProgressReques
 
 Outcome<wire::TimeSpansResponse> tell_time_spans(Cluster& cluster,
                                                  const wire::ProgressRequest& request) {
-  if (request.topics().empty()) return bad_request("the request names no topic");
+  if (request.topics().empty()) return bad_request("the request specifies no topic");
   wire::TimeSpansResponse response;
   for (const std::string& topic : topics_in(request)) {
     const auto spans = spans_of(cluster, request.group().name(), topic);
@@ -136,7 +136,7 @@ Outcome<wire::TimeSpansResponse> tell_time_spans(Cluster& cluster,
 
 Outcome<wire::Answer> reset_offsets(Cluster& cluster, const wire::ResetRequest& request) {
   const std::int64_t ms = to_ms(request.time());
-  if (ms <= 0) return bad_request("expected a reset_timestamp after the start of Unix time");
+  if (ms <= 0) return bad_request("expected a reset_timestamp after the Unix epoch");
   const std::string& topic = request.topic().name();
   const auto sets = cluster.ask_all<protocol::ResetOffsetBody>(
       topic, make_request(RequestCode::kInvokeBrokerToResetOffset,
@@ -150,7 +150,7 @@ Outcome<wire::Answer> reset_offsets(Cluster& cluster, const wire::ResetRequest& 
   for (const auto& [name, moved] : *sets) {
     if (moved.offset_table.empty())
       return std::unexpected(
-          Problem{wire::INTERNAL_SERVER_ERROR, "the broker set " + name + " has moved no offset"});
+          Problem{wire::INTERNAL_SERVER_ERROR, "the broker set " + name + " has reset no offset"});
   }
   return wire::Answer();
 }

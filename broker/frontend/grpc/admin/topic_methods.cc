@@ -38,13 +38,13 @@ class Search {
 
   Outcome<wire::SearchResponse> run() {
     if (target_.key.empty()) return bad_request("expected a message_id or a message_key");
-    if (request_.page() > 1) return bad_request("pages have no numbers: use scroll_id");
+    if (request_.page() > 1) return bad_request("page numbers are not supported: use scroll_id");
     const auto leaders = cluster_.leaders(request_.topic().name());
     if (!leaders) return std::unexpected(leaders.error());
     const std::string& cursor = request_.cursor();
     const std::string first = cursor.substr(0, cursor.find('\n'));
     if (!cursor.empty() && (first == cursor || !leaders->contains(first)))
-      return bad_request("the scroll_id is not of this query");
+      return bad_request("the scroll_id does not belong to this query");
     for (const auto& [name, address] : *leaders) {
       if (name < first || (!request_.broker().empty() && name != request_.broker())) continue;
       last_key_ = !cursor.empty() && name == first ? cursor.substr(first.size() + 1) : "";
@@ -176,10 +176,11 @@ Outcome<wire::Answer> verify_message(Cluster& cluster, const wire::ClientRequest
   const auto said = cluster.ask<protocol::ConsumeResult>(found.broker(), std::move(question));
   if (said && said->is_success()) return wire::Answer();
   // Apache RocketMQ has chosen this code for both.
-  return std::unexpected(Problem{
-      wire::MESSAGE_CORRUPTED,
-      said ? fmt::format("the consumer says {} {}", said->name(), said->remark) : said.error().why,
-      Cause::kClientDoesNotAnswer});
+  return std::unexpected(
+      Problem{wire::MESSAGE_CORRUPTED,
+              said ? fmt::format("the consumer returned {} {}", said->name(), said->remark)
+                   : said.error().why,
+              Cause::kClientDoesNotAnswer});
 }
 
 }  // namespace gantry::broker::grpc::admin
