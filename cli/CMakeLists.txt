@@ -58,6 +58,7 @@ gantry_library(NAME cli
     common/table.cc
     common/text.cc
     common/topic_data.cc
+    common/usage.cc
     console/console.cc
     console/console_command.cc
     console/console_logins.cc

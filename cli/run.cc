@@ -2,26 +2,28 @@
 #include "cli/run.h"
 
 #include <CLI/CLI.hpp>
+#include <memory>
 
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/escaped_output.h"
 #include "cli/common/text.h"
+#include "cli/common/usage.h"
 
 namespace gantry::cli {
 namespace {
 
 constexpr const char* kDescription =
-    "gantry: the command line tool of the Gantry message broker. Works with every broker that "
-    "speaks\nApache RocketMQ's remoting protocol.";
+    "gantry: the command line tool of the Gantry message broker. Most commands also work with\n"
+    "Apache RocketMQ.";
 constexpr const char* kFooter =
-    "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not found, 4 no answer from NameServer or "
-    "broker.\n"
+    "Exit codes: 0 success, 1 failure, 2 wrong usage, 3 not found, 4 NameServer or broker "
+    "unreachable.\n"
     "Start here:\n"
-    "  gantry up --data ./data           a NameServer and a broker on this machine\n"
-    "  gantry topic create orders        a topic\n"
-    "  gantry produce orders 'hello'     a message\n"
-    "  gantry consume orders --follow    all messages, and those to come";
+    "  gantry up --data ./data           run a local NameServer and broker\n"
+    "  gantry topic create orders        create a topic\n"
+    "  gantry produce orders 'hello'     send a message\n"
+    "  gantry consume orders --follow    print all messages and wait for more";
 
 void add_global_options(Command tool, Context& context) {
   GlobalOptions& options = context.options;
@@ -34,7 +36,7 @@ void add_global_options(Command tool, Context& context) {
                   "NameServers, host:port;host:port (or variable NAMESRV_ADDR)")
       .type_name("ADDR")
       .show_default();
-  tool.add_option("--timeout", options.timeout_ms, "How long to wait for an answer, ms")
+  tool.add_option("--timeout", options.timeout_ms, "Connection and response timeout, ms")
       .type_name("MS")
       .between(1, 3'600'000)
       .show_default();
@@ -49,14 +51,26 @@ void add_global_options(Command tool, Context& context) {
   tool.add_option("--user", options.user,
                   "Sign requests as this user (or variable GANTRY_USER), with GANTRY_PASSWORD")
       .type_name("NAME");
-  tool.add_option(
-          "--tls", options.tls,
-          "Use TLS, and trust the authorities in this file, 'system' or 'any' (or GANTRY_TLS)")
+  tool.add_option("--tls", options.tls,
+                  "Use TLS, trusting the CAs in this PEM file, 'system' or 'any' (or GANTRY_TLS)")
       .type_name("WHOM");
   tool.add_option("--tls-name", options.tls_name,
                   "DNS name that the servers' certificates must have (or GANTRY_TLS_NAME)")
       .type_name("NAME");
-  tool.add_flag("--json", options.json, "One JSON document instead of a table");
+  tool.add_flag("--json", options.json, "Print JSON instead of a table");
+}
+
+void add_help_command(Command tool, Context& context) {
+  auto words = std::make_shared<std::vector<std::string>>();
+  Command help = add_command(
+      tool, context, "help", "Show the help of a command",
+      "  gantry help\n"
+      "  gantry help topic create\n",
+      [tool, words, &context] {
+        tool.app().clear();  // or the tool's help would be that of the parsed command, `help`
+        return print_help(tool, *words, context.env.out);
+      });
+  help.add_option("command", *words, "Name of the command");
 }
 
 void add_all_commands(Command tool, Context& context) {
@@ -81,6 +95,7 @@ void add_all_commands(Command tool, Context& context) {
   add_backup_commands(tool, context);
   add_log_commands(tool, context);
   add_completion_command(tool, context);
+  add_help_command(tool, context);
 }
 
 void report(Environment& environment, const Failure& failure) {
@@ -95,15 +110,25 @@ void report(Environment& environment, const Failure& failure) {
   environment.err << std::flush;
 }
 
+void report_usage(Environment& environment, Command tool, const CLI::ParseError& error) {
+  const bool unrecognised = dynamic_cast<const CLI::RequiredError*>(&error) != nullptr ||
+                            dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr;
+  const Failure failure =
+      (unrecognised ? diagnose_usage(tool) : std::nullopt)
+          .value_or(bad_usage(error.what(), "Run with --help for more information.").error());
+  // Not report(): a GTY number in the user's words must not pass for the cause.
+  environment.err << "gantry: " << printable(failure.message) << " [" << number_of(Cause::kBadUsage)
+                  << "]\n"
+                  << failure.hint << '\n'
+                  << std::flush;
+}
+
 // `prepare` runs between the parser and the command.
 int parse_and_run(const std::vector<std::string>& arguments, Context& context,
                   const std::function<Outcome()>& prepare) {
   Environment& environment = context.env;
   CLI::App app(kDescription, "gantry");
   app.footer(kFooter);
-  app.failure_message([](const CLI::App* command, const CLI::Error& error) {
-    return numbered(Cause::kBadUsage, CLI::FailureMessage::simple(command, error));
-  });
   app.set_version_flag("--version", std::string("gantry ") + GANTRY_VERSION);
   app.require_subcommand(1);
   add_global_options(Command(app), context);
@@ -111,11 +136,13 @@ int parse_and_run(const std::vector<std::string>& arguments, Context& context,
   std::vector<std::string> reversed(arguments.rbegin(), arguments.rend());
   try {
     app.parse(std::move(reversed));
-  } catch (const CLI::ParseError& error) {
-    const bool help = error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success);
-    app.exit(error, environment.out, environment.err);
+  } catch (const CLI::Success& request) {  // --help or --version
+    app.exit(request, environment.out, environment.err);
     environment.out << std::flush;
-    return static_cast<int>(help ? ExitCode::kOk : ExitCode::kUsage);
+    return static_cast<int>(ExitCode::kOk);
+  } catch (const CLI::ParseError& error) {
+    report_usage(environment, Command(app), error);
+    return static_cast<int>(ExitCode::kUsage);
   }
   Outcome outcome = prepare();
   if (outcome) outcome = context.command();

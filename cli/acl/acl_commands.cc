@@ -103,7 +103,7 @@ Outcome import_at(Context& context, const BrokerNode& node, const ImportedUsers&
   for (const protocol::UserInfo& user : *known) names.insert(user.username);
   for (const ImportedUsers::Account& account : acl.accounts) {
     if (names.contains(account.user.username)) {
-      context.warn(fmt::format("user {} is there already at broker {} and stays as it is",
+      context.warn(fmt::format("user {} already exists on broker {} and is left unchanged",
                                account.user.username, node.name));
       continue;
     }
@@ -167,14 +167,14 @@ Outcome import_users(Context& context, const std::string& path, const BrokerFilt
   const auto masters = context.masters(to);
   if (!masters) return std::unexpected(masters.error());
   if (is_store && masters->size() > 1) {
-    return bad_usage("a store has the users of one broker, so name that one with --broker");
+    return bad_usage("a store holds one broker's users; specify that broker with --broker");
   }
   int made = 0;
   for (const BrokerNode& node : *masters) {
     if (auto done = import_at(context, node, *acl, made); !done) return done;
   }
   for (const std::string& sentence : acl->left_out) context.warn(sentence);
-  context.env.out << fmt::format("{} users made at {} brokers.\n", made, masters->size());
+  context.env.out << fmt::format("{} users created on {} brokers.\n", made, masters->size());
   return {};
 }
 
@@ -190,15 +190,15 @@ void add_rule_command(Command family, Context& context, const std::string& name,
   command.add_option("user", rule->user, "Name of the user").required().type_name("USER");
   command
       .add_option("actions", rule->actions,
-                  "pub, sub, create, update, delete, get, list or all; with commas between them")
+                  "Comma-separated actions: pub, sub, create, update, delete, get, list or all")
       .required()
       .type_name("ACTIONS");
   command
       .add_option("resource", rule->resource,
-                  "Topic:NAME, Group:NAME or Cluster:NAME; a star at the end stands for the rest")
+                  "Topic:NAME, Group:NAME or Cluster:NAME; a trailing * is a wildcard")
       .required()
       .type_name("RESOURCE");
-  command.add_option("--from", rule->sources, "Only from this address or network (may be repeated)")
+  command.add_option("--from", rule->sources, "Only from this address or network (repeatable)")
       .one_each_time()
       .type_name("NETWORK");
 }
@@ -206,16 +206,17 @@ void add_rule_command(Command family, Context& context, const std::string& name,
 }  // namespace
 
 void add_acl_commands(Command app, Context& context) {
-  Command family = add_family(app, "acl", "Show and change what users may do");
+  Command family = add_family(app, "acl", "Manage access control rules");
   auto user = std::make_shared<std::string>();
   Command list = add_command(family, context, "list", "List the rules",
                              "  gantry acl list\n"
                              "  gantry acl list billing\n",
                              [&context, user] { return list_rules(context, *user); });
   list.add_option("user", *user, "Only this user").type_name("USER");
-  add_rule_command(family, context, "allow", "Let a user do something", "Allow");
-  add_rule_command(family, context, "deny", "Forbid a user something that another rule allows",
-                   "Deny");
+  add_rule_command(family, context, "allow", "Allow a user to perform actions on a resource",
+                   "Allow");
+  add_rule_command(family, context, "deny",
+                   "Deny a user actions on a resource, overriding allow rules", "Deny");
 
   auto of = std::make_shared<std::string>();
   auto resource = std::make_shared<std::string>();
@@ -225,12 +226,12 @@ void add_acl_commands(Command app, Context& context) {
       "  gantry acl remove billing\n",
       [&context, of, resource] { return remove_rules(context, *of, *resource); });
   remove.add_option("user", *of, "Name of the user").required().type_name("USER");
-  remove.add_option("resource", *resource, "As in the rule").type_name("RESOURCE");
+  remove.add_option("resource", *resource, "Resource of the rule to remove").type_name("RESOURCE");
 
   auto path = std::make_shared<std::string>();
   auto to = std::make_shared<BrokerFilter>();
   Command import = add_command(family, context, "import",
-                               "Take over the users and rules of Apache RocketMQ from its files",
+                               "Import users and ACL rules from Apache RocketMQ's files",
                                "  gantry acl import conf/plain_acl.yml\n"
                                "  gantry acl import ~/store --broker broker-a\n",
                                [&context, path, to] { return import_users(context, *path, *to); });
@@ -239,7 +240,7 @@ void add_acl_commands(Command app, Context& context) {
                   "A plain_acl.yml (ACL 1.0), or a store directory (ACL 2.0; needs RocksDB's ldb)")
       .required()
       .type_name("PATH");
-  import.add_option("--broker", to->broker, "Only to this broker set").type_name("NAME");
+  import.add_option("--broker", to->broker, "Import only into this broker set").type_name("NAME");
 }
 
 }  // namespace gantry::cli

@@ -151,8 +151,7 @@ Result<ImportedUsers::Account> account_of(const PlainAclAccount& plain, Warnings
   if (plain.admin) {
     warnings.push_back(
         fmt::format("line {}: {} is an administrator with topicPerms or groupPerms. As in "
-                    "RocketMQ, these limit "
-                    "what it may send and consume, so it is no super user",
+                    "RocketMQ, these limit what it may send and consume, so it is not a super user",
                     plain.line, plain.access_key));
   }
   auto policies = policies_of(plain, warnings);
@@ -179,7 +178,7 @@ Result<ImportedUsers> parse_plain_acl(std::string_view yaml) {
       acl.accounts.push_back(*std::move(account));
     } else {
       acl.left_out.push_back(
-          fmt::format("line {}: {} has an earlier account; that one counts, as in RocketMQ",
+          fmt::format("line {}: {} has an earlier account, which takes precedence, as in RocketMQ",
                       plain.line, plain.access_key));
     }
   }

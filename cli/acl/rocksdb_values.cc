@@ -18,10 +18,11 @@ namespace gantry::cli {
 namespace {
 
 std::unexpected<Error> ldb_does_not_start(int error) {
-  return make_error(ErrorCode::kUnavailable,
-                    fmt::format("ldb, which reads RocksDB, does not start: {}; in Debian it is in "
-                                "the package rocksdb-tools",
-                                std::generic_category().message(error)));
+  return make_error(
+      ErrorCode::kUnavailable,
+      fmt::format(
+          "cannot run ldb, which reads RocksDB: {}; on Debian, install the package rocksdb-tools",
+          std::generic_category().message(error)));
 }
 
 std::string read_to_end(int descriptor) {
@@ -88,7 +89,7 @@ Result<std::vector<std::string>> rocksdb_values(const std::string& directory) {
     auto value = value_in_line(line);
     if (!value) {
       return make_error(ErrorCode::kInvalidArgument,
-                        fmt::format("{}: expected a key and a value in line {} of what ldb printed",
+                        fmt::format("{}: expected a key and a value in line {} of ldb's output",
                                     directory, values.size() + 1));
     }
     values.push_back(*std::move(value));

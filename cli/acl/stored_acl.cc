@@ -35,7 +35,7 @@ class StoredValue {
 
   std::string text(const nlohmann::json& json, const char* field) {
     std::string found = text_at(json, field);
-    if (found.empty()) note(field, "a text");
+    if (found.empty()) note(field, "a string");
     return found;
   }
 

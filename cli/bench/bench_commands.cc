@@ -360,36 +360,34 @@ Outcome bench_both(Context& context, const BenchOptions& options) {
 
 void add_common(Command command, BenchOptions& options) {
   command.add_option("topic", options.topic, "Name of the topic").type_name("TOPIC").show_default();
-  command.add_option("-c,--count", options.count, "Stop after that many messages").positive();
-  command.add_option("-s,--seconds", options.seconds, "Stop after that time").positive();
-  command
-      .add_option("--warmup", options.warmup, "Do not measure that many seconds at the beginning")
+  command.add_option("-c,--count", options.count, "Stop after this many messages").positive();
+  command.add_option("-s,--seconds", options.seconds, "Stop after this many seconds").positive();
+  command.add_option("--warmup", options.warmup, "Seconds of warm-up to exclude from the results")
       .not_negative();
   command.add_option("--connections", options.connections, "Connections to each broker")
       .between(1, 10000)
       .show_default();
-  command.add_option("--threads", options.threads, "Threads the connections are dealt to")
+  command.add_option("--threads", options.threads, "Threads that share the connections")
       .between(1, 256)
       .show_default();
   command.add_flag("--progress", options.progress,
-                   "Show every second on stderr, also when it is no terminal");
+                   "Print progress to stderr every second, even if it is not a terminal");
 }
 
 void add_sizes(Command command, BenchOptions& options) {
-  command.add_option("--size", options.size, "Size of a body").type_name("SIZE").show_default();
-  command.add_option("--inflight", options.inflight, "Requests on their way on each connection")
+  command.add_option("--size", options.size, "Message body size").type_name("SIZE").show_default();
+  command.add_option("--inflight", options.inflight, "Requests in flight per connection")
       .between(1, 10000)
       .show_default();
 }
 
 void add_sending(Command command, BenchOptions& options) {
   add_sizes(command, options);
-  command.add_option("-r,--rate", options.rate, "Messages each second; 0: as fast as it goes")
-      .not_negative();
+  command.add_option("-r,--rate", options.rate, "Messages per second; 0: unlimited").not_negative();
 }
 
 void add_receiving(Command command, BenchOptions& options) {
-  command.add_option("--batch", options.batch, "Messages of one pull at most")
+  command.add_option("--batch", options.batch, "Maximum messages per pull")
       .between(1, 1024)
       .show_default();
 }
@@ -397,7 +395,7 @@ void add_receiving(Command command, BenchOptions& options) {
 void add_produce(Command family, Context& context) {
   auto options = std::make_shared<BenchOptions>();
   Command command = add_command(
-      family, context, "produce", "Send as fast as it goes, or at a rate (10 s, unless bounded)",
+      family, context, "produce", "Measure send throughput and latency (default: 10 s)",
       "  gantry bench produce\n"
       "  gantry bench produce orders --size 256 --connections 8 --inflight 64 --seconds 30\n"
       "  gantry bench produce orders --batch 32\n"
@@ -406,14 +404,13 @@ void add_produce(Command family, Context& context) {
       [&context, options] { return bench_produce(context, *options); });
   add_common(command, *options);
   add_sending(command, *options);
-  const Argument batch =
-      command.add_option("--batch", options->send_batch, "Messages of one request, stored together")
-          .between(1, 1024)
-          .show_default();
+  const Argument batch = command.add_option("--batch", options->send_batch, "Messages per batch")
+                             .between(1, 1024)
+                             .show_default();
   command.add_option("-p,--property", options->properties, "A property, name=value (repeatable)")
       .one_each_time()
       .type_name("NAME=VALUE");
-  command.add_option("--deliver-after", options->deliver_after, "Not before then")
+  command.add_option("--deliver-after", options->deliver_after, "Delay delivery by this duration")
       .type_name("DURATION")
       .excludes(batch);
 }
@@ -422,7 +419,7 @@ void add_consume(Command family, Context& context) {
   auto options = std::make_shared<BenchOptions>();
   Command command =
       add_command(family, context, "consume",
-                  "Pull as fast as it goes: up to the end, or for --seconds, or --count",
+                  "Measure pull throughput, until the end of the topic, --seconds or --count",
                   "  gantry bench consume\n"
                   "  gantry bench consume orders --from latest --seconds 30\n"
                   "  gantry bench consume orders --sql \"region = 'eu'\"\n",
@@ -432,23 +429,24 @@ void add_consume(Command family, Context& context) {
   command.add_option("--from", options->from, "earliest, latest, a time or offset:N")
       .type_name("PLACE")
       .show_default();
-  command.add_option("--sql", options->sql, "Only messages this SQL92 expression is true for")
+  command.add_option("--sql", options->sql, "Only messages that match this SQL92 expression")
       .type_name("EXPRESSION");
 }
 
 void add_pop(Command family, Context& context) {
   auto options = std::make_shared<BenchOptions>();
-  Command command =
-      add_command(family, context, "pop",
-                  "Take messages by POP and acknowledge each of them (10 s, unless bounded)",
-                  "  gantry bench pop orders\n"
-                  "  gantry bench pop orders --connections 16 --count 1000000\n",
-                  [&context, options] { return bench_pop(context, *options); });
+  Command command = add_command(
+      family, context, "pop", "Measure POP throughput, acknowledging each message (default: 10 s)",
+      "  gantry bench pop orders\n"
+      "  gantry bench pop orders --connections 16 --count 1000000\n",
+      [&context, options] { return bench_pop(context, *options); });
   add_common(command, *options);
-  command.add_option("--batch", options->batch, "Messages of one pop at most")
+  command.add_option("--batch", options->batch, "Maximum messages per POP request")
       .between(1, 32)
       .show_default();
-  command.add_option("-g,--group", options->group, "Consumer group; it gets no message twice")
+  command
+      .add_option("-g,--group", options->group,
+                  "Consumer group; acknowledged messages are not redelivered to it")
       .type_name("GROUP")
       .show_default();
 }
@@ -456,8 +454,7 @@ void add_pop(Command family, Context& context) {
 void add_request(Command family, Context& context) {
   auto options = std::make_shared<BenchOptions>();
   Command command =
-      add_command(family, context, "request",
-                  "Request and reply: latency from a request to its reply (10 s, unless bounded)",
+      add_command(family, context, "request", "Measure request-reply latency (default: 10 s)",
                   "  gantry bench request orders --size 128 --seconds 30\n",
                   [&context, options] { return bench_request(context, *options); });
   add_common(command, *options);
@@ -466,10 +463,10 @@ void add_request(Command family, Context& context) {
 
 void add_both(Command family, Context& context) {
   auto options = std::make_shared<BenchOptions>();
-  Command command = add_command(family, context, "e2e",
-                                "Send and receive at once; latency from sending to arrival",
-                                "  gantry bench e2e orders --rate 1000 --seconds 30\n",
-                                [&context, options] { return bench_both(context, *options); });
+  Command command =
+      add_command(family, context, "e2e", "Measure end-to-end latency, from producer to consumer",
+                  "  gantry bench e2e orders --rate 1000 --seconds 30\n",
+                  [&context, options] { return bench_both(context, *options); });
   add_common(command, *options);
   add_sending(command, *options);
   add_receiving(command, *options);

@@ -133,8 +133,8 @@ nlohmann::ordered_json BenchReport::json() const {
 Outcome BenchReport::outcome() const {
   if (total_.errors == 0) return {};
   return fail(ExitCode::kFailed, Cause::kPartlyDone,
-              fmt::format("{} requests have failed, the first kind: {}",
-                          format_count(total_.errors), total_.error_kinds.begin()->second.example));
+              fmt::format("{} requests failed; first error: {}", format_count(total_.errors),
+                          total_.error_kinds.begin()->second.example));
 }
 
 }  // namespace gantry::cli

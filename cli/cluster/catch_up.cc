@@ -31,11 +31,11 @@ class Watch {
     progress_.clear();
     const bool answers = seen_ && seen_->answers;
     return {answers ? ExitCode::kFailed : ExitCode::kUnreachable, Cause::kChangePending,
-            fmt::format("nothing has arrived at the new member for {}, {}: {}",
+            fmt::format("the new member has received nothing for {}, {}: {}",
                         format_age(context_.options.timeout_ms), missing(), last.message),
-            fmt::format("It is a learner and {}. The same command goes on where this one ended.",
-                        answers ? "catches up by itself"
-                                : "does not answer the leader: see whether it runs")};
+            fmt::format("It is a learner and {}. Run the same command again to resume.",
+                        answers ? "continues to catch up"
+                                : "does not respond to the leader: check that it is running")};
   }
 
  private:
@@ -53,9 +53,9 @@ class Watch {
   }
 
   std::string missing() const {
-    if (!seen_) return "the leader does not say how much is missing";
+    if (!seen_) return "the leader does not report how much is missing";
     if (seen_->state == "snapshot") {
-      return fmt::format("it gets the state of the set, {} so far",
+      return fmt::format("receiving a snapshot, {} so far",
                          format_bytes(static_cast<double>(seen_->snapshot_received)));
     }
     return fmt::format("{} are missing", format_bytes(static_cast<double>(*seen_->lag_bytes)));

@@ -16,6 +16,12 @@ std::string version_of(const RuntimeInfo& info) {
   return std::string(text.empty() ? value_of(info, "brokerVersion") : text);
 }
 
+// Gantry reports the RocketMQ version whose protocol it speaks, and its own beside it.
+std::string version_text(const RuntimeInfo& info) {
+  const std::string_view own = value_of(info, "gantryVersion");
+  return own.empty() ? version_of(info) : fmt::format("Gantry {} ({})", own, version_of(info));
+}
+
 struct BrokerState {
   BrokerNode node;
   RuntimeInfo info;
@@ -43,6 +49,9 @@ Json broker_json(const BrokerState& broker) {
     return json;
   }
   json["version"] = version_of(broker.info);
+  if (const std::string_view own = value_of(broker.info, "gantryVersion"); !own.empty()) {
+    json["gantryVersion"] = std::string(own);
+  }
   json["inTps"] = number_of(broker.info, "putTps");
   json["outTps"] = number_of(broker.info, "getTransferredTps");
   json["inToday"] = today(broker, "Put");
@@ -70,9 +79,9 @@ std::string table_text(const std::vector<BrokerState>& brokers, std::int64_t now
     std::vector<std::string> row = {node.cluster, node.name, std::to_string(node.id),
                                     node.master() ? "master" : "slave", node.address};
     if (!broker.error.empty()) {
-      row.emplace_back("no answer");
+      row.emplace_back("no response");
     } else {
-      row.push_back(version_of(broker.info));
+      row.push_back(version_text(broker.info));
       row.push_back(fmt::format("{:.1f}", number_of(broker.info, "putTps")));
       row.push_back(fmt::format("{:.1f}", number_of(broker.info, "getTransferredTps")));
       row.push_back(format_count(today(broker, "Put")));
@@ -116,7 +125,7 @@ Outcome show_cluster(Context& context) {
 
 void add_cluster_command(Command app, Context& context) {
   Command cluster =
-      add_command(app, context, "cluster", "Show the brokers, change who belongs to a broker set",
+      add_command(app, context, "cluster", "Show the brokers and manage broker set membership",
                   "  gantry cluster\n"
                   "  gantry cluster --namesrv 10.0.0.1:9876 --json | jq '.brokers[].inTps'\n",
                   [&context] { return show_cluster(context); });

@@ -71,7 +71,7 @@ Outcome show_members(Context& context, const std::string& broker) {
                state_of(member), member.address, member.uuid});
   }
   for (const auto& candidate : view->candidates) {
-    table.add({view->broker_name, "-", "candidate", "-", "waits to be joined", candidate.address,
+    table.add({view->broker_name, "-", "candidate", "-", "waiting to join", candidate.address,
                candidate.uuid});
   }
   context.env.out << table.text();
@@ -104,8 +104,8 @@ Outcome show_status(Context& context, const std::string& broker) {
     const Json raft = text ? Json(parse_json(*text)) : Json();
     if (!raft.is_object()) {
       silent = true;
-      const std::string why = text ? "its answer is not understood" : text.error().message;
-      table.add({number, "no answer", "", "", "", "", "", member.address});
+      const std::string why = text ? "its response is malformed" : text.error().message;
+      table.add({number, "no response", "", "", "", "", "", member.address});
       list.push_back({{"uuid", member.uuid}, {"number", member.number}, {"error", why}});
       continue;
     }
@@ -125,7 +125,8 @@ Outcome show_status(Context& context, const std::string& broker) {
     context.env.out << table.text();
   }
   context.env.out << std::flush;
-  if (silent) return fail(ExitCode::kUnreachable, Cause::kMemberBehind, "not every member answers");
+  if (silent)
+    return fail(ExitCode::kUnreachable, Cause::kMemberBehind, "some members are unreachable");
   return {};
 }
 
@@ -173,9 +174,10 @@ Outcome join(Context& context, const std::string& broker, const std::string& add
     return candidate.address == address && candidate.connected;
   });
   if (member == view->members.end()) {
-    return fail(ExitCode::kUnreachable, Cause::kMemberBehind,
-                fmt::format("the new member at {} has gone again; it is a learner", address),
-                "Start it, and give the same command again.");
+    return fail(
+        ExitCode::kUnreachable, Cause::kMemberBehind,
+        fmt::format("the new member at {} has become unreachable; it is a learner", address),
+        "Start it and run the same command again.");
   }
   if (!learner) {
     if (auto promoted = promote_when_caught_up(context, *set, *member); !promoted) return promoted;
@@ -197,48 +199,50 @@ Outcome remove_member(Context& context, const std::string& broker, const std::st
   const auto removed = set->ask("DELETE", "/v1/members/" + member->uuid);
   if (!removed) return std::unexpected(removed.error());
   say(context, {{"uuid", member->uuid}, {"removed", true}},
-      fmt::format("member {} at {} does not belong to {} any more", member->number, member->address,
+      fmt::format("member {} at {} was removed from {}", member->number, member->address,
                   view->broker_name));
   return {};
 }
 
 void add_broker_option(Command command, std::string& broker) {
-  command.add_option("--broker", broker, "The broker set, if there are several").type_name("NAME");
+  command.add_option("--broker", broker, "Broker set; required if there are several")
+      .type_name("NAME");
 }
 
 }  // namespace
 
 void add_members_commands(Command cluster, Context& context) {
   auto broker = std::make_shared<std::string>();
-  add_broker_option(add_command(cluster, context, "members", "Show who belongs to a broker set",
+  add_broker_option(add_command(cluster, context, "members", "List the members of a broker set",
                                 "  gantry cluster members --broker broker-a\n",
                                 [&context, broker] { return show_members(context, *broker); }),
                     *broker);
   add_broker_option(
-      add_command(cluster, context, "status", "Show what each member of a broker set says",
+      add_command(cluster, context, "status", "Show the Raft status of each member of a broker set",
                   "  gantry cluster status --broker broker-a --json | jq '.members[].raft.term'\n",
                   [&context, broker] { return show_status(context, *broker); }),
       *broker);
 
   auto to = std::make_shared<std::string>();
-  Command move = add_command(cluster, context, "transfer", "Move the leadership of a broker set",
-                             "  gantry cluster transfer --broker broker-a\n"
-                             "  gantry cluster transfer --broker broker-a --to 2\n",
-                             [&context, broker, to] { return transfer(context, *broker, *to); });
-  move.add_option("--to", *to, "Uuid or its first 8 digits, Raft address, or number")
+  Command move =
+      add_command(cluster, context, "transfer", "Transfer the leadership of a broker set",
+                  "  gantry cluster transfer --broker broker-a\n"
+                  "  gantry cluster transfer --broker broker-a --to 2\n",
+                  [&context, broker, to] { return transfer(context, *broker, *to); });
+  move.add_option("--to", *to, "Member: UUID or its first 8 digits, Raft address, or number")
       .type_name("MEMBER");
   add_broker_option(move, *broker);
 
   auto address = std::make_shared<std::string>();
   auto learner = std::make_shared<bool>(false);
   Command joining = add_command(
-      cluster, context, "join", "Let an empty broker join a broker set",
+      cluster, context, "join", "Add an empty broker to a broker set",
       "  gantry cluster join 10.0.0.7:10912 --broker broker-a\n",
       [&context, broker, address, learner] { return join(context, *broker, *address, *learner); });
-  joining.add_option("address", *address, "Its host and raftListenPort")
+  joining.add_option("address", *address, "Host and raftListenPort of the new member")
       .required()
       .type_name("HOST:PORT");
-  joining.add_flag("--learner", *learner, "It gets the log and is not counted");
+  joining.add_flag("--learner", *learner, "Join as a non-voting learner");
   add_broker_option(joining, *broker);
 
   auto member = std::make_shared<std::string>();
@@ -246,7 +250,8 @@ void add_members_commands(Command cluster, Context& context) {
       add_command(cluster, context, "remove", "Remove a member from a broker set",
                   "  gantry cluster remove 3 --broker broker-a\n",
                   [&context, broker, member] { return remove_member(context, *broker, *member); });
-  removing.add_option("member", *member, "Uuid or its first 8 digits, Raft address, or number")
+  removing
+      .add_option("member", *member, "Member: UUID or its first 8 digits, Raft address, or number")
       .required()
       .type_name("MEMBER");
   add_broker_option(removing, *broker);

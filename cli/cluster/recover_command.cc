@@ -48,8 +48,8 @@ std::expected<std::vector<MemberReport>, Failure> gather(Context& context,
     if (!known) {
       Failure failure = known.error();
       failure.hint =
-          "If no NameServer knows the members any more, name those that are left: "
-          "--http HOST:PORT, their httpPort.";
+          "If the members are no longer registered with a NameServer, specify the survivors with "
+          "--http HOST:PORT (their httpPort).";
       return std::unexpected(std::move(failure));
     }
     to_ask = std::move(*known);
@@ -63,7 +63,7 @@ std::expected<std::vector<MemberReport>, Failure> gather(Context& context,
     if (!report) {
       // Who was named is there, says the operator.
       if (std::ranges::find(options.http, http) != options.http.end()) return fail(report.error());
-      context.warn(fmt::format("{} does not answer: {}", http, report.error().message));
+      context.warn(fmt::format("{} does not respond: {}", http, report.error().message));
       continue;
     }
     for (const SetMember& member : report->view.members) {
@@ -77,8 +77,8 @@ std::expected<std::vector<MemberReport>, Failure> gather(Context& context,
 }
 
 const char* fate_of(const RecoveryPlan& plan, const RecoveryPlan::Voter& voter) {
-  if (voter.member.uuid == plan.chosen) return "goes on alone";
-  return voter.report ? "given up; empty its store and join it" : "given up; does not answer";
+  if (voter.member.uuid == plan.chosen) return "continues alone";
+  return voter.report ? "removed; empty its store and rejoin it" : "removed; unreachable";
 }
 
 std::string table_of(const RecoveryPlan& plan) {
@@ -97,7 +97,7 @@ std::string table_of(const RecoveryPlan& plan) {
                  {std::to_string(report->last_term), std::to_string(report->end),
                   std::to_string(report->committed), report->recovering ? "recovering" : "sound"});
     } else {
-      row.insert(row.end(), {"-", "-", "-", "no answer"});
+      row.insert(row.end(), {"-", "-", "-", "no response"});
     }
     row.insert(row.end(), {fate_of(plan, voter), voter.member.address, voter.member.uuid});
     table.add(std::move(row));
@@ -108,24 +108,22 @@ std::string table_of(const RecoveryPlan& plan) {
 std::string losses_of(const RecoveryPlan& plan) {
   const MemberReport& chosen = plan.of_chosen();
   std::string text = fmt::format(
-      "What is lost: whatever was acknowledged behind position {} of term {}, and is not in the "
-      "log "
-      "of the member that goes on.\n",
+      "Data loss: every write that was acknowledged after position {} of term {} and is not in the "
+      "surviving member's log.\n",
       chosen.end, chosen.last_term);
   if (chosen.end > chosen.committed) {
     text += fmt::format(
-        "What becomes valid: {} bytes at its end, of which it does not know whether they were "
+        "Newly committed: {} bytes at the end of its log, which may never have been "
         "acknowledged.\n",
         chosen.end - chosen.committed);
   }
   if (chosen.recovering) {
-    text += "That member may itself have forgotten what it acknowledged (a power cut, damage).\n";
+    text += "That member may itself have lost acknowledged writes (power failure or corruption).\n";
   }
   if (!plan.learners.empty()) {
-    text += fmt::format("Learners are given up, too: {}.\n", plan.learners.size());
+    text += fmt::format("Learners are also removed: {}.\n", plan.learners.size());
   }
-  return text +
-         "A member that is given up never belongs to the set again with the store that it has.\n";
+  return text + "A removed member can rejoin only with an empty store.\n";
 }
 
 Json plan_json(const RecoveryPlan& plan, bool done) {
@@ -159,7 +157,7 @@ Outcome carry_out(Context& context, const RecoveryPlan& plan) {
   if (const auto done = member.ask("POST", "/v1/raft/recover", body.dump()); !done) {
     return std::unexpected(done.error());
   }
-  std::string last = "it has not said so";
+  std::string last = "it has not reported leadership";
   const bool leads = wait_until(
       context.env.stop, std::chrono::milliseconds(context.options.timeout_ms), kLookAgain, [&] {
         const auto answer = member.ask_member(chosen.http_address, "/v1/leadership");
@@ -167,9 +165,10 @@ Outcome carry_out(Context& context, const RecoveryPlan& plan) {
         return answer && flag_at(parse_json(*answer), "/leading").value_or(false);
       });
   if (leads) return {};
-  return fail(ExitCode::kUnreachable, Cause::kNoLeader,
-              fmt::format("{} is recovered, but does not lead yet: {}", plan.broker_name, last),
-              "It leads by itself in a moment, also after a restart. See: gantry cluster status");
+  return fail(
+      ExitCode::kUnreachable, Cause::kNoLeader,
+      fmt::format("{} is recovered, but is not the leader yet: {}", plan.broker_name, last),
+      "It will become the leader shortly, even after a restart. See: gantry cluster status");
 }
 
 Outcome recover(Context& context, const RecoverOptions& options) {
@@ -181,17 +180,16 @@ Outcome recover(Context& context, const RecoverOptions& options) {
   if (!options.accept_loss) {
     if (context.options.json) print_json(context, plan_json(*plan, false));
     return fail(ExitCode::kUsage, Cause::kNotConfirmed,
-                "nothing has been changed: this loses data and is for good",
-                "Start what can be started; if the members that do not answer are gone for ever, "
-                "give --accept-loss.");
+                "nothing was changed: recovery loses data and cannot be undone",
+                "Start every member that you can. If the unreachable members are permanently lost, "
+                "add --accept-loss.");
   }
   if (const auto done = carry_out(context, *plan); !done) return done;
   if (context.options.json) {
     print_json(context, plan_json(*plan, true));
   } else {
     context.env.out << fmt::format(
-        "{} goes on with member {} alone. Make it a set again with: gantry cluster join "
-        "HOST:RAFTPORT\n",
+        "{} continues with member {} alone. Add members with: gantry cluster join HOST:RAFTPORT\n",
         plan->broker_name, plan->chosen);
   }
   return {};
@@ -203,18 +201,19 @@ void add_recover_command(Command cluster, Context& context) {
   auto options = std::make_shared<RecoverOptions>();
   Command command = add_command(
       cluster, context, "recover",
-      "Let a broker set go on whose voters are lost for good; without --accept-loss only show how",
+      "Recover a broker set that has permanently lost its quorum; a dry run without --accept-loss",
       "  gantry cluster recover --broker broker-a\n"
       "  gantry cluster recover --http 10.0.0.7:5557 --accept-loss\n",
       [&context, options] { return recover(context, *options); });
-  command.add_option("--broker", options->broker, "The broker set, if there are several")
+  command.add_option("--broker", options->broker, "Broker set; required if there are several")
       .type_name("NAME");
   command
       .add_option("--http", options->http,
-                  "HTTP address (httpPort) of a member that is left; may be given several times")
+                  "HTTP address (httpPort) of a surviving member (repeatable)")
       .type_name("HOST:PORT");
-  command.add_flag("--accept-loss", options->accept_loss,
-                   "Do it: what is not in the log of the member that goes on is lost");
+  command.add_flag(
+      "--accept-loss", options->accept_loss,
+      "Perform the recovery, losing any writes that are not in the surviving member's log");
 }
 
 }  // namespace gantry::cli

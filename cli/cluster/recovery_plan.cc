@@ -37,16 +37,15 @@ std::expected<void, Failure> check_one_set(const std::vector<const MemberReport*
                                    report->view.broker_name));
     }
     if (report->recoveries != first.recoveries) {
-      return fail(
-          ExitCode::kFailed, Cause::kNotRecovered,
-          fmt::format("{} and {} do not belong to one broker set any more: it was recovered "
-                      "without one of them",
-                      first.http_address, report->http_address),
-          "Stop the member that was given up; its store has to be emptied.");
+      return fail(ExitCode::kFailed, Cause::kNotRecovered,
+                  fmt::format("{} and {} no longer belong to the same broker set: it was recovered "
+                              "without one of them",
+                              first.http_address, report->http_address),
+                  "Stop the removed member and empty its store.");
     }
     if (!report->leader.empty()) {
       return fail(ExitCode::kFailed, Cause::kNotRecovered,
-                  fmt::format("{} says that member {} leads {}: nothing is to be recovered",
+                  fmt::format("{} reports that member {} leads {}: no recovery is needed",
                               report->http_address, report->leader, report->view.broker_name),
                   "See: gantry cluster status");
     }
@@ -99,7 +98,7 @@ Result<MemberReport> parse_report(std::string_view raft_json, SetState view,
     }
   } catch (const nlohmann::json::exception& error) {
     return make_error(ErrorCode::kCorrupt,
-                      fmt::format("the answer of {} to /v1/raft is not understood: {}",
+                      fmt::format("the response of {} to /v1/raft is malformed: {}",
                                   report.http_address, error.what()));
   }
   return report;
@@ -131,14 +130,15 @@ std::expected<RecoveryPlan, Failure> plan_recovery(const std::vector<MemberRepor
     if (is_voter(report)) answering.push_back(&report);
   }
   if (answering.empty()) {
-    return fail(ExitCode::kNotFound, Cause::kNotRecovered, "no voter of the broker set answers",
-                "Name the HTTP addresses of those that are left: --http HOST:PORT");
+    return fail(ExitCode::kNotFound, Cause::kNotRecovered,
+                "no voter of the broker set is reachable",
+                "Specify the HTTP addresses of the surviving members: --http HOST:PORT");
   }
   if (const auto one = check_one_set(answering); !one) return std::unexpected(one.error());
   const MemberReport* chosen = choose_survivor(answering);
   if (chosen == nullptr) {
     return fail(ExitCode::kFailed, Cause::kNotRecovered,
-                "no member that answers holds all that is known to be committed",
+                "no reachable member has all the records that are known to be committed",
                 "See: gantry cluster status");
   }
   RecoveryPlan plan;
@@ -162,10 +162,12 @@ std::expected<RecoveryPlan, Failure> plan_recovery(const std::vector<MemberRepor
     plan.voters.push_back(std::move(voter));
   }
   if (sound > plan.voters.size() / 2 || there == plan.voters.size()) {
-    return fail(ExitCode::kFailed, Cause::kNotRecovered,
-                fmt::format("{} of the {} voters of {} answer: they elect a leader by themselves",
-                            there, plan.voters.size(), plan.broker_name),
-                "See: gantry cluster status");
+    return fail(
+        ExitCode::kFailed, Cause::kNotRecovered,
+        fmt::format(
+            "{} of the {} voters of {} are reachable: they can elect a leader without recovery",
+            there, plan.voters.size(), plan.broker_name),
+        "See: gantry cluster status");
   }
   return plan;
 }

@@ -58,7 +58,7 @@ Result<std::string> choose_member(Context& context, const std::vector<BrokerNode
   const BrokerNode& leader = members.front();
   if (!leader.master())
     return make_error(ErrorCode::kUnavailable, Cause::kNoLeader,
-                      "it has no leader; --from copies what one member has");
+                      "it has no leader; use --from to back up one member's store");
   const auto wanted = extent_of(leader);
   if (!wanted) return std::unexpected(wanted.error());
   for (const BrokerNode& follower : std::span(members).subspan(1)) {
@@ -114,8 +114,9 @@ Outcome run_backup(Context& context, const BackupOptions& options) {
     }
   }
   if (sets.empty())
-    return fail(ExitCode::kNotFound, Cause::kNoBroker, "the NameServer knows no such broker set",
-                "See what there is with: gantry cluster");
+    return fail(ExitCode::kNotFound, Cause::kNoBroker,
+                "no such broker set is registered with the NameServer",
+                "List the brokers with: gantry cluster");
   Outcome outcome;
   for (const auto& [set, members] : sets) {
     const auto done = back_up_set(context, options, set, members);
@@ -124,7 +125,7 @@ Outcome run_backup(Context& context, const BackupOptions& options) {
     outcome = fail(exit_code_of(done.error().code), cause_of(done.error()),
                    fmt::format("{}: {}", set, done.error().message),
                    done.error().code == ErrorCode::kConflict
-                       ? "Choose another place for this cluster's backup."
+                       ? "Choose another location for this cluster's backup."
                        : "");
   }
   return outcome;
@@ -146,7 +147,7 @@ Outcome run_restore(Context& context, const RestoreOptions& options) {
     return fail(exit_code_of(done.error().code), cause_of(done.error()), done.error().message);
   if (done->is_damaged)
     context.warn(
-        "the log has damaged records: they are lost, and no member can join until retention has "
+        "the log has corrupt records: they are lost, and no member can join until retention has "
         "deleted them");
   context.env.out << (context.options.json
                           ? to_line({{"broker", options.set},
@@ -167,32 +168,33 @@ void add_backup_commands(Command app, Context& context) {
   const std::string place = "A directory, or s3://BUCKET/PREFIX";
   auto backup = std::make_shared<BackupOptions>();
   Command command = add_command(app, context, "backup",
-                                "Copy the stores of running broker sets, or what is new in them",
+                                "Back up running broker sets, incrementally after the first run",
                                 "  gantry backup /backups/mq\n"
                                 "  gantry backup s3://backups/mq --broker broker-a\n",
                                 [&context, backup] { return run_backup(context, *backup); });
   command.add_option("place", backup->place, place).required();
   add_broker_filter(command, backup->sets);
   command
-      .add_option("--from", backup->member,
-                  "The member to copy from, instead of a follower that is up to date")
+      .add_option("--from", backup->member, "Member to copy from (default: an up-to-date follower)")
       .type_name("ADDR");
   command.add_flag("--accept-damage", backup->accepts_damage,
-                   "Copy a log even if records in it are damaged");
+                   "Back up a log even if it has corrupt records");
 
   auto restore = std::make_shared<RestoreOptions>();
   command =
-      add_command(app, context, "restore", "Make the store of a new broker set from a backup",
+      add_command(app, context, "restore", "Restore a backup into the store of a new broker set",
                   "  gantry restore /backups/mq --broker broker-a --to /var/lib/gantry/store\n",
                   [&context, restore] { return run_restore(context, *restore); });
   command.add_option("place", restore->place, place).required();
-  command.add_option("--broker", restore->set, "The broker set").required().type_name("NAME");
-  command.add_option("--to", restore->store, "Its new store, which must not contain anything")
+  command.add_option("--broker", restore->set, "Name of the broker set")
+      .required()
+      .type_name("NAME");
+  command.add_option("--to", restore->store, "Directory of the new store; must be empty")
       .required()
       .type_name("DIR");
   command
       .add_option("--raft-address", restore->raft_address,
-                  "Where other members will reach it; needed in Kubernetes")
+                  "Raft address that other members will use; required in Kubernetes")
       .type_name("HOST:PORT");
 }
 

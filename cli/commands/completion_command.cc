@@ -237,7 +237,7 @@ std::string fish_script(const std::vector<Node>& nodes) {
 void add_completion_command(Command tool, Context& context) {
   auto shell = std::make_shared<std::string>();
   Command command =
-      add_command(tool, context, "completion", "Print a script that completes commands and options",
+      add_command(tool, context, "completion", "Print a shell completion script",
                   "  source <(gantry completion bash)                     for this shell\n"
                   "  gantry completion bash > ~/.local/share/bash-completion/completions/gantry\n"
                   "  gantry completion zsh > \"${fpath[1]}/_gantry\"\n"

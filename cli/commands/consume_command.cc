@@ -283,14 +283,13 @@ Outcome consume(Context& context, ConsumeOptions options) {
 void add_consume_command(Command app, Context& context) {
   auto options = std::make_shared<ConsumeOptions>();
   Command command = add_command(
-      app, context, "consume", "Print a topic's messages; with --follow also those to come",
+      app, context, "consume", "Print a topic's messages; with --follow, also wait for new ones",
       "  gantry consume orders\n"
       "  gantry consume orders --follow --from latest --tag 'paid || refunded'\n"
       "  gantry consume orders --from '15m ago' --count 10 --json | jq .body\n"
-      "  gantry consume orders --group billing --follow     go on where the group was\n"
-      "With --json, each line is one JSON document. The command takes part in no rebalancing: "
-      "with\n"
-      "--group, do not run it while members of the group are online.\n",
+      "  gantry consume orders --group billing --follow     resume at the group's offsets\n"
+      "With --json, each line is one JSON document. The command does not join rebalancing, so do\n"
+      "not use --group while the group has consumers online.\n",
       [&context, options] { return consume(context, *options); });
   command.add_option("topic", options->topic, "Name of the topic").required().type_name("TOPIC");
   command
@@ -299,23 +298,23 @@ void add_consume_command(Command app, Context& context) {
                   "'15m ago'), or offset:N")
       .type_name("PLACE")
       .show_default();
-  command.add_flag("-f,--follow", options->follow, "Wait for more messages at the end");
-  command.add_option("-c,--count", options->count, "Stop after that many messages").positive();
+  command.add_flag("-f,--follow", options->follow, "Keep waiting for new messages");
+  command.add_option("-c,--count", options->count, "Stop after this many messages").positive();
   command
       .add_option("-g,--group", options->group,
-                  "Start at this group's offsets where it has any, and move them")
+                  "Start at this consumer group's offsets, if any, and commit new ones")
       .type_name("GROUP");
   const Argument tag =
       command.add_option("--tag", options->tag, "Only messages with this tag, 'a || b'")
           .type_name("TAGS");
-  command.add_option("--sql", options->sql, "Only messages this SQL92 expression is true for")
+  command.add_option("--sql", options->sql, "Only messages that match this SQL92 expression")
       .type_name("EXPRESSION")
       .excludes(tag);
   command.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
-  command.add_flag("--body", options->body_only, "Only the bodies, each with a newline");
+  command.add_flag("--body", options->body_only, "Print only the bodies, one per line");
   command
       .add_option("--retry", options->retry_seconds,
-                  "Without --follow: how long to try while a broker is away, seconds")
+                  "Seconds to retry while a broker is unreachable (without --follow)")
       .not_negative()
       .show_default();
 }

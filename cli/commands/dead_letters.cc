@@ -20,7 +20,7 @@ constexpr std::size_t kPullMax = 32;
 // Releases of Apache RocketMQ before 5 made the topic for writing only.
 std::unexpected<Failure> not_readable(const std::string& topic) {
   return fail(ExitCode::kFailed, Cause::kNotReadable,
-              fmt::format("topic {} has no queue that can be read", topic),
+              fmt::format("topic {} has no readable queue", topic),
               fmt::format("Allow it with: gantry topic create '{}' --queues 1 --permission rw "
                           "--update",
                           topic));

@@ -50,7 +50,7 @@ struct Letter {
 std::unexpected<Failure> which_queue(const std::vector<LetterQueue>& queues) {
   std::string names;
   for (const LetterQueue& queue : queues) names += ' ' + queue.name();
-  return bad_usage("an offset belongs to one queue, and several have dead letters",
+  return bad_usage("offsets are per queue, and several queues have dead letters",
                    "Choose one with --queue:" + names);
 }
 
@@ -144,16 +144,16 @@ std::expected<Chosen, Failure> choose(const ResendOptions& options, const Messag
       options.topic.empty() ? std::string(topic_of_letter(letter)) : options.topic;
   if (topic.empty()) {
     return fail(ExitCode::kFailed, Cause::kNotResent,
-                fmt::format("the dead letter at offset {} does not say which topic it is from",
+                fmt::format("the dead letter at offset {} does not record its original topic",
                             letter.queue_offset),
-                "Say where it shall go with --topic.");
+                "Specify the destination with --topic.");
   }
   if (!letter.body_crc_valid || !letter.body_error.empty()) {
     return fail(
         ExitCode::kFailed, Cause::kNotResent,
         fmt::format("the body of the dead letter at offset {} cannot be read{}{}",
                     letter.queue_offset, letter.body_error.empty() ? "" : ": ", letter.body_error),
-        "Leave this one out; nothing was sent.");
+        "Omit this offset; nothing was sent.");
   }
   return Chosen{letter.queue_offset, topic};
 }
@@ -198,8 +198,8 @@ Outcome confirm_resend(Context& context, const ResendOptions& options,
     where += fmt::format("{}{} to {}", where.empty() ? "" : ", ", count, topic);
   }
   return confirm(context, options.yes,
-                 fmt::format("Send dead letters of group {} again ({})? Every group that consumes "
-                             "the topic gets them.",
+                 fmt::format("Resend dead letters of group {} ({})? Every group that consumes the "
+                             "topic receives them.",
                              options.group, where));
 }
 
@@ -241,9 +241,9 @@ Outcome send_all(Context& context, const ResendOptions& options, const LetterQue
       const bool silent = sent.error().code == ErrorCode::kTimeout;
       const std::string what = fmt::format(
           "{} of {} sent; the dead letter at offset {} was not{}: {}", i, chosen.size(),
-          chosen[i].offset, silent ? ", or its answer was lost" : "", sent.error().message);
+          chosen[i].offset, silent ? ", or the response was lost" : "", sent.error().message);
       return fail(exit_code_of(sent.error().code), cause_of(sent.error()), what,
-                  "Go on with: " + rest_of(options, queue, std::span(chosen).subspan(i)));
+                  "Resume with: " + rest_of(options, queue, std::span(chosen).subspan(i)));
     }
     const auto& [receipt, id, attempts] = *sent;
     sent_list.push_back({{"letter", chosen[i].offset},
@@ -262,11 +262,10 @@ Outcome send_all(Context& context, const ResendOptions& options, const LetterQue
 
 Outcome resend(Context& context, const ResendOptions& options) {
   if (options.offsets.empty() == (options.count_max == 0)) {
-    return bad_usage(
-        "which dead letters?",
-        fmt::format("Choose some by --offset, or so many with --count, the oldest first. "
-                    "See them with: gantry dlq list {}",
-                    options.group));
+    return bad_usage("no dead letters were selected",
+                     fmt::format("Select them with --offset, or the oldest with --count. List them "
+                                 "with: gantry dlq list {}",
+                                 options.group));
   }
   const auto queue = queue_to_resend(context, options);
   if (!queue) return std::unexpected(queue.error());
@@ -285,8 +284,8 @@ Outcome resend(Context& context, const ResendOptions& options) {
     print_json(context, {{"group", options.group}, {"queue", queue->name()}, {"sent", sent}});
   } else if (outcome) {
     context.env.out << fmt::format(
-        "{} sent. Dead letters stay where they are until they are too old; the next one has offset "
-        "{} or more.\n",
+        "{} sent. Dead letters remain until retention deletes them; the next one has offset {} or "
+        "more.\n",
         sent.size(), std::ranges::max(*chosen, {}, &Chosen::offset).offset + 1);
   }
   return outcome;
@@ -295,46 +294,53 @@ Outcome resend(Context& context, const ResendOptions& options) {
 void add_resend(Command family, Context& context) {
   auto options = std::make_shared<ResendOptions>();
   Command command =
-      add_command(family, context, "resend", "Send dead letters to the topic that they came from",
+      add_command(family, context, "resend", "Resend dead letters to their original topic",
                   "  gantry dlq resend billing --offset 17 --offset 21\n"
                   "  gantry dlq resend billing --count 100                  the oldest\n"
-                  "  gantry dlq resend billing --count 100 --from 100       those behind\n",
+                  "  gantry dlq resend billing --count 100 --from 100       the next 100\n",
                   [&context, options] { return resend(context, *options); });
-  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
-  const Argument offset =
-      command.add_option("-o,--offset", options->offsets, "The one at this offset (repeatable)")
-          .one_each_time()
-          .type_name("OFFSET");
-  command.add_option("--count", options->count_max, "So many, the oldest first")
+  command.add_option("group", options->group, "Name of the consumer group")
+      .required()
+      .type_name("GROUP");
+  const Argument offset = command
+                              .add_option("-o,--offset", options->offsets,
+                                          "Offset of a dead letter to resend (repeatable)")
+                              .one_each_time()
+                              .type_name("OFFSET");
+  command
+      .add_option("--count", options->count_max, "Number of dead letters to resend, oldest first")
       .positive()
       .excludes(offset);
-  command.add_option("--from", options->from, "With --count: from this offset on")
+  command.add_option("--from", options->from, "With --count: the first offset")
       .not_negative()
       .excludes(offset);
-  command.add_option("-q,--queue", options->queue, "Those of this queue, BROKER:ID")
-      .type_name("QUEUE");
+  command.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
   command.add_option("-t,--topic", options->topic, "Send them to this topic instead")
       .type_name("TOPIC");
-  command.add_flag("-y,--yes", options->yes, "Do not ask");
+  command.add_flag("-y,--yes", options->yes, "Skip the confirmation prompt");
 }
 
 }  // namespace
 
 void add_dlq_commands(Command app, Context& context) {
-  Command family = add_family(
-      app, "dlq", "Show messages that a group has failed to consume, and send them again");
+  Command family =
+      add_family(app, "dlq", "List and resend the messages in a group's dead-letter queue");
 
   auto options = std::make_shared<ListOptions>();
   Command list = add_command(family, context, "list", "List a group's dead letters, newest first",
                              "  gantry dlq list billing\n"
                              "  gantry dlq list billing --from 1200 --max 100\n",
                              [&context, options] { return list_letters(context, *options); });
-  list.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
-  list.add_option("--from", options->from, "From this offset on, in the order of their death")
+  list.add_option("group", options->group, "Name of the consumer group")
+      .required()
+      .type_name("GROUP");
+  list.add_option("--from", options->from, "List from this offset, oldest first")
       .not_negative()
       .type_name("OFFSET");
   list.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
-  list.add_option("--max", options->count_max, "So many").positive().show_default();
+  list.add_option("--max", options->count_max, "Maximum number of dead letters to list")
+      .positive()
+      .show_default();
 
   add_resend(family, context);
 }

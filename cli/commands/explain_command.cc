@@ -62,7 +62,7 @@ Outcome explain(Context& context, const std::string& text) {
 void add_explain_command(Command app, Context& context) {
   auto number = std::make_shared<std::string>();
   Command command =
-      add_command(app, context, "explain", "Show the cause of an error and what to do about it",
+      add_command(app, context, "explain", "Show the cause and remedy of an error",
                   "  gantry explain GTY-201\n"
                   "  gantry explain            all numbers\n",
                   [&context, number] {

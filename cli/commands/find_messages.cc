@@ -30,8 +30,9 @@ std::expected<std::vector<Message>, Failure> query_broker(Context& context,
     if (page->empty()) break;
     if (std::ranges::find(all, page->front().position, &Message::position) != all.end()) {
       if (std::cmp_equal(page->size(), query.count_max)) {
-        context.warn(fmt::format("broker {} shows only its newest {} messages: it has no pages",
-                                 address, all.size()));
+        context.warn(
+            fmt::format("broker {} returns only its newest {} messages: it does not support paging",
+                        address, all.size()));
       }
       break;
     }

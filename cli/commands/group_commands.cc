@@ -54,8 +54,8 @@ Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
   }
   context.env.out << table.text();
   if (const std::size_t hidden = found - groups->size(); hidden > 0) {
-    context.env.out << fmt::format("\n{} group{} of the system not shown (--all shows all).\n",
-                                   hidden, hidden == 1 ? "" : "s");
+    context.env.out << fmt::format("\n{} system group{} not shown (--all shows all).\n", hidden,
+                                   hidden == 1 ? "" : "s");
   }
   return {};
 }
@@ -122,10 +122,10 @@ Outcome delete_group(Context& context, const std::string& name, bool yes) {
     return fail(
         ExitCode::kFailed, Cause::kGroupInUse,
         fmt::format("group {} has {} member{} online", name, online, online == 1 ? "" : "s"),
-        "stop them first: a member that is online makes its group again");
+        "Stop its consumers first: an online consumer recreates the group.");
   }
-  if (auto agreed =
-          confirm(context, yes, fmt::format("Delete group {} with its offsets and retries?", name));
+  if (auto agreed = confirm(
+          context, yes, fmt::format("Delete group {} with its offsets and retry messages?", name));
       !agreed) {
     return agreed;
   }
@@ -146,49 +146,52 @@ void add_delete(Command family, Context& context) {
   auto group = std::make_shared<std::string>();
   auto yes = std::make_shared<bool>(false);
   Command command =
-      add_command(family, context, "delete", "Delete a group that has no members any more",
+      add_command(family, context, "delete", "Delete a consumer group that has no consumers online",
                   "  gantry group delete billing\n"
-                  "  gantry group delete billing --yes      do not ask\n",
+                  "  gantry group delete billing --yes      without confirmation\n",
                   [&context, group, yes] { return delete_group(context, *group, *yes); });
-  command.add_option("group", *group, "Name of the group").required().type_name("GROUP");
-  command.add_flag("-y,--yes", *yes, "Do not ask");
+  command.add_option("group", *group, "Name of the consumer group").required().type_name("GROUP");
+  command.add_flag("-y,--yes", *yes, "Skip the confirmation prompt");
 }
 
 void add_reset(Command family, Context& context) {
   auto options = std::make_shared<ResetOptions>();
   Command command = add_command(
-      family, context, "reset-offset", "Let a group go on at another place",
+      family, context, "reset-offset", "Reset a consumer group's offsets",
       "  gantry group reset-offset billing --topic orders --to earliest\n"
       "  gantry group reset-offset billing --topic orders --to '15m ago' --dry-run\n"
       "  gantry group reset-offset billing --topic orders --to offset:1200 --queue broker-a:3\n",
       [&context, options] { return reset_offset(context, *options); });
-  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
-  command.add_option("-t,--topic", options->topic, "The topic").required().type_name("TOPIC");
+  command.add_option("group", options->group, "Name of the consumer group")
+      .required()
+      .type_name("GROUP");
+  command.add_option("-t,--topic", options->topic, "Name of the topic")
+      .required()
+      .type_name("TOPIC");
   command
       .add_option("--to", options->to,
                   "earliest, latest, a time ('2024-05-01 10:00:00', '15m ago'), or offset:N")
       .required()
       .type_name("PLACE");
   command.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
-  command.add_flag("--dry-run", options->dry_run, "Only show what would change");
-  command.add_flag("-y,--yes", options->yes, "Do not ask");
+  command.add_flag("--dry-run", options->dry_run, "Show the changes without applying them");
+  command.add_flag("-y,--yes", options->yes, "Skip the confirmation prompt");
 }
 
 }  // namespace
 
 void add_group_commands(Command app, Context& context) {
-  Command family =
-      add_family(app, "group", "Create, show and delete consumer groups, and move their offsets");
+  Command family = add_family(app, "group", "Manage consumer groups and their offsets");
   add_group_create_command(family, context);
 
   auto all = std::make_shared<bool>(false);
   auto filter = std::make_shared<BrokerFilter>();
   Command list =
-      add_command(family, context, "list", "List the groups with members and lag",
+      add_command(family, context, "list", "List consumer groups with their members and lag",
                   "  gantry group list\n"
                   "  gantry group list --json | jq '.groups[] | select(.lag > 1000)'\n",
                   [&context, all, filter] { return list_groups(context, *all, *filter); });
-  list.add_flag("-a,--all", *all, "Also the groups every broker has for itself");
+  list.add_flag("-a,--all", *all, "Include system groups");
   add_broker_filter(list, *filter);
 
   auto described = std::make_shared<std::string>();
@@ -196,15 +199,17 @@ void add_group_commands(Command app, Context& context) {
       add_command(family, context, "describe", "Show a group's members, subscriptions and settings",
                   "  gantry group describe billing\n",
                   [&context, described] { return describe_group(context, *described); });
-  describe.add_option("group", *described, "Name of the group").required().type_name("GROUP");
+  describe.add_option("group", *described, "Name of the consumer group")
+      .required()
+      .type_name("GROUP");
 
   auto group = std::make_shared<std::string>();
   auto topic = std::make_shared<std::string>();
-  Command lag = add_command(family, context, "lag", "Show how far a group is behind, by queue",
+  Command lag = add_command(family, context, "lag", "Show a group's consumer lag per queue",
                             "  gantry group lag billing\n"
                             "  gantry group lag billing --topic orders --json | jq .lag\n",
                             [&context, group, topic] { return show_lag(context, *group, *topic); });
-  lag.add_option("group", *group, "Name of the group").required().type_name("GROUP");
+  lag.add_option("group", *group, "Name of the consumer group").required().type_name("GROUP");
   lag.add_option("-t,--topic", *topic, "Only this topic").type_name("TOPIC");
 
   add_reset(family, context);

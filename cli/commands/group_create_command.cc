@@ -52,7 +52,7 @@ Outcome create_group(Context& context, const GroupOptions& options) {
       return fail(
           ExitCode::kFailed, Cause::kBadSettings,
           fmt::format("group {} exists on broker {} with other settings", options.group, node.name),
-          "Give --update to change it.");
+          "Use --update to change it.");
     }
     // Brokers keep the attributes that a request does not name.
     for (const auto& [key, value] : before.attributes) {
@@ -82,23 +82,25 @@ Outcome create_group(Context& context, const GroupOptions& options) {
 void add_group_create_command(Command groups, Context& context) {
   auto options = std::make_shared<GroupOptions>();
   Command command =
-      add_command(groups, context, "create", "Make a group on all brokers, or change it",
+      add_command(groups, context, "create", "Create or update a consumer group on all brokers",
                   "  gantry group create billing\n"
                   "  gantry group create billing --retries 3 --delivery fifo --update\n"
                   "  gantry group create agents --attribute lite.bind.topic=sessions\n",
                   [&context, options] { return create_group(context, *options); });
-  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
+  command.add_option("group", options->group, "Name of the consumer group")
+      .required()
+      .type_name("GROUP");
   command
       .add_option(
           "--retries", options->retries,
-          "Retries before a message becomes a dead letter, unless the consumer sets its own")
+          "Redeliveries before a message is dead-lettered, unless the consumer sets its own limit")
       .not_negative();
-  command.add_option("--delivery", options->delivery, "How gRPC consumers get their messages")
+  command.add_option("--delivery", options->delivery, "Delivery order for gRPC consumers")
       .one_of({"concurrent", "fifo"});
   command.add_option("--attribute", options->attributes, "An attribute (repeatable)")
       .one_each_time()
       .type_name("KEY=VALUE");
-  command.add_flag("--update", options->update, "Change the group when it exists");
+  command.add_flag("--update", options->update, "Update the group if it exists");
   add_broker_filter(command, options->brokers);
 }
 

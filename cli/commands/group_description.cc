@@ -131,7 +131,7 @@ Outcome describe_group(Context& context, const std::string& name) {
   if (!stats) return std::unexpected(stats.error());
   const QueueOwners owners = collect_owners(context, name, *members, group->brokers);
   if (owners.silent > 0) {
-    context.warn(fmt::format("{} of {} members do not say which queues they have", owners.silent,
+    context.warn(fmt::format("{} of {} members do not report their assigned queues", owners.silent,
                              members->members.size()));
   }
   if (context.options.json) {

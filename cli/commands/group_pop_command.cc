@@ -47,20 +47,24 @@ Outcome set_mode(Context& context, const PopOptions& options) {
 
 void add_group_pop_command(Command groups, Context& context) {
   auto options = std::make_shared<PopOptions>();
-  Command command = add_command(
-      groups, context, "pop", "Let a group's consumers take messages from any queue (POP)",
-      "  gantry group pop billing --topic orders\n"
-      "  gantry group pop billing --topic orders --off      each queue has one consumer again\n"
-      "Consumers change while they run, if they leave the choice of queues to the broker: in Java\n"
-      "with consumer.setClientRebalance(false).\n",
-      [&context, options] { return set_mode(context, *options); });
-  command.add_option("group", options->group, "Name of the group").required().type_name("GROUP");
-  command.add_option("-t,--topic", options->topic, "The topic").required().type_name("TOPIC");
+  Command command =
+      add_command(groups, context, "pop", "Switch a consumer group between POP and pull mode",
+                  "  gantry group pop billing --topic orders\n"
+                  "  gantry group pop billing --topic orders --off      back to pull mode\n"
+                  "Running consumers switch if they use broker-side rebalancing: in Java, with\n"
+                  "consumer.setClientRebalance(false).\n",
+                  [&context, options] { return set_mode(context, *options); });
+  command.add_option("group", options->group, "Name of the consumer group")
+      .required()
+      .type_name("GROUP");
+  command.add_option("-t,--topic", options->topic, "Name of the topic")
+      .required()
+      .type_name("TOPIC");
   command
       .add_option("--share", options->share,
-                  "From the queues of that many other consumers; 0: from all queues")
+                  "Also pop from the queues of this many other consumers; 0: from all queues")
       .not_negative();
-  command.add_flag("--off", options->off, "Each queue belongs to one consumer again");
+  command.add_flag("--off", options->off, "Return to pull mode, with one consumer per queue");
 }
 
 }  // namespace gantry::cli

@@ -48,9 +48,10 @@ Outcome describe_lite(Context& context, const LiteOptions& options) {
                info->here ? format_time(offsets.last_ms) : "-", std::move(names)});
   }
   if (list.empty()) {
-    return fail(ExitCode::kNotFound, Cause::kNotFound,
-                fmt::format("topic {} has no lite topic {}", options.topic, options.lite),
-                "It begins with its first message, and goes some time after its last one.");
+    return fail(
+        ExitCode::kNotFound, Cause::kNotFound,
+        fmt::format("topic {} has no lite topic {}", options.topic, options.lite),
+        "A lite topic is created by its first message and expires some time after its last.");
   }
   if (context.options.json) {
     print_json(context, {{"topic", options.topic}, {"lite", options.lite}, {"brokers", list}});
@@ -100,7 +101,7 @@ Outcome show_lite_lag(Context& context, const LagOptions& options) {
                {{"group", options.group}, {"topic", topic}, {"lag", total}, {"most", list}});
     return {};
   }
-  context.env.out << fmt::format("Group {} has to consume {} messages of the lite topics of {}.\n",
+  context.env.out << fmt::format("Group {} has a lag of {} messages in the lite topics of {}.\n",
                                  options.group, format_count(total), topic);
   if (table.rows() > 0) context.env.out << '\n' << table.text();
   return {};
@@ -109,22 +110,22 @@ Outcome show_lite_lag(Context& context, const LagOptions& options) {
 }  // namespace
 
 void add_lite_commands(Command app, Context& context) {
-  Command family = add_family(app, "lite", "Lite topics: many short-lived queues in one topic");
+  Command family =
+      add_family(app, "lite", "Inspect lite topics, the short-lived queues inside a topic");
   auto lite = std::make_shared<LiteOptions>();
   Command describe = add_command(family, context, "describe", "Show a lite topic and its consumers",
                                  "  gantry lite describe chats chat-4711\n",
                                  [&context, lite] { return describe_lite(context, *lite); });
-  describe.add_option("topic", lite->topic, "The topic that it is in")
+  describe.add_option("topic", lite->topic, "Name of the parent topic")
       .required()
       .type_name("TOPIC");
-  describe.add_option("lite", lite->lite, "Its name").required().type_name("NAME");
+  describe.add_option("lite", lite->lite, "Name of the lite topic").required().type_name("NAME");
   auto lag = std::make_shared<LagOptions>();
-  Command lags =
-      add_command(family, context, "lag",
-                  "Show how many messages a group has to consume, and where most of them are",
-                  "  gantry lite lag agents --top 20\n",
-                  [&context, lag] { return show_lite_lag(context, *lag); });
-  lags.add_option("group", lag->group, "Name of the group").required().type_name("GROUP");
+  Command lags = add_command(family, context, "lag",
+                             "Show a group's consumer lag, and the lite topics with the most lag",
+                             "  gantry lite lag agents --top 20\n",
+                             [&context, lag] { return show_lite_lag(context, *lag); });
+  lags.add_option("group", lag->group, "Name of the consumer group").required().type_name("GROUP");
   lags.add_option("--top", lag->top, "How many lite topics to show")
       .between(0, 10'000)
       .show_default();

@@ -38,12 +38,13 @@ std::expected<std::unique_ptr<OfflineLog>, Failure> open_log(Context& context,
     return std::move(*log);
   }
   if (log.error().code == ErrorCode::kConflict) {
-    return fail(log.error(), "Stop the broker first, or give --live to read what it has written.");
+    return fail(log.error(),
+                "Stop the broker first, or use --live to read the store while it runs.");
   }
   if (log.error().code == ErrorCode::kNotFound) {
-    return fail(log.error(),
-                "Name the store's directory (storePathRootDir), as in: gantry log "
-                "verify ./data/broker");
+    return fail(
+        log.error(),
+        "Specify the store's directory (storePathRootDir), as in: gantry log verify ./data/broker");
   }
   return fail(log.error());
 }
@@ -80,7 +81,7 @@ bool torn_end(const ScanResult& result) {
 }
 
 std::string end_text(const ScanResult& result) {
-  return result.end_reason.empty() ? "bytes that are no records follow" : result.end_reason;
+  return result.end_reason.empty() ? "followed by bytes that are not records" : result.end_reason;
 }
 
 Json verify_json(const OfflineLog& log, const ScanResult& result) {
@@ -147,14 +148,14 @@ Outcome verify(Context& context, const LogOptions& options) {
   context.env.out << std::flush;
   if (!result->damaged.empty()) {
     return fail(ExitCode::kFailed, Cause::kDamagedLog,
-                fmt::format("{} damaged range{}", result->damaged.size(),
+                fmt::format("{} corrupt range{}", result->damaged.size(),
                             result->damaged.size() == 1 ? "" : "s"),
                 "Everything outside these ranges is intact. Copy them from another member of "
                 "the broker set or from a backup.");
   }
   if (torn_end(*result)) {
     return fail(ExitCode::kFailed, Cause::kDamagedLog, "the end of the log is torn",
-                "After a crash this is normal: a starting broker cuts it off there.");
+                "This is normal after a crash: the broker truncates the log there when it starts.");
   }
   if (!context.options.json) context.env.out << "\nEvery record is intact.\n";
   return {};
@@ -251,11 +252,12 @@ Outcome dump(Context& context, const LogOptions& options) {
     return fail(ExitCode::kFailed, cause_of(result.error()), result.error().message);
   if (!result) return {};
   for (const replog::DamagedRange& range : result->damaged) {
-    context.warn(fmt::format("damaged from {} to {}: {}", range.from.v, range.to.v, range.reason));
+    context.warn(fmt::format("corrupt from {} to {}: {}", range.from.v, range.to.v, range.reason));
   }
   if (!result->damaged.empty()) {
-    return fail(ExitCode::kFailed, Cause::kDamagedLog, "the log is damaged",
-                fmt::format("See all of it with: gantry log verify {}", options.directory));
+    return fail(
+        ExitCode::kFailed, Cause::kDamagedLog, "the log is corrupt",
+        fmt::format("List all corrupt ranges with: gantry log verify {}", options.directory));
   }
   return {};
 }
@@ -264,26 +266,28 @@ void add_log_options(Command command, LogOptions& options) {
   command.add_option("directory", options.directory, "Directory of the store, or of its commitlog")
       .required()
       .type_name("DIR");
-  command.add_option("--from", options.from, "Begin at this position, where a record begins")
+  command
+      .add_option("--from", options.from,
+                  "Start at this log position, which must be the start of a record")
       .not_negative()
       .type_name("POSITION");
   command.add_option("--to", options.to, "End before this position")
       .not_negative()
       .type_name("POSITION");
-  command.add_flag("--live", options.live, "Also while a broker uses the store");
+  command.add_flag("--live", options.live, "Read the store even if a broker is using it");
 }
 
 }  // namespace
 
 void add_log_commands(Command app, Context& context) {
-  Command family = add_family(app, "log", "Read a store's CommitLog while no broker runs");
+  Command family = add_family(app, "log", "Inspect a store's CommitLog offline");
 
   auto verify_options = std::make_shared<LogOptions>();
-  Command command =
-      add_command(family, context, "verify", "Check every record; exit code 1 when damaged",
-                  "  gantry log verify ./data/broker\n"
-                  "  gantry log verify ./data/broker --json | jq '.damaged[]'\n",
-                  [&context, verify_options] { return verify(context, *verify_options); });
+  Command command = add_command(
+      family, context, "verify", "Verify every record; exit code 1 if the log is corrupt",
+      "  gantry log verify ./data/broker\n"
+      "  gantry log verify ./data/broker --json | jq '.damaged[]'\n",
+      [&context, verify_options] { return verify(context, *verify_options); });
   add_log_options(command, *verify_options);
 
   auto dump_options = std::make_shared<LogOptions>();
@@ -294,8 +298,8 @@ void add_log_commands(Command app, Context& context) {
   add_log_options(command, *dump_options);
   command.add_option("-t,--topic", dump_options->topic, "Only records of this topic")
       .type_name("TOPIC");
-  command.add_option("-c,--count", dump_options->count, "Stop after that many records").positive();
-  command.add_flag("--body", dump_options->body, "Also the bodies");
+  command.add_option("-c,--count", dump_options->count, "Stop after this many records").positive();
+  command.add_flag("--body", dump_options->body, "Include message bodies");
 }
 
 }  // namespace gantry::cli

@@ -67,12 +67,12 @@ std::unexpected<Failure> message_not_found(const GetOptions& options) {
   const std::string message = fmt::format("no message {} was found", options.id);
   if (options.topic.empty()) {
     return fail(ExitCode::kNotFound, Cause::kNoMessage, message,
-                fmt::format("If this is the id a client gave the message, name its topic:\n"
+                fmt::format("If this is a client-assigned message id, specify its topic:\n"
                             "  gantry message get {} --topic TOPIC",
                             options.id));
   }
   return fail(ExitCode::kNotFound, Cause::kNoMessage, message,
-              "It may have passed its retention time. Look for its key with: gantry message query");
+              "Retention may have deleted it. Search by key with: gantry message query");
 }
 
 std::expected<Message, Failure> get_by_id(Context& context, const GetOptions& options) {
@@ -92,7 +92,8 @@ std::expected<Message, Failure> get_by_id(Context& context, const GetOptions& op
 
 std::expected<Message, Failure> get_by_place(Context& context, const GetOptions& options) {
   if (options.topic.empty() || options.queue.empty() || options.offset < 0) {
-    return bad_usage("which message?", "Give its id, or --topic, --queue BROKER:ID and --offset.");
+    return bad_usage("no message was specified",
+                     "Specify its id, or --topic, --queue BROKER:ID and --offset.");
   }
   const auto name = parse_queue_name(options.queue);
   if (!name) return bad_usage(name.error().message);
@@ -127,7 +128,7 @@ Outcome get_message(Context& context, const GetOptions& options) {
 
 Outcome query_messages(Context& context, const QueryOptions& options) {
   if (options.key.empty() == options.tag.empty()) {
-    return bad_usage("which messages?", "Give a --key or a --tag.");
+    return bad_usage("no key or tag was specified", "Specify --key or --tag.");
   }
   const bool by_tag = options.key.empty();
   const std::string what = by_tag ? "tag" : "key";
@@ -152,7 +153,7 @@ Outcome query_messages(Context& context, const QueryOptions& options) {
   if (found->empty()) {
     return fail(ExitCode::kNotFound, Cause::kNoMessage,
                 fmt::format("topic {} has no message with {} {}", options.topic, what, query.value),
-                "Keys and tags are case-sensitive. Give another time range with --from and --to.");
+                "Keys and tags are case-sensitive. Try another time range with --from and --to.");
   }
   if (context.options.json) {
     Json list = Json::array();
@@ -192,13 +193,14 @@ void add_message_commands(Command app, Context& context) {
       "  gantry message get AC11000200B413B0AAC2A5B1B3E00000 --topic orders\n"
       "  gantry message get --topic orders --queue broker-a:3 --offset 17 --body > body.bin\n",
       [&context, get] { return get_message(context, *get); });
-  command.add_option("id", get->id, "The id a producer got, or an offset id").type_name("ID");
+  command.add_option("id", get->id, "Message id returned to the producer, or an offset id")
+      .type_name("ID");
   command.add_option("-t,--topic", get->topic, "Topic of the message").type_name("TOPIC");
   command.add_option("-q,--queue", get->queue, "Queue of the message, BROKER:ID")
       .type_name("QUEUE");
   command.add_option("-o,--offset", get->offset, "Offset of the message in its queue")
       .not_negative();
-  command.add_flag("--body", get->body_only, "Only the body, byte for byte");
+  command.add_flag("--body", get->body_only, "Print only the raw body");
 
   auto query = std::make_shared<QueryOptions>();
   command = add_command(family, context, "query", "Find the newest messages with a key or a tag",
@@ -213,7 +215,7 @@ void add_message_commands(Command app, Context& context) {
   command.add_option("--tag", query->tag, "The messages' tag").type_name("TAG");
   command.add_option("--from", query->from, "Stored at this time or later").type_name("TIME");
   command.add_option("--to", query->to, "Stored at this time or earlier").type_name("TIME");
-  command.add_option("--max", query->count_max, "Messages from each broker")
+  command.add_option("--max", query->count_max, "Maximum messages per broker")
       .positive()
       .show_default();
   add_trace_command(family, context);

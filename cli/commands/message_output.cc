@@ -83,7 +83,7 @@ std::string message_details(const client::Message& message) {
   for (const auto& [name, value] : message.properties) fields.add("Property " + name, value);
   fields.add("Body", format_bytes(static_cast<double>(message.body.size())));
   if (!message.body_crc_valid) fields.add("Body checksum", "WRONG");
-  if (!message.body_error.empty()) fields.add("Body shown packed", message.body_error);
+  if (!message.body_error.empty()) fields.add("Body not decompressed", message.body_error);
   return fields.text() + '\n' + printable(message.body) + '\n';
 }
 

@@ -103,7 +103,7 @@ Result<std::unique_ptr<OfflineLog>> OfflineLog::open(const std::string& director
   if (!log) return std::unexpected(std::move(log).error());
   self->log_ = std::move(*log);
   for (const std::string& path : self->fs_.left_alone()) {
-    self->remarks_.push_back(fmt::format("{} is not of full size and is left out", path));
+    self->remarks_.push_back(fmt::format("{} is shorter than a full file and is skipped", path));
   }
   if (self->live_end_) {
     const auto end = self->end_of_written();

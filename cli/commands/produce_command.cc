@@ -151,7 +151,7 @@ class Reporter {
       context_.env.out << fmt::format("{} messages sent in {:.1f} s\n", count_, seconds);
     }
     if (reserved_ > 0) {
-      context_.warn(fmt::format("{} messages are stored, but their flush or replication came late",
+      context_.warn(fmt::format("{} messages are stored, but their flush or replication timed out",
                                 reserved_));
     }
   }
@@ -242,10 +242,10 @@ void add_produce_command(Command app, Context& context) {
                   "  gantry produce orders 'tick' --repeat 60 --rate 1\n",
                   [&context, options] { return produce(context, *options); });
   command.add_option("topic", options->topic, "Name of the topic").required().type_name("TOPIC");
-  command.add_option("body", options->bodies, "Message bodies; none: the lines of stdin")
+  command.add_option("body", options->bodies, "Message bodies (default: the lines of stdin)")
       .type_name("BODY");
   command.add_option("--tag", options->tag, "The messages' tag").type_name("TAG");
-  command.add_option("-k,--key", options->keys, "A key to find the messages by (repeatable)")
+  command.add_option("-k,--key", options->keys, "Message key for lookups (repeatable)")
       .one_each_time()
       .type_name("KEY");
   command.add_option("-p,--property", options->properties, "A property, name=value (repeatable)")
@@ -253,34 +253,36 @@ void add_produce_command(Command app, Context& context) {
       .type_name("NAME=VALUE");
   command
       .add_option("--key-separator", options->key_separator,
-                  "What comes before it in a body is the message's key")
+                  "Split each body at this separator into key and body")
       .type_name("TEXT");
   command
       .add_option("--sharding-key", options->sharding_key,
-                  "Messages with the same one go to the same queue, in order")
+                  "Messages with the same sharding key go to the same queue, in order")
       .type_name("KEY");
-  Argument at = command.add_option("--deliver-at", options->deliver_at, "Not before this time")
+  Argument at = command.add_option("--deliver-at", options->deliver_at, "Deliver at this time")
                     .type_name("TIME");
-  Argument after = command.add_option("--deliver-after", options->deliver_after, "Not before then")
-                       .type_name("DURATION");
+  Argument after =
+      command
+          .add_option("--deliver-after", options->deliver_after, "Delay delivery by this duration")
+          .type_name("DURATION");
   const Argument level =
       command
           .add_option("--delay-level", options->delay_level, "Delay level of the broker, 1 to 18")
           .between(1, 18);
   at.excludes(after).excludes(level);
   after.excludes(level);
-  command.add_option("-r,--rate", options->rate, "Messages each second; 0: as fast as it goes")
+  command.add_option("-r,--rate", options->rate, "Messages per second; 0: unlimited")
       .not_negative();
-  command.add_option("--repeat", options->repeat, "Send the arguments that many times").positive();
+  command.add_option("--repeat", options->repeat, "Send the arguments this many times").positive();
   command
       .add_option("--retry", options->retry_seconds,
-                  "Go on trying for that many seconds while brokers are away or busy")
+                  "Seconds to retry while brokers are unreachable or busy")
       .not_negative()
       .show_default();
   command.add_option("-g,--group", options->group, "Producer group")
       .type_name("GROUP")
       .show_default();
-  command.add_flag("--quiet", options->quiet, "Only how many were sent");
+  command.add_flag("--quiet", options->quiet, "Print only the number of messages sent");
 }
 
 }  // namespace gantry::cli

@@ -104,10 +104,12 @@ Outcome apply_to_broker(Context& context, const ResetOptions& options, const std
   for (Change* change : changes) {
     const auto found = offsets.find(change->at.queue);
     if (found == offsets.end()) {
-      return fail(ExitCode::kFailed, Cause::kNoQueue,
-                  fmt::format("broker {} has not moved queue {}; other queues may have been moved",
-                              change->at.queue.broker_name, change->at.queue.queue_id),
-                  fmt::format("See the offsets with: gantry group describe {}", options.group));
+      return fail(
+          ExitCode::kFailed, Cause::kNoQueue,
+          fmt::format(
+              "broker {} did not reset the offset of queue {}; other queues may have been reset",
+              change->at.queue.broker_name, change->at.queue.queue_id),
+          fmt::format("See the offsets with: gantry group describe {}", options.group));
     }
     change->after = found->second;
   }
@@ -151,8 +153,9 @@ void show(Context& context, const ResetOptions& options, const std::vector<Chang
                std::to_string(change.after)});
   }
   context.env.out << table.text()
-                  << (options.dry_run ? "\nNothing was changed (--dry-run).\n"
-                                      : fmt::format("\nGroup {} goes on there.\n", options.group));
+                  << (options.dry_run
+                          ? "\nNothing was changed (--dry-run).\n"
+                          : fmt::format("\nThe offsets of group {} were reset.\n", options.group));
 }
 
 }  // namespace
@@ -171,8 +174,8 @@ Outcome reset_offset(Context& context, const ResetOptions& options) {
   if (!options.dry_run) {
     auto agreed = confirm(
         context, options.yes,
-        fmt::format("Move group {} to {} in {} queue{} of topic {}?", options.group, options.to,
-                    changes->size(), changes->size() == 1 ? "" : "s", options.topic));
+        fmt::format("Reset the offsets of group {} to {} in {} queue{} of topic {}?", options.group,
+                    options.to, changes->size(), changes->size() == 1 ? "" : "s", options.topic));
     if (!agreed) return agreed;
     if (auto done = apply(context, options, *changes, *place); !done) return done;
   }

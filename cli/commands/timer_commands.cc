@@ -128,7 +128,7 @@ void print(Context& context, const TimerOptions& options, const Timers& timers,
   if (next.rows() > 0) context.env.out << next.text();
   if (total == 0) {  // Apache RocketMQ counts a message some time after it has come
     if (next.rows() > 0) return;
-    context.env.out << fmt::format("No message{}{} waits for its time.\n",
+    context.env.out << fmt::format("No timer message{}{} is pending.\n",
                                    options.topic.empty() ? "" : " of topic ", options.topic);
     return;
   }
@@ -154,8 +154,8 @@ Outcome list_timers(Context& context, const TimerOptions& options) {
   timers.next.resize(std::min(timers.next.size(), static_cast<std::size_t>(options.count_max)));
   if (missing) {
     context.warn(
-        fmt::format("only messages among the newest {} were looked at; others may come "
-                    "earlier. Look at more with --scan",
+        fmt::format("only the newest {} messages were scanned; others may be due earlier. Raise "
+                    "--scan to see more",
                     options.scan));
   }
   if (context.options.json) {
@@ -181,18 +181,19 @@ Outcome list_timers(Context& context, const TimerOptions& options) {
 }  // namespace
 
 void add_timer_commands(Command app, Context& context) {
-  Command family = add_family(app, "timer", "Show messages that wait for their delivery time");
+  Command family = add_family(app, "timer", "Inspect scheduled (timer) messages");
 
   auto options = std::make_shared<TimerOptions>();
-  Command list =
-      add_command(family, context, "list", "List what is due next, and how much waits by topic",
-                  "  gantry timer list\n"
-                  "  gantry timer list --topic reminders --max 100\n",
-                  [&context, options] { return list_timers(context, *options); });
+  Command list = add_command(family, context, "list",
+                             "List the next timer messages due, and the number pending per topic",
+                             "  gantry timer list\n"
+                             "  gantry timer list --topic reminders --max 100\n",
+                             [&context, options] { return list_timers(context, *options); });
   list.add_option("-t,--topic", options->topic, "Only messages for this topic").type_name("TOPIC");
-  list.add_option("--max", options->count_max, "So many messages").positive().show_default();
-  list.add_option("--scan", options->scan,
-                  "Look for them among so many, the newest, of each broker")
+  list.add_option("--max", options->count_max, "Maximum number of messages to list")
+      .positive()
+      .show_default();
+  list.add_option("--scan", options->scan, "Number of recent timer messages to scan on each broker")
       .positive()
       .show_default();
   add_broker_filter(list, options->brokers);

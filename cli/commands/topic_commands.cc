@@ -77,7 +77,7 @@ std::string attribute_text(const TopicConfig& config) {
 }
 
 std::string describe(const TopicConfig& config) {
-  std::string text = fmt::format("{} queues to write, {} to read, permission {}{}",
+  std::string text = fmt::format("{} write queues, {} read queues, permission {}{}",
                                  config.write_queue_nums, config.read_queue_nums,
                                  format_permission(config.perm), config.order ? ", ordered" : "");
   for (const auto& [name, value] : config.attributes) text += fmt::format(", {}={}", name, value);
@@ -105,7 +105,7 @@ std::expected<bool, Failure> exists_as_wanted(client::Broker& broker, const Brok
   return fail(ExitCode::kFailed, Cause::kBadSettings,
               fmt::format("topic {} exists on broker {} with {}", wanted.topic_name, node.name,
                           describe(*known)),
-              "Give --update to change it.");
+              "Use --update to change it.");
 }
 
 // A broker registers a new topic a moment after it has made it.
@@ -138,7 +138,7 @@ Outcome create_topic(Context& context, const CreateOptions& options) {
     made.push_back(node.name);
   }
   if (changed > 0 && !wait_for_route(context, options.topic, masters->size())) {
-    context.warn("the topic is made, but the NameServer does not show it on all brokers yet");
+    context.warn("the topic was created, but the NameServer's route does not list all brokers yet");
   }
   if (context.options.json) {
     print_json(context, {{"topic", options.topic},
@@ -147,7 +147,7 @@ Outcome create_topic(Context& context, const CreateOptions& options) {
                          {"permission", format_permission(wanted->perm)},
                          {"changedBrokers", made}});
   } else if (changed == 0) {
-    context.env.out << fmt::format("Topic {} exists already with {}.\n", options.topic,
+    context.env.out << fmt::format("Topic {} already exists with {}.\n", options.topic,
                                    describe(*wanted));
   } else {
     context.env.out << fmt::format("Topic {} has {}, on {} broker{}.\n", options.topic,
@@ -159,7 +159,7 @@ Outcome create_topic(Context& context, const CreateOptions& options) {
 void add_create(Command family, Context& context) {
   auto options = std::make_shared<CreateOptions>();
   Command command = add_command(
-      family, context, "create", "Make a topic on all brokers, or change it",
+      family, context, "create", "Create or update a topic on all brokers",
       "  gantry topic create orders\n"
       "  gantry topic create orders --queues 16 --type fifo\n"
       "  gantry topic create orders --queues 32 --update      change an existing topic\n"
@@ -169,20 +169,23 @@ void add_create(Command family, Context& context) {
   command.add_option("-q,--queues", options->queues, "Queues on each broker")
       .between(1, 65535)
       .show_default();
-  command.add_option("--read-queues", options->read_queues, "Queues to read, if different")
+  command
+      .add_option("--read-queues", options->read_queues, "Read queues, if different from --queues")
       .between(1, 65535);
-  command.add_option("--write-queues", options->write_queues, "Queues to write, if different")
+  command
+      .add_option("--write-queues", options->write_queues,
+                  "Write queues, if different from --queues")
       .between(1, 65535);
   command.add_option("--permission", options->permission, "rw, r or w").show_default();
   command
       .add_option("--type", options->type,
-                  "Messages it is for: NORMAL, FIFO, DELAY, TRANSACTION, PRIORITY, LITE, MIXED")
+                  "Message type: NORMAL, FIFO, DELAY, TRANSACTION, PRIORITY, LITE, MIXED")
       .one_of_in_any_case({"NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED"});
-  command.add_option("--attribute", options->attributes, "A further attribute (repeatable)")
+  command.add_option("--attribute", options->attributes, "A topic attribute (repeatable)")
       .one_each_time()
       .type_name("KEY=VALUE");
-  command.add_flag("--order", options->order, "Mark it as ordered (for tools of RocketMQ 4)");
-  command.add_flag("--update", options->update, "Change the topic when it exists");
+  command.add_flag("--order", options->order, "Mark the topic as ordered (for RocketMQ 4 tools)");
+  command.add_flag("--update", options->update, "Update the topic if it exists");
   add_broker_filter(command, options->brokers);
 }
 
@@ -241,7 +244,7 @@ Outcome list_topics(Context& context, bool all, const BrokerFilter& filter) {
   context.env.out << table.text();
   if (const std::size_t hidden = found - topics->size(); hidden > 0) {
     context.env.out << fmt::format(
-        "\n{} topic{} of the system or of groups not shown (--all shows all).\n", hidden,
+        "\n{} system, retry or dead-letter topic{} not shown (--all shows all).\n", hidden,
         hidden == 1 ? "" : "s");
   }
   return {};
@@ -255,7 +258,7 @@ void add_list(Command family, Context& context) {
                   "  gantry topic list\n"
                   "  gantry topic list --all --json | jq -r '.topics[].topic'\n",
                   [&context, all, filter] { return list_topics(context, *all, *filter); });
-  command.add_flag("-a,--all", *all, "Also topics of the system, retries and dead letters");
+  command.add_flag("-a,--all", *all, "Include system, retry and dead-letter topics");
   add_broker_filter(command, *filter);
 }
 
@@ -398,7 +401,7 @@ Outcome delete_topic(Context& context, const DeleteOptions& options) {
 }  // namespace
 
 void add_topic_commands(Command app, Context& context) {
-  Command family = add_family(app, "topic", "Make, list, describe and delete topics");
+  Command family = add_family(app, "topic", "Create, list, describe and delete topics");
   add_create(family, context);
   add_list(family, context);
 
@@ -413,11 +416,11 @@ void add_topic_commands(Command app, Context& context) {
   auto options = std::make_shared<DeleteOptions>();
   Command remove = add_command(family, context, "delete", "Delete a topic and its messages",
                                "  gantry topic delete orders\n"
-                               "  gantry topic delete orders --yes      do not ask\n",
+                               "  gantry topic delete orders --yes      without confirmation\n",
                                [&context, options] { return delete_topic(context, *options); });
   remove.add_option("topic", options->topic, "Name of the topic").required().type_name("TOPIC");
   remove.add_option("--cluster", options->cluster, "Only in this cluster").type_name("NAME");
-  remove.add_flag("-y,--yes", options->yes, "Do not ask");
+  remove.add_flag("-y,--yes", options->yes, "Skip the confirmation prompt");
 }
 
 }  // namespace gantry::cli

@@ -118,9 +118,9 @@ Outcome trace_message(Context& context, const TraceOptions& options) {
   const std::vector<Step> steps = steps_of(*traces, options.id);
   if (steps.empty()) {
     return fail(ExitCode::kNotFound, Cause::kNoTrace,
-                fmt::format("nobody has written down what became of {}", options.id),
-                "Clients do that only if it is switched on, e.g. setEnableTrace(true) in Java, and "
-                "send it a few seconds later.");
+                fmt::format("no trace was recorded for {}", options.id),
+                "Clients record traces only if tracing is enabled, e.g. with setEnableTrace(true) "
+                "in Java, and send them a few seconds later.");
   }
   if (context.options.json) {
     Json list = Json::array();
@@ -150,14 +150,14 @@ void add_trace_command(Command messages, Context& context) {
   auto options = std::make_shared<TraceOptions>();
   options->topic = "RMQ_SYS_TRACE_TOPIC";
   Command command = add_command(messages, context, "trace",
-                                "Show what clients did with a message, if they write it down",
+                                "Show a message's trace, if its clients record traces",
                                 "  gantry message trace AC11000200B413B0AAC2A5B1B3E00000\n"
                                 "  gantry message trace order-4711\n",
                                 [&context, options] { return trace_message(context, *options); });
-  command.add_option("id", options->id, "The id that its producer got, or one of its keys")
+  command.add_option("id", options->id, "Message id returned to the producer, or a message key")
       .required()
       .type_name("ID");
-  command.add_option("-t,--topic", options->topic, "Topic that the clients write to")
+  command.add_option("-t,--topic", options->topic, "Trace topic that the clients write to")
       .type_name("TOPIC")
       .show_default();
 }

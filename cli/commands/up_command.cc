@@ -5,6 +5,7 @@
 #include <array>
 #include <filesystem>
 #include <iterator>
+#include <memory>
 
 #include "broker/app.h"
 #include "cli/commands/commands.h"
@@ -16,6 +17,7 @@
 #include "cli/demo/demo_shop.h"
 #include "config/broker_config.h"
 #include "config/namesrv_config.h"
+#include "io/directory_lock.h"
 #include "logging/log.h"
 #include "namesrv/app.h"
 #include "process/open_files.h"
@@ -88,13 +90,6 @@ Result<config::Loaded<config::NamesrvConfig>> namesrv_config(const UpOptions& op
 }
 
 Outcome prepare(const UpOptions& options) {
-  std::error_code error;
-  std::filesystem::create_directories(std::filesystem::path(options.data) / "namesrv", error);
-  if (error) {
-    return fail(ExitCode::kFailed, Cause::kSystemFailure,
-                fmt::format("{}: {}", options.data, error.message()),
-                "Name a directory that can be written, with --data.");
-  }
   const auto level = logging::parse_level(options.log_level);
   if (!level) return bad_usage("--log-level: " + level.error().message);
   logging::Options log_options;
@@ -107,10 +102,28 @@ Outcome prepare(const UpOptions& options) {
   return {};
 }
 
+// Comes before the servers start, which would report their ports as taken instead. The broker's own
+// lock protects the store, so a directory that cannot be locked is left for it to report.
+std::expected<std::unique_ptr<io::DirectoryLock>, Failure> lock_data(const UpOptions& options) {
+  std::error_code error;
+  std::filesystem::create_directories(std::filesystem::path(options.data) / "namesrv", error);
+  if (error) {
+    return fail(ExitCode::kFailed, Cause::kSystemFailure,
+                fmt::format("{}: {}", options.data, error.message()),
+                "Specify a writable directory with --data.");
+  }
+  auto lock = io::DirectoryLock::acquire(options.data + "/namesrv");
+  if (lock) return std::move(*lock);
+  if (lock.error().code != ErrorCode::kConflict) return std::unique_ptr<io::DirectoryLock>();
+  return fail(ExitCode::kFailed, Cause::kInUse,
+              fmt::format("another gantry up is already running on {}", options.data),
+              "Use it or stop it. A second instance needs its own --data directory and ports.");
+}
+
 std::unexpected<Failure> start_failed(std::string_view what, const Error& error) {
   return fail(
       ExitCode::kFailed, cause_of_failed_start(error),
-      fmt::format("the {} does not start: {}", what, error.message),
+      fmt::format("the {} failed to start: {}", what, error.message),
       error.code == ErrorCode::kConflict
           ? "Choose other ports with --namesrv-port, --broker-port, --grpc-port, --http-port and "
             "--console-port, or "
@@ -152,7 +165,7 @@ void say_what_is_next(Context& context, const UpOptions& options, int namesrv_po
                          "  {0} topic create demo\n"
                          "  {0} produce demo 'hello'\n"
                          "  {0} consume demo --follow\n"
-                         "Clients of RocketMQ take the NameServer address {1}.\n"
+                         "RocketMQ clients use the NameServer address {1}.\n"
                          "Ctrl-C stops.\n",
                          tool, namesrv)
                   << std::flush;
@@ -169,6 +182,8 @@ bool wait_for_registration(Context& context, int namesrv_port) {
 }
 
 Outcome up(Context& context, const UpOptions& options) {
+  const auto lock = lock_data(options);
+  if (!lock) return std::unexpected(lock.error());
   if (auto ready = prepare(options); !ready) return ready;
   auto names = namesrv_config(options);
   if (!names) return bad_usage(names.error().message);
@@ -196,7 +211,7 @@ Outcome up(Context& context, const UpOptions& options) {
   if (wait_for_registration(context, namesrv_port)) {
     say_what_is_next(context, options, namesrv_port, broker, *console_address);
   } else if (!context.env.stop.stop_requested()) {
-    context.warn("the broker has not registered at the NameServer yet; see its log");
+    context.warn("the broker has not registered with the NameServer yet; see its log");
   }
   Outcome outcome;
   if (options.demo) {
@@ -216,33 +231,34 @@ Outcome up(Context& context, const UpOptions& options) {
 void add_up_command(Command app, Context& context) {
   auto options = std::make_shared<UpOptions>();
   Command command = add_command(
-      app, context, "up", "Run a NameServer and a broker here, on loopback, in one process",
+      app, context, "up", "Run a local NameServer and broker in one process, on loopback",
       "  gantry up --data ./data\n"
       "  gantry up --data ./data --demo\n"
       "  gantry up --data ./data --set flushDiskType=SYNC_FLUSH --set autoCreateTopicEnable=false\n"
       "  gantry up --data /tmp/g --namesrv-port 19876 --broker-port 20911 --http-port 15557\n",
       [&context, options] { return up(context, *options); });
-  command.add_option("-d,--data", options->data, "Directory for all data; made when missing")
+  command.add_option("-d,--data", options->data, "Data directory; created if missing")
       .required()
       .type_name("DIR");
   const auto port = [&](const std::string& name, int& value, const std::string& what) {
     command.add_option(name, value, what).between(0, 65535).show_default();
   };
-  port("--namesrv-port", options->namesrv_port, "Port of the NameServer; 0: any free one");
+  port("--namesrv-port", options->namesrv_port, "NameServer port; 0: any free port");
   port("--broker-port", options->broker_port,
-       "Port of the broker (it also takes the ports +1 and -2); 0: any free ones");
+       "Broker port (ports +1 and -2 are also used); 0: any free ports");
   command
-      .add_option(
-          "--grpc-port", options->grpc_port,
-          "Port for gRPC clients: 8081, or none with another --broker-port; 0: any free one")
+      .add_option("--grpc-port", options->grpc_port,
+                  "gRPC port (default: 8081, or none with another --broker-port); 0: any free port")
       .between(0, 65535);
-  port("--http-port", options->http_port, "Port of metrics and health; 0: any free one");
-  port("--console-port", options->console_port, "Port of the console; 0: any free one");
+  port("--http-port", options->http_port,
+       "HTTP port for metrics and health checks; 0: any free port");
+  port("--console-port", options->console_port, "Web console port; 0: any free port");
   command.add_flag("--demo", options->demo,
-                   "Run a small shop with three services, to watch and to break");
+                   "Generate sample traffic from a demo shop with three consumer groups");
   command
       .add_option("--set", options->settings,
-                  "A setting of the broker; those of TLS and users are the NameServer's, too")
+                  "A broker setting (repeatable); TLS and authentication settings also apply to "
+                  "the NameServer")
       .one_each_time()
       .type_name("KEY=VALUE");
   command.add_option("--log-level", options->log_level, "debug, info, warn or error")

@@ -113,39 +113,39 @@ void add_name(Command command, std::string& name) {
 }  // namespace
 
 void add_user_commands(Command app, Context& context) {
-  Command family = add_family(app, "user", "Make, change and delete users of the brokers");
+  Command family = add_family(app, "user", "Manage the brokers' users");
   add_command(family, context, "list", "List the users", "  gantry user list\n",
               [&context] { return list_users(context); });
 
   auto made = std::make_shared<NewUser>();
   Command create =
-      add_command(family, context, "create", "Make a user and print its password",
+      add_command(family, context, "create", "Create a user and print its password",
                   "  gantry user create billing\n"
                   "  gantry user create ops --super --password-file /run/secrets/ops\n",
                   [&context, made] { return create_user(context, *made); });
   add_name(create, made->name);
-  create.add_flag("--super", made->is_super, "The user may do everything");
+  create.add_flag("--super", made->is_super, "Create a super user, with all permissions");
   create
       .add_option("--password-file", made->password_file,
-                  "Take the password from this file's first line (-: stdin)")
+                  "Read the password from this file's first line (-: stdin)")
       .type_name("FILE");
 
   auto changed = std::make_shared<NewUser>();
   Command password =
-      add_command(family, context, "password", "Give a user a new password and print it",
+      add_command(family, context, "password", "Reset a user's password and print the new one",
                   "  gantry user password billing\n",
                   [&context, changed] { return change_password(context, *changed); });
   add_name(password, changed->name);
   password
       .add_option("--password-file", changed->password_file,
-                  "Take the password from this file's first line (-: stdin)")
+                  "Read the password from this file's first line (-: stdin)")
       .type_name("FILE");
 
   for (const bool enable : {true, false}) {
     auto name = std::make_shared<std::string>();
     Command command =
         add_command(family, context, enable ? "enable" : "disable",
-                    enable ? "Let a user in again" : "Refuse a user, and keep its rules",
+                    enable ? "Enable a disabled user" : "Disable a user, keeping its rules",
                     fmt::format("  gantry user {} billing\n", enable ? "enable" : "disable"),
                     [&context, name, enable] {
                       return set_status(context, *name, enable ? "enable" : "disable");
@@ -159,7 +159,7 @@ void add_user_commands(Command app, Context& context) {
       family, context, "delete", "Delete a user with its rules", "  gantry user delete billing\n",
       [&context, deleted, yes] { return delete_user(context, *deleted, *yes); });
   add_name(remove, *deleted);
-  remove.add_flag("-y,--yes", *yes, "Do not ask");
+  remove.add_flag("-y,--yes", *yes, "Skip the confirmation prompt");
 }
 
 }  // namespace gantry::cli

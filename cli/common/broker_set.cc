@@ -50,8 +50,7 @@ Result<http::Response> BrokerSet::send(http::ClientRequest request) const {
   if (relay_.empty()) {
     auto answer = http::send(request);
     if (!answer && !why_no_relay_.empty()) {
-      answer.error().message +=
-          "; the broker does not pass the request on either: " + why_no_relay_;
+      answer.error().message += "; forwarding through the broker also failed: " + why_no_relay_;
     }
     return answer;
   }
@@ -80,7 +79,7 @@ std::expected<std::vector<BrokerSet::Found>, Failure> BrokerSet::look_up(Context
   for (const BrokerNode& node : *nodes) names.insert(node.name);
   if (name.empty() && names.size() > 1) {
     return bad_usage(fmt::format("there are several broker sets: {}", fmt::join(names, ", ")),
-                     "Name one with --broker NAME.");
+                     "Select one with --broker NAME.");
   }
   std::optional<Error> last;
   std::vector<Found> found;
@@ -94,8 +93,8 @@ std::expected<std::vector<BrokerSet::Found>, Failure> BrokerSet::look_up(Context
     const auto http = info->find("gantryHttpAddress");
     if (http == info->end()) {
       return fail(ExitCode::kFailed, Cause::kUnsupported,
-                  fmt::format("broker {} at {} is not Gantry: it names no HTTP address", node.name,
-                              node.address));
+                  fmt::format("broker {} at {} is not Gantry: it reports no HTTP address",
+                              node.name, node.address));
     }
     found.push_back({node, http->second});
     if (found.size() == count) return found;
@@ -105,7 +104,7 @@ std::expected<std::vector<BrokerSet::Found>, Failure> BrokerSet::look_up(Context
   return fail(ExitCode::kNotFound, Cause::kNoBroker,
               name.empty() ? std::string("no broker is registered")
                            : fmt::format("no broker set {} is registered", name),
-              "See what there is with: gantry cluster");
+              "List the brokers with: gantry cluster");
 }
 
 Result<std::string> BrokerSet::ask_member(const std::string& http_address,
@@ -174,10 +173,10 @@ std::expected<SetMember, Failure> find_member(const SetState& set, const std::st
   }
   if (found.size() == 1) return found.front();
   return fail(ExitCode::kNotFound, Cause::kNoBroker,
-              found.empty() ? fmt::format("no member of {} is called {}", set.broker_name, text)
+              found.empty() ? fmt::format("no member of {} matches {}", set.broker_name, text)
                             : fmt::format("{} members of {} begin with {}", found.size(),
                                           set.broker_name, text),
-              "See them with: gantry cluster members");
+              "List them with: gantry cluster members");
 }
 
 }  // namespace gantry::cli

@@ -13,8 +13,7 @@ Outcome confirm(Context& context, bool yes, std::string_view question) {
   if (yes) return {};
   if (!context.env.in_is_tty) {
     return fail(ExitCode::kUsage, Cause::kNotConfirmed,
-                "this needs a confirmation, and nobody can be asked",
-                "Give --yes when you are sure.");
+                "confirmation is required, but stdin is not a terminal", "Use --yes to confirm.");
   }
   context.env.err << printable(question) << " [y/N] " << std::flush;
   std::string answer;

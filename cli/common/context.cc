@@ -99,10 +99,10 @@ std::expected<std::vector<BrokerNode>, Failure> Context::masters(const BrokerFil
         ExitCode::kNotFound, Cause::kNoBroker,
         fmt::format("no broker with a master{}{}{}{}", filter.cluster.empty() ? "" : " in cluster ",
                     filter.cluster, filter.broker.empty() ? "" : " is named ", filter.broker),
-        "See what there is with: gantry cluster");
+        "List the brokers with: gantry cluster");
   }
   return fail(ExitCode::kUnreachable, Cause::kNoBroker,
-              fmt::format("the NameServer {} knows no broker with a master", options.namesrv),
+              fmt::format("no master broker is registered with the NameServer {}", options.namesrv),
               "Start a broker that registers there, or wait for its first registration.");
 }
 

@@ -9,10 +9,10 @@ namespace {
 std::string default_hint(const Error& error) {
   if (exit_code_of(error.code) == ExitCode::kUnreachable) {
     return error.message.starts_with("NameServer")
-               ? "Is it running? Name another one with --namesrv HOST:PORT or NAMESRV_ADDR, or "
-                 "start one here with: gantry up --data DIR"
-               : "The NameServer gave this address. Is the broker running, and can its address be "
-                 "reached from here? See: gantry cluster";
+               ? "Is it running? Specify another with --namesrv HOST:PORT or NAMESRV_ADDR, or "
+                 "start one locally with: gantry up --data DIR"
+               : "The NameServer returned this address. Is the broker running, and can its address "
+                 "be reached from here? See: gantry cluster";
   }
   if (error.code == ErrorCode::kBusy) return "Try again in a moment.";
   return {};
@@ -47,15 +47,15 @@ std::unexpected<Failure> bad_usage(std::string message, std::string hint) {
 
 std::unexpected<Failure> topic_not_found(std::string_view topic) {
   return fail(ExitCode::kNotFound, Cause::kNoTopic, fmt::format("topic {} does not exist", topic),
-              fmt::format("See what there is with: gantry topic list\n"
-                          "Make it with: gantry topic create {}",
+              fmt::format("List topics with: gantry topic list\n"
+                          "Create it with: gantry topic create {}",
                           topic));
 }
 
 std::unexpected<Failure> group_not_found(std::string_view group) {
   return fail(ExitCode::kNotFound, Cause::kNoGroup,
-              fmt::format("no broker knows the group {}", group),
-              "See what there is with: gantry group list");
+              fmt::format("group {} does not exist on any broker", group),
+              "List groups with: gantry group list");
 }
 
 }  // namespace gantry::cli

@@ -60,7 +60,7 @@ Result<std::int64_t> offset_of(client::Broker& broker, const protocol::MessageQu
     case Place::Kind::kOffset:
       return place.value;
   }
-  return make_error(ErrorCode::kInvalidArgument, "unknown place");
+  return make_error(ErrorCode::kInvalidArgument, "unknown starting point");
 }
 
 }  // namespace gantry::cli

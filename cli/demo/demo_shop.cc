@@ -103,9 +103,9 @@ Outcome run_demo_shop(Context& context, const std::string& broker) {
     context.env.out
         << "\nA shop sends orders to the topic demo-orders, and three groups consume them:\n"
            "  demo-analytics keeps up.\n"
-           "  demo-shipping works only when the van comes, so its lag rises and falls.\n"
-           "  demo-billing fails now and then, and gives up on expired cards.\n"
-           "Watch them in the console, or interfere:\n"
+           "  demo-shipping consumes in bursts, so its lag rises and falls.\n"
+           "  demo-billing sometimes fails, and dead-letters orders with expired cards.\n"
+           "Watch them in the console, or try:\n"
            "  gantry dlq list demo-billing\n"
            "  gantry group reset-offset demo-shipping --topic demo-orders --to earliest\n"
            "  gantry topic create demo-orders --queues 4 --permission w --update\n"

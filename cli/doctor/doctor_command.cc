@@ -69,16 +69,16 @@ Outcome examine(Context& context, const DoctorOptions& options) {
 
 void add_doctor_command(Command app, Context& context) {
   auto options = std::make_shared<DoctorOptions>();
-  Command command =
-      add_command(app, context, "doctor", "Say what is wrong with the cluster, or soon will be",
-                  "  gantry doctor\n"
-                  "  gantry doctor --max-wait 30s --strict --json\n",
-                  [&context, options] { return examine(context, *options); });
+  Command command = add_command(app, context, "doctor", "Check the cluster for problems and risks",
+                                "  gantry doctor\n"
+                                "  gantry doctor --max-wait 30s --strict --json\n",
+                                [&context, options] { return examine(context, *options); });
   command
-      .add_option("--max-wait", options->patience, "How long a message may wait for its consumer")
+      .add_option("--max-wait", options->patience,
+                  "Warn if a message has been unconsumed for longer than this")
       .type_name("DURATION")
       .show_default();
-  command.add_flag("--strict", options->strict, "End with exit code 1 for warnings, too");
+  command.add_flag("--strict", options->strict, "Exit with code 1 on warnings, too");
 }
 
 }  // namespace gantry::cli

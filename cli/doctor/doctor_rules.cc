@@ -27,8 +27,8 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
   const std::string subject = "broker " + broker.node.address;
   if (!broker.error.empty()) {
     return out.push_back({kProblem, "no-answer", subject,
-                          fmt::format("It does not tell its state: {}.", broker.error),
-                          "Look at its log, and check that clients can reach this address."});
+                          fmt::format("The broker does not report its status: {}.", broker.error),
+                          "Check its log, and that clients can reach this address."});
   }
   const auto reaches = [&](std::string_view key) {
     const double limit = number_of(broker.settings, key);
@@ -41,12 +41,12 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
          "Enlarge the volume, or lower fileReservedTime."});
   };
   if (reaches("diskSpaceWarningLevelRatio")) {
-    disk(kProblem, "disk-full", "it refuses messages");
+    disk(kProblem, "disk-full", "it rejects messages");
   } else if (reaches("diskSpaceCleanForciblyRatio") &&
              is_true(value_of(broker.settings, "cleanFileForciblyEnable"))) {
-    disk(kProblem, "disk-full", "it deletes messages before their time");
+    disk(kProblem, "disk-full", "it deletes messages before their retention time");
   } else if (reaches("diskMaxUsedSpaceRatio")) {
-    disk(kWarning, "disk-filling", "little room is left");
+    disk(kWarning, "disk-filling", "little space is left");
   }
 }
 
@@ -61,7 +61,7 @@ void check_settings(const BrokerFacts& leader, const std::string& subject, Findi
   const bool is_open = (!checks && !leader.settings.empty()) || is_on("anonymousAllowed");
   if (is_open && !value_of(leader.settings, "bindAddress").starts_with("127.")) {
     out.push_back({kAdvice, "open-access", subject,
-                   "Anybody who reaches it can read messages and delete topics.",
+                   "Anyone who can connect to the broker can read messages and delete topics.",
                    "Set authenticationEnabled=true and anonymousAllowed=false."});
   }
 }
@@ -70,15 +70,16 @@ void check_members(const membership_client::SetState& set, const std::string& su
                    Findings& out) {
   for (const membership_client::SetMember& member : set.members) {
     if (!member.voter || member.self || (member.follows && member.connected)) continue;
-    out.push_back({kWarning, "member-behind", subject,
-                   fmt::format("Member {} {}, so the set can spare one member fewer.",
-                               member.address, member.connected ? "is catching up" : "is away"),
-                   "gantry cluster status --broker " + set.broker_name});
+    out.push_back(
+        {kWarning, "member-behind", subject,
+         fmt::format("Member {} {}, so the broker set tolerates one failure fewer.", member.address,
+                     member.connected ? "is catching up" : "is unreachable"),
+         "gantry cluster status --broker " + set.broker_name});
   }
   const auto voters = std::ranges::count(set.members, true, &membership_client::SetMember::voter);
   if (voters < 3) {
     out.push_back({kAdvice, "no-failover", subject,
-                   "It has fewer than three voters, so it stops when one member fails.",
+                   "The broker set has fewer than three voters, so it is unavailable if one fails.",
                    "Add members with gantry cluster join, or with broker.replicas in the chart."});
   }
 }
@@ -92,8 +93,9 @@ void check_sets(const std::vector<BrokerFacts>& brokers, Findings& out) {
   for (const auto& [name, leader] : leaders) {
     const std::string subject = "broker set " + name;
     if (leader == nullptr) {
-      out.push_back({kProblem, "no-leader", subject, "It has no leader, so it takes no messages.",
-                     "Start the members that are missing: gantry cluster status --broker " + name});
+      out.push_back({kProblem, "no-leader", subject,
+                     "The broker set has no leader, so it accepts no messages.",
+                     "Start the missing members: gantry cluster status --broker " + name});
       continue;
     }
     check_settings(*leader, subject, out);
@@ -122,7 +124,7 @@ void check_topic(const TopicFacts& topic, Findings& out) {
     const std::string group = topic.name.substr(protocol::kDlqTopicPrefix.size());
     return out.push_back(
         {kWarning, "dead-letters", "group " + group,
-         fmt::format("It has given up on {} of its messages.", format_count(total)),
+         fmt::format("The group has dead-lettered {} of its messages.", format_count(total)),
          "gantry dlq list " + group});
   }
   const std::string subject = "topic " + topic.name;
@@ -148,22 +150,21 @@ void check_topic(const TopicFacts& topic, Findings& out) {
 void check_group(const GroupFacts& group, std::int64_t patience_ms, Findings& out) {
   const std::string subject = "group " + group.name;
   if (group.missed > 0) {
-    out.push_back(
-        {kProblem, "missed-messages", subject,
-         fmt::format("Retention has deleted {} of the messages that it had yet to consume.",
-                     format_count(group.missed)),
-         "Raise fileReservedTime, or delete the group if nobody needs it."});
+    out.push_back({kProblem, "missed-messages", subject,
+                   fmt::format("Retention has deleted {} messages before the group consumed them.",
+                               format_count(group.missed)),
+                   "Raise fileReservedTime, or delete the group if nobody needs it."});
   }
   if (group.lag > 0 && group.waiting_ms >= patience_ms) {
     const std::string backlog =
-        fmt::format("Its lag is {}, and the oldest message has waited for {}.",
+        fmt::format("Consumer lag is {}, and the oldest message has waited for {}.",
                     format_count(group.lag), format_age(group.waiting_ms));
     if (group.members.empty()) {
       out.push_back({kWarning, "no-consumers", subject, "No consumer is online. " + backlog,
                      "Start its consumers, or delete the group if nobody needs it."});
     } else {
       out.push_back({kWarning, "lag", subject, backlog,
-                     "See which queues stand still: gantry group describe " + group.name});
+                     "Find the stalled queues: gantry group describe " + group.name});
     }
   }
   // Clients in other languages report a version that says nothing about their age.
@@ -192,7 +193,7 @@ std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
   for (const auto& [subject, why] : survey.gaps) {
     out.push_back(
         {kWarning, "not-examined", subject, fmt::format("A request has failed: {}.", why),
-         "Check that the address can be reached from here, and that your user may read."});
+         "Check that the address is reachable from here, and that your user has read permission."});
   }
   std::ranges::stable_sort(out, {}, &Finding::severity);
   return out;

@@ -60,9 +60,10 @@ std::expected<std::vector<Mirror::Plan>, Failure> Mirror::make_plans() {
       const auto to = target_of(from);
       if (!to) return std::unexpected(to.error());
       if (const auto [other, is_free] = source_of.emplace(to->name, set); !is_free) {
-        return bad_usage(fmt::format("topic {} would go from both {} and {} to broker set {}", name,
-                                     other->second, set, to->name),
-                         "Each broker set that has the topic needs its own at the target.");
+        return bad_usage(
+            fmt::format("topic {} would be copied from both {} and {} to broker set {}", name,
+                        other->second, set, to->name),
+            "Each source broker set that has the topic needs its own target broker set.");
       }
       plans.push_back({config, set, from.address, to->name, to->address});
     }
@@ -75,10 +76,10 @@ std::expected<BrokerNode, Failure> Mirror::target_of(const BrokerNode& source) c
   const std::string& name = renamed == choice_.renamed.end() ? source.name : renamed->second;
   const auto target = std::ranges::find(targets_, name, &BrokerNode::name);
   if (target == targets_.end()) {
-    return fail(
-        ExitCode::kNotFound, Cause::kNoBroker,
-        fmt::format("the target has no broker set {} with a leader", name),
-        fmt::format("Say where its queues go: --rename {}={}", source.name, targets_.front().name));
+    return fail(ExitCode::kNotFound, Cause::kNoBroker,
+                fmt::format("the target has no broker set {} with a leader", name),
+                fmt::format("Map it to a target broker set: --rename {}={}", source.name,
+                            targets_.front().name));
   }
   if (std::ranges::find(sources_, target->address, &BrokerNode::address) != sources_.end()) {
     return bad_usage(

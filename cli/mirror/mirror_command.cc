@@ -35,7 +35,7 @@ std::expected<Mirror::Choice, Failure> choice_of(const MirrorOptions& options) {
     std::array<char, 128> why{};
     regerror(code, compiled.get(), why.data(), why.size());
     return bad_usage(fmt::format("--topics '{}': {}", options.topics, why.data()),
-                     "It is a regular expression: '.*' stands for all topics.");
+                     "--topics is a regular expression: '.*' matches all topics.");
   }
   regex_t* const raw = compiled.get();
   const std::shared_ptr<regex_t> pattern(
@@ -87,7 +87,7 @@ Outcome copy_once(Context& context, Mirror& mirror) {
   Outcome groups = mirror.copy_groups();
   if (tell_errors(context, mirror) || context.env.stop.stop_requested()) {
     return fail(ExitCode::kFailed, Cause::kPartlyDone, "not everything was copied",
-                "The same command continues where this one has stopped.");
+                "Run the same command again to resume.");
   }
   if (groups) context.env.out << status_line(context, mirror, "caught up") << '\n';
   return groups;
@@ -131,7 +131,7 @@ Outcome run_mirror(Context& context, const MirrorOptions& options) {
   if (mirror.topics() == 0) {
     return fail(ExitCode::kNotFound, Cause::kNoTopic,
                 fmt::format("no topic of the source matches '{}'", options.topics),
-                "See what there is with: gantry topic list --namesrv " + options.from.namesrv);
+                "List topics with: gantry topic list --namesrv " + options.from.namesrv);
   }
   if (options.once) return copy_once(context, mirror);
   follow(context, mirror);
@@ -143,26 +143,27 @@ Outcome run_mirror(Context& context, const MirrorOptions& options) {
 void add_mirror_command(Command app, Context& context) {
   auto options = std::make_shared<MirrorOptions>();
   Command command = add_command(
-      app, context, "mirror", "Copy topics, groups and offsets from another cluster while it runs",
+      app, context, "mirror", "Copy topics, groups and offsets from another running cluster",
       "  gantry mirror --from apache:9876 --topics 'orders.*'\n"
       "  gantry mirror --from apache:9876 --topics '.*' --rename broker-a=mq-a --once\n",
       [&context, options] { return run_mirror(context, *options); });
   command.add_option("--from", options->from.namesrv, "NameServers of the source")
       .required()
       .type_name("ADDR[;ADDR]");
-  command.add_option("--topics", options->topics, "A regular expression for their whole names")
+  command
+      .add_option("--topics", options->topics, "Regular expression that matches whole topic names")
       .required()
       .type_name("PATTERN");
   command
-      .add_option("--rename", options->renames, "A broker set that has another name at the target")
+      .add_option("--rename", options->renames,
+                  "Map a source broker set to a target broker set with another name")
       .one_each_time()
       .type_name("OLD=NEW");
   command
-      .add_option("--skip", options->skipped,
-                  "A message that cannot be copied, and that you give up")
+      .add_option("--skip", options->skipped, "Id of a message to skip because it cannot be copied")
       .one_each_time()
       .type_name("ID");
-  command.add_flag("--once", options->once, "Copy what is there now, and end");
+  command.add_flag("--once", options->once, "Copy the existing messages, then exit");
   command
       .add_option(
           "--from-user", options->from.user,

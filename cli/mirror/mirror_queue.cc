@@ -103,7 +103,7 @@ Result<void> QueueMirror::check_original(const Mark& mark) {
     return {};
   return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
                     fmt::format("{} of the source no longer has message {} at offset {}: it has "
-                                "lost messages, or the topic was made again",
+                                "lost messages, or the topic was recreated",
                                 name_of(from()), mark.id, mark.source_offset));
 }
 
@@ -203,7 +203,7 @@ Result<std::size_t> QueueMirror::send(std::span<const client::Message> messages)
   if (receipt->status != protocol::ResponseCode::kSuccess) {
     return make_error(
         ErrorCode::kTimeout,
-        fmt::format("broker {} does not confirm that it keeps the copies", to_.address));
+        fmt::format("broker {} does not confirm that the copies are stored", to_.address));
   }
   copies_ += count;
   target_end_ = receipt->queue_offset + count;

@@ -73,7 +73,7 @@ Outcome show_once(Context& context, const TopOptions& options) {
       std::ranges::find_if(page.sets, [](const SetRow& s) { return !s.error.empty(); });
   if (silent == page.sets.end()) return {};
   return fail(ExitCode::kUnreachable, Cause::kUnreachable,
-              fmt::format("the leader of {} does not answer: {}", silent->name, silent->error),
+              fmt::format("the leader of {} does not respond: {}", silent->name, silent->error),
               "Is it running, and can its address be reached from here? See: gantry cluster");
 }
 
@@ -110,16 +110,17 @@ Outcome show_live(Context& context, const TopOptions& options) {
 void add_top_command(Command app, Context& context) {
   auto options = std::make_shared<TopOptions>();
   Command command = add_command(
-      app, context, "top", "Watch broker sets, the rates of topics and the lag of groups",
-      "  gantry top                    live; q ends it\n"
-      "  gantry top --once             the same as a text\n"
+      app, context, "top", "Watch broker sets, topic rates and consumer lag live",
+      "  gantry top                    live view; q quits\n"
+      "  gantry top --once             print once\n"
       "  gantry top --json | jq '.groups[] | select(.lag > 1000)'\n",
       [&context, options] {
         const bool live = !options->once && !context.options.json && context.env.open_screen;
         return live ? show_live(context, *options) : show_once(context, *options);
       });
-  command.add_flag("--once", options->once, "Print it once; so it is where stdout is no terminal");
-  command.add_option("--interval", options->interval_s, "Seconds between two looks")
+  command.add_flag("--once", options->once,
+                   "Print once and exit (the default if stdout is not a terminal)");
+  command.add_option("--interval", options->interval_s, "Refresh interval, seconds")
       .positive()
       .show_default();
 }

@@ -27,7 +27,7 @@ std::string sets_text(const std::vector<SetRow>& sets) {
     std::vector<std::string> row = {set.name, set.leader.empty() ? "none" : set.leader,
                                     std::to_string(set.members)};
     if (!set.error.empty()) {
-      row.emplace_back("no answer");
+      row.emplace_back("no response");
     } else if (!set.leader.empty()) {
       row.insert(row.end(), {rate(set.in_per_s), rate(set.out_per_s),
                              fmt::format("{:.0f} %", 100 * set.disk_ratio)});

@@ -71,7 +71,7 @@ TEST_F(DlqTest, AGroupWithoutDeadLettersAndOneThatIsNotThere) {
   EXPECT_EQ(dlq({"resend", "shipping", "--count", "1", "--yes"}).code, 3);
   const Ran missing = dlq({"list", "nobody"});
   EXPECT_EQ(missing.code, 3);
-  EXPECT_THAT(missing.err, HasSubstr("no broker knows the group nobody"));
+  EXPECT_THAT(missing.err, HasSubstr("group nobody does not exist on any broker"));
 }
 
 TEST_F(DlqTest, ChosenOnesGoBackToTheirTopic) {

@@ -57,7 +57,7 @@ TEST_F(GroupTest, ListShowsLag) {
   EXPECT_EQ(groups[0]["members"], 1);
   ran = run_gantry(cluster_, {"group", "list"});
   EXPECT_THAT(ran.out, Not(HasSubstr("TOOLS_CONSUMER")));
-  EXPECT_THAT(ran.out, HasSubstr("1 group of the system not shown"));
+  EXPECT_THAT(ran.out, HasSubstr("1 system group not shown"));
 }
 
 TEST_F(GroupTest, LagByQueue) {
@@ -127,7 +127,7 @@ TEST_F(GroupTest, DescribeShowsWhoHasAQueueAndWhenItPulled) {
   });
   const Ran ran = run_gantry(cluster_, {"group", "describe", "billing", "--json"});
   ASSERT_EQ(ran.code, 0) << ran.err;
-  EXPECT_THAT(ran.err, HasSubstr("1 of 2 members do not say"));
+  EXPECT_THAT(ran.err, HasSubstr("1 of 2 members do not report"));
   const json queues = json::parse(ran.out)["queues"];
   ASSERT_EQ(queues.size(), 2U);
   EXPECT_FALSE(queues[0].contains("owner"));

@@ -57,7 +57,7 @@ TEST_F(LiteCommandsTest, LagShowsThoseThatAreFurthestBehind) {
   cluster_.server().on(RequestCode::kGetLiteGroupInfo, with_body(info.to_json()));
   const Ran ran = run_gantry(cluster_, {"lite", "lag", "agents", "--top", "1"});
   ASSERT_EQ(ran.code, 0) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("has to consume 12 messages of the lite topics of chats"));
+  EXPECT_THAT(ran.out, HasSubstr("has a lag of 12 messages in the lite topics of chats"));
   EXPECT_THAT(ran.out, HasSubstr("busy"));
   EXPECT_THAT(ran.out, testing::Not(HasSubstr("idle")));
   EXPECT_EQ(cluster_.server().requests(RequestCode::kGetLiteGroupInfo)[0].find("topK"), "1");

@@ -111,7 +111,7 @@ TEST_F(LogTest, VerifyChangesNothing) {
   std::ofstream(half) << "x";
   const Ran ran = gantry_log("verify");
   EXPECT_EQ(ran.code, 0) << ran.err;
-  EXPECT_THAT(ran.err, HasSubstr("is left out"));
+  EXPECT_THAT(ran.err, HasSubstr("is skipped"));
   EXPECT_TRUE(fs::exists(half));
   EXPECT_EQ(fs::last_write_time(file), before);
 }

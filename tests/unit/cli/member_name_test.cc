@@ -42,7 +42,7 @@ TEST(MemberName, IsNotAShortBeginningWhichCouldBeAMistypedNumber) {
   for (const auto* text : {"9", "1f", "1f00aa3", ""}) {
     const auto found = find_member(three(), text);
     ASSERT_FALSE(found) << text;
-    EXPECT_NE(found.error().message.find("no member of broker-a is called"), std::string::npos);
+    EXPECT_NE(found.error().message.find("no member of broker-a matches"), std::string::npos);
   }
 }
 

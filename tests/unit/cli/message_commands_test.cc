@@ -149,7 +149,7 @@ TEST_F(MessageTest, ABrokerWithoutPagesIsNamed) {
   const Ran ran = run_gantry(
       cluster_, {"message", "query", "-t", "orders", "--tag", "sent", "--max", "128", "--json"});
   EXPECT_EQ(ran.code, 0);
-  EXPECT_THAT(ran.err, HasSubstr("shows only its newest 64 messages"));
+  EXPECT_THAT(ran.err, HasSubstr("returns only its newest 64 messages"));
   EXPECT_EQ(json::parse(ran.out)["messages"].size(), 64U);
 }
 

@@ -67,11 +67,11 @@ TEST(RecoveryPlan, NamesWhoSurvivesAndWhoIsGivenUp) {
 
 TEST(RecoveryPlan, IsRefusedWhenTheyCanHelpThemselves) {
   EXPECT_THAT(refusal({report(1, 1, 0, 9, 0, 3), report(2, 1, 0, 9, 0, 3)}),
-              HasSubstr("2 of the 3 voters of broker-a answer"));
+              HasSubstr("2 of the 3 voters of broker-a are reachable"));
   MemberReport follows = report(1, 1, 0, 9, 0);
   follows.leader = uuid(3);
-  EXPECT_THAT(refusal({follows}), HasSubstr("leads broker-a: nothing is to be recovered"));
-  EXPECT_THAT(refusal({}), HasSubstr("no voter of the broker set answers"));
+  EXPECT_THAT(refusal({follows}), HasSubstr("leads broker-a: no recovery is needed"));
+  EXPECT_THAT(refusal({}), HasSubstr("no voter of the broker set is reachable"));
 }
 
 TEST(RecoveryPlan, WhoMayHaveForgottenNeedsAllOfThem) {
@@ -102,7 +102,7 @@ TEST(RecoveryPlan, MembersOfDifferentSetsAreNotMixed) {
 TEST(RecoveryPlan, AnAnswerThatIsNotUnderstoodIsNamed) {
   const auto made = parse_report("{}", set_of(3), "broker-1:5557");
   ASSERT_FALSE(made);
-  EXPECT_THAT(made.error().message, HasSubstr("the answer of broker-1:5557 to /v1/raft"));
+  EXPECT_THAT(made.error().message, HasSubstr("the response of broker-1:5557 to /v1/raft"));
 }
 
 }  // namespace

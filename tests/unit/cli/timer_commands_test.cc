@@ -77,7 +77,7 @@ TEST_F(TimerTest, ItSaysWhenItHasNotLookedAtAll) {
 
 TEST_F(TimerTest, NothingWaits) {
   count({});
-  EXPECT_EQ(run_gantry(cluster_, {"timer", "list"}).out, "No message waits for its time.\n");
+  EXPECT_EQ(run_gantry(cluster_, {"timer", "list"}).out, "No timer message is pending.\n");
 }
 
 }  // namespace

@@ -102,8 +102,8 @@ TEST_F(TopTest, ALeaderThatDoesNotAnswerIsNamed) {
                        refuse(protocol::ResponseCode::kSystemError, "broken"));
   const Ran ran = run_gantry(cluster_, {"top", "--once", "--interval", "0.01"});
   EXPECT_EQ(ran.code, 4);
-  EXPECT_THAT(ran.out, HasSubstr("no answer"));
-  EXPECT_THAT(ran.err, HasSubstr("the leader of broker-a does not answer"));
+  EXPECT_THAT(ran.out, HasSubstr("no response"));
+  EXPECT_THAT(ran.err, HasSubstr("the leader of broker-a does not respond"));
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ TEST(TopicCreate, MakesTheTopic) {
   const Ran ran = run_gantry(cluster, {"topic", "create", "orders", "--queues", "4"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(ran.out,
-            "Topic orders has 4 queues to write, 4 to read, permission RW, on 1 broker.\n");
+            "Topic orders has 4 write queues, 4 read queues, permission RW, on 1 broker.\n");
   EXPECT_TRUE(cluster.has_topic("orders"));
 }
 
@@ -39,7 +39,7 @@ TEST(TopicCreate, TheSameAgainChangesNothing) {
   cluster.add_topic("orders", 8);
   const Ran ran = run_gantry(cluster, {"topic", "create", "orders"});
   EXPECT_EQ(ran.code, 0) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("exists already"));
+  EXPECT_THAT(ran.out, HasSubstr("already exists"));
   EXPECT_TRUE(cluster.server().requests(RequestCode::kUpdateAndCreateTopic).empty());
 }
 
@@ -89,7 +89,7 @@ TEST(TopicList, HidesWhatIsNotTheUsers) {
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("orders  NORMAL  RW"));
   EXPECT_THAT(ran.out, Not(HasSubstr("RETRY")));
-  EXPECT_THAT(ran.out, HasSubstr("6 topics of the system or of groups not shown"));
+  EXPECT_THAT(ran.out, HasSubstr("6 system, retry or dead-letter topics not shown"));
   ran = run_gantry(cluster, {"topic", "list", "--all", "--json"});
   EXPECT_EQ(json::parse(ran.out)["topics"].size(), 7U);
 }

@@ -97,6 +97,31 @@ TEST_F(UpTest, TheFirstFiveMinutes) {
   EXPECT_EQ(verified.code, 0) << verified.err;
 }
 
+TEST_F(UpTest, ASecondOneOnTheSameDataSaysThatOneIsRunning) {
+  while_up([this](const json& where) {
+    const std::string namesrv = where["namesrv"];
+    const Ran second = run_gantry(
+        {"up", "--data", data_.string(), "--namesrv-port", namesrv.substr(namesrv.find(':') + 1)});
+    EXPECT_EQ(second.code, 1);
+    EXPECT_THAT(second.err, HasSubstr("already running on " + data_.string()));
+    EXPECT_EQ(run_gantry({"--namesrv", namesrv, "cluster"}).code, 0);
+  });
+}
+
+TEST_F(UpTest, TheClusterShowsGantrysVersion) {
+  while_up([](const json& where) {
+    const std::string namesrv = where["namesrv"];
+    const json broker =
+        json::parse(run_gantry({"--namesrv", namesrv, "cluster", "--json"}).out)["brokers"][0];
+    const std::string own = broker.value("gantryVersion", "");
+    const std::string spoken = broker.value("version", "");
+    EXPECT_EQ(run_gantry({"--version"}).out, "gantry " + own + "\n");
+    EXPECT_THAT(spoken, testing::StartsWith("V5_"));
+    EXPECT_THAT(run_gantry({"--namesrv", namesrv, "cluster"}).out,
+                HasSubstr("Gantry " + own + " (" + spoken + ")"));
+  });
+}
+
 TEST_F(UpTest, UsersAndWhatTheyMayDo) {
   const std::string file = data_.string() + "-plain_acl.yml";
   std::ofstream(file) << R"(
@@ -139,7 +164,7 @@ accounts:
     gantry({"user", "delete", "billing", "--yes"});
 
     const Ran imported = gantry({"acl", "import", file});
-    EXPECT_EQ(imported.out, "2 users made at 1 brokers.\n");
+    EXPECT_EQ(imported.out, "2 users created on 1 brokers.\n");
     EXPECT_THAT(imported.err, testing::AllOf(HasSubstr("globalWhiteRemoteAddresses"),
                                              HasSubstr("whiteRemoteAddress of root")));
     const json rules = json::parse(gantry({"--json", "acl", "list", "RocketMQ"}).out)["rules"];

@@ -52,6 +52,7 @@ const std::vector<Words> kCommands = {
     {"log", "verify"},
     {"log", "dump"},
     {"completion"},
+    {"help"},
 };
 
 TEST(Usage, EveryCommandHasHelpWithExamples) {
@@ -86,6 +87,63 @@ TEST(Usage, WrongCommandLinesAreCodeTwo) {
     const Ran ran = run_gantry(words);
     EXPECT_EQ(ran.code, 2) << testing::PrintToString(words);
     EXPECT_FALSE(ran.err.empty());
+  }
+}
+
+TEST(Usage, AMissingCommandListsTheCommands) {
+  Ran ran = run_gantry(Words{});
+  EXPECT_EQ(ran.code, 2);
+  EXPECT_THAT(ran.err, HasSubstr("'gantry' needs a command [" + number_of(Cause::kBadUsage)));
+  EXPECT_THAT(ran.err, HasSubstr("\n  produce "));
+  ran = run_gantry({"group"});
+  EXPECT_EQ(ran.code, 2);
+  EXPECT_THAT(ran.err, HasSubstr("\n  reset-offset "));
+}
+
+TEST(Usage, TheNearestCommandOrOptionIsSuggested) {
+  for (const auto& [words, meant] : std::vector<std::pair<Words, std::string>>{
+           {{"topics"}, "gantry topic"},
+           {{"topics", "list"}, "gantry topic"},
+           {{"topic", "lsit"}, "gantry topic list"},
+           {{"--timeout", "5", "topic", "--json", "lsit"}, "gantry topic list"},
+           {{"cluster", "memebrs"}, "gantry cluster members"},
+           {{"help", "topic", "lsit"}, "gantry topic list"},
+           {{"topic", "create", "x", "--queus=4"}, "--queues"},
+           {{"topic", "list", "--jsno"}, "--json"},
+           {{"up", "--dat", "x"}, "--data"}}) {
+    const Ran ran = run_gantry(words);
+    EXPECT_EQ(ran.code, 2) << ran.err;
+    EXPECT_THAT(ran.err, HasSubstr("Did you mean '" + meant + "'?"));
+    EXPECT_THAT(ran.err, HasSubstr(number_of(Cause::kBadUsage)));
+  }
+  const Ran unlike = run_gantry({"zzzzzzzz"});
+  EXPECT_THAT(unlike.err, testing::Not(HasSubstr("Did you mean")));
+  EXPECT_THAT(unlike.err, HasSubstr("\n  produce "));
+}
+
+TEST(Usage, TheHelpCommandPrintsWhatTheHelpOptionPrints) {
+  for (const Words& words : std::vector<Words>{{}, {"topic"}, {"topic", "create"}, {"up"}}) {
+    Words command = {"help"};
+    command.insert(command.end(), words.begin(), words.end());
+    Words option = words;
+    option.push_back("--help");
+    const Ran ran = run_gantry(command);
+    const Ran expected = run_gantry(option);
+    EXPECT_EQ(ran.code, 0) << ran.err;
+    EXPECT_EQ(ran.out, expected.out);
+  }
+}
+
+TEST(Usage, RejectedWordsArePrintedEscaped) {
+  for (const Words& words : std::vector<Words>{{"\x1b[2J"},
+                                               {"help", "\x1b[2J"},
+                                               {"topic", "list", "--x\x1b[2J"},
+                                               {"topic", "list", "\x1b[2J"},
+                                               {"--timeout", "\x1b[2J", "cluster"}}) {
+    const Ran ran = run_gantry(words);
+    EXPECT_EQ(ran.code, 2);
+    EXPECT_THAT(ran.err, HasSubstr("[2J"));
+    EXPECT_THAT(ran.err, testing::Not(HasSubstr("\x1b")));
   }
 }
 
@@ -145,6 +203,7 @@ TEST(Cluster, ShowsRolesVersionsAndLoad) {
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("master"));
   EXPECT_THAT(ran.out, HasSubstr("V5_3_3"));
+  EXPECT_THAT(ran.out, testing::Not(HasSubstr("Gantry")));
   EXPECT_THAT(ran.out, HasSubstr("12.5"));
   EXPECT_THAT(ran.out, HasSubstr("25 %"));
   ran = run_gantry(cluster, {"cluster", "--json"});
@@ -152,6 +211,7 @@ TEST(Cluster, ShowsRolesVersionsAndLoad) {
   EXPECT_EQ(broker["inTps"], 12.5);
   EXPECT_EQ(broker["inToday"], 1000);
   EXPECT_EQ(broker["role"], "master");
+  EXPECT_FALSE(broker.contains("gantryVersion"));
 }
 
 TEST(Cluster, ABrokerThatDoesNotAnswerIsShownAndCodeFour) {
@@ -160,7 +220,7 @@ TEST(Cluster, ABrokerThatDoesNotAnswerIsShownAndCodeFour) {
                       [](const protocol::Command&) { return std::nullopt; });
   const Ran ran = run_gantry(cluster, {"--timeout", "50", "cluster"});
   EXPECT_EQ(ran.code, 4);
-  EXPECT_THAT(ran.out, HasSubstr("no answer"));
+  EXPECT_THAT(ran.out, HasSubstr("no response"));
 }
 
 TEST(Completion, KnowsAllCommandsAndOptions) {
