@@ -45,11 +45,11 @@ inline constexpr MetricSpec kSendToDlqMessagesTotal{.name = "rocketmq_send_to_dl
 inline constexpr MetricSpec kRpcLatency{
     .name = "rocketmq_rpc_latency_milliseconds",
     .type = kHistogram,
-    .help = "Time from the arrival of a request to its answer in milliseconds",
+    .help = "Time from the arrival of a request to its response in milliseconds",
     .buckets = kRpcLatencyBuckets};
 // processor
 inline constexpr MetricSpec kProcessorWatermark{.name = "rocketmq_processor_watermark",
-                                                .help = "Requests that wait, by kind"};
+                                                .help = "Pending requests, by kind"};
 
 // --- Connections: language, version, protocol_type="remoting" ---
 inline constexpr MetricSpec kProducerConnections{.name = "rocketmq_producer_connections",
@@ -121,7 +121,7 @@ inline constexpr MetricSpec kTimerDequeueLatency{
     .help = "How late the oldest due timer message is in milliseconds"};
 // and topic
 inline constexpr MetricSpec kTimingMessages{.name = "rocketmq_timing_messages",
-                                            .help = "Timer messages that wait"};
+                                            .help = "Pending timer messages"};
 inline constexpr MetricSpec kTimerEnqueueTotal{
     .name = "rocketmq_timer_enqueue_total", .type = kCounter, .help = "Timer messages indexed"};
 inline constexpr MetricSpec kTimerDequeueTotal{
@@ -134,7 +134,7 @@ inline constexpr MetricSpec kDelayMessageLatency{
 // and timer_bound_s
 inline constexpr MetricSpec kTimerMessageSnapshot{
     .name = "rocketmq_timer_message_snapshot",
-    .help = "Timer messages that wait, by upper bound of their remaining time"};
+    .help = "Pending timer messages, by upper bound of their remaining time"};
 
 // --- POP ---
 inline constexpr MetricSpec kPopOffsetBufferSize{

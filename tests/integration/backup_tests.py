@@ -149,16 +149,16 @@ def mistakes(context):
         assert client.call(310, send_ext("T", 0, "KEYS\1rotten\2"), b"the body stays intact").code == 0
     log = min((broker.store / "commitlog").iterdir())
     flip(log, log.read_bytes().index(b"rotten"))
-    assert "the log is damaged at" in back_up(broker, place, status=1).stderr
+    assert "the log is corrupt at" in back_up(broker, place, status=1).stderr
     check_acked(restored(context, place).leader(), "T", acked)
-    assert "the log is damaged at" in back_up(broker, place, "--accept-damage").stderr
-    assert "damaged records" in restore(place, context.work / "damaged").stderr
+    assert "the log is corrupt at" in back_up(broker, place, "--accept-damage").stderr
+    assert "corrupt records" in restore(place, context.work / "damaged").stderr
     flip(log, log.read_bytes().index(b"?otten"), b"r")
     assert back_up(broker, place).stderr == restore(place, context.work / "healed").stderr == ""
 
     piece = min((place / "broker-a").iterdir())
     flip(piece, piece.read_bytes().index(b"xxx"))
-    assert f"{piece.name} of the backup is damaged" in restore(place, context.work / "new", status=1).stderr
+    assert f"{piece.name} of the backup is corrupt" in restore(place, context.work / "new", status=1).stderr
     assert not (context.work / "new").exists()
 
 

@@ -76,7 +76,7 @@ def full_frame(context):
     with Innocent(produce_and_consume(leader)), follower.connect() as c:
         c.send_bytes(remoting.encode_json(310, send_ext("T", 0), body))
         answer = c.read_frame()
-        assert answer.code == 13 and "too large to be passed on" in answer.remark, answer
+        assert answer.code == 13 and "too large to be forwarded" in answer.remark, answer
     assert "at most 16777216 are allowed" not in leader.log_text()
     assert_within_memory(follower)
 

@@ -53,7 +53,7 @@ def torn_tail(context):
         overwrite(broker, end, tail)
         broker.start()
         check_acked(broker, "Rot", acked)
-        assert "cutting the torn end of the log" in broker.log_text()
+        assert "truncating the torn end of the log" in broker.log_text()
         load = Load(broker, "Rot", tag=f"after{len(tail)}")
         load.run(20)
         load.drain()
@@ -88,7 +88,7 @@ def flipped(context):
     served = sum(1 for (q, o) in damaged if read_queue(broker, "Rot", q).get(o) is not None)
     assert served == 0, f"{served} damaged messages were served"
     assert broker.metric("gantry_log_damaged_reads_total") >= len(damaged)
-    assert "damaged" in broker.log_text()
+    assert "is corrupt" in broker.log_text()
 
 
 @test("damage.flipped-byte-near-the-end")
@@ -113,7 +113,7 @@ def flipped_near_end(context):
 @test("damage.derived-files-are-rebuilt")
 def derived(context):
     broker, acked = written_store(context)
-    broker.expect_errors = ("key index run is damaged",)
+    broker.expect_errors = ("key index run is corrupt",)
     broker.stop()  # writes the queue files
     broker.start()
     broker.kill()

@@ -144,7 +144,7 @@ def relay_is_bounded(context):
         request = {"member": remoting.lenient_json(c.call(28).body)["table"]["gantryHttpAddress"], "method": "GET", "path": "/v1/members"}
         answer = c.call(290005, request | {"token": "x" * 4097})
         assert answer.code == 1 and "4096 bytes" in answer.remark, answer
-        until("a refusal", lambda: any(answer.code == 2 and "too many requests for members" in answer.remark
+        until("a refusal", lambda: any(answer.code == 2 and "too many requests forwarded to members" in answer.remark
                                        for answer in answers_to(c, [encoded(290005, request)] * 100)))
         assert c.call(290005, request).code == 0
     assert_within_memory(broker)

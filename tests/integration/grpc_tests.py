@@ -471,10 +471,10 @@ def renewed(context):
         for _ in range(8):
             ok(producer.call("SendMessage", messages=[message(TOPIC) for _ in range(1000)]))
         for group, client in consumers.items():
-            assert "further ones come again" not in broker.log_text(), f"the limit was reached before {group}"
+            assert "further messages are not renewed" not in broker.log_text(), f"the limit was reached before {group}"
             client.introduce(TOPIC, group, kind="PUSH_CONSUMER")
             client.take(TOPIC, group, 8000, auto_renew=True)
-        assert "further ones come again" in broker.log_text()
+        assert "further messages are not renewed" in broker.log_text()
     assert_within_memory(broker)
 
 
@@ -508,7 +508,7 @@ def shares(context):
                 client.begin_receive(TOPIC, GROUP, wait=20, tags="x" * 30_000)
             first = until("a refusal", lambda: client.connection.read_frame() and min(client.connection.ended, default=None))
             [answer] = client.answers("ReceiveMessage", first)
-            assert status(answer) == "TOO_MANY_REQUESTS" and "not answered yet" in answer.status.message, answer
+            assert status(answer) == "TOO_MANY_REQUESTS" and "gRPC calls in flight" in answer.status.message, answer
             ok(Client(broker.grpc).route(TOPIC))
         clients = []
         while len(clients) < 100:
@@ -516,7 +516,7 @@ def shares(context):
             client.tell(settings={"client_type": "PRODUCER", "publishing": {"topics": [{"name": f"T{i}"} for i in range(2000)]}})
             if status(answer := client.command()) != "OK":
                 break
-        assert status(answer) == "TOO_MANY_REQUESTS" and "more gRPC clients" in answer.status.message, answer.status
+        assert status(answer) == "TOO_MANY_REQUESTS" and "memory budget for gRPC clients" in answer.status.message, answer.status
     assert_within_memory(broker)
 
 

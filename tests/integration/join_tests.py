@@ -67,8 +67,8 @@ def join_waits(context):
     group.until("the leader to miss the learner",
                 lambda: not first.request("GET", "/v1/members")[1]["members"][-1]["progress"]["answers"])
     done = join()
-    assert done.returncode == 4 and "nothing has arrived at the new member for 2 s" in done.stderr, done
-    assert "missing" in done.stderr and "does not answer the leader" in done.stderr, done
+    assert done.returncode == 4 and "the new member has received nothing for 2 s" in done.stderr, done
+    assert "missing" in done.stderr and "does not respond to the leader" in done.stderr, done
     new.resume()
     with slowed_down(new, first):
         done = join()

@@ -111,7 +111,7 @@ def refusals(context):
     away.kill()
     group.until("the silence to be noticed", lambda: not all(
         m.get("progress", {}).get("answers", True) for m in leader.request("GET", "/v1/members")[1]["members"]))
-    refused(409, "only 1 answer, 2 are needed", "DELETE", f"/v1/members/{here_uuid}")
+    refused(409, "only 1 are reachable, and a quorum needs 2", "DELETE", f"/v1/members/{here_uuid}")
     refused(503, "does not answer", "POST", f"/v1/raft/transfer?target={group_uuid_of(leader, away)}")
 
 
@@ -160,7 +160,7 @@ def one_at_a_time(context):
     leader, one, answers = group.until("two changes at once", both)
     for status, answer in answers:
         assert status == 409 and "another change of the membership is not committed yet" in answer["error"], (status, answer)
-    assert leader.log_text().count("a change of the membership is refused request=promote") == 1, leader.log_text()
+    assert leader.log_text().count("membership change rejected request=promote") == 1, leader.log_text()
     for uuid in (one, two):
         status, answer = group.ask_leader("POST", f"/v1/members/{uuid}/promote")
         assert status == 200, (status, answer)
@@ -461,7 +461,7 @@ def command_line(context):
         [(0, group.members[2].address), (1, group.members[0].address), (2, group.members[1].address)]))
     gantry("remove", "1")
     assert [m["number"] for m in gantry("members")["members"]] == [2, 3]
-    assert "no member of broker-a is called 9" in gantry("remove", "9", code=3)
+    assert "no member of broker-a matches 9" in gantry("remove", "9", code=3)
     assert "no broker set nobody is registered" in gantry("members", "--broker", "nobody", code=3)
 
 

@@ -111,7 +111,7 @@ def everything_at_once(name, *fills):
             until("a snapshot of all that", lambda: snapshots(broker) - before, 600)
             print(f"    {peak_bytes(broker) >> 20} MiB at the peak", flush=True)
             assert_within_memory(broker)
-            assert "memory is short" in broker.log_text() and broker.metric("gantry_memory_short") == 1
+            assert "memory pressure: the growth" in broker.log_text() and broker.metric("gantry_memory_short") == 1
             with broker.connect() as newcomer:
                 [answer] = answers_to(newcomer, [encoded(34, body=consumer("newcomer", "agents", 3))])
                 assert answer.code == 0, f"clients still come: {answer}"
@@ -203,7 +203,7 @@ def nameserver(context):
             for first in range(0, 60_000, 1000):  # the cache of routes
                 answers_to(c, [encoded(105, {"topic": f"{i // 20_000:0100}_{i % 20_000}"}) for i in range(first, first + 1000)])
             ext, largest = registration("greedy", [f"{i:0127}" for i in range(300_000)])
-            assert "do not fit into an answer" in c.call(206).remark
+            assert "do not fit into a response" in c.call(206).remark
             swelling = b'{"filterServerList":[' + b'"",' * 5_000_000 + b'""]}'
             answer = c.call(103, {**ext, "compressed": "false"}, swelling)
             assert answer.code == 2 and "reading this registration may take" in answer.remark, answer

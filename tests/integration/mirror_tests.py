@@ -157,7 +157,7 @@ def groups(context):
         create_topic(old, "orders")
         for _ in range(2):  # shorter than before, and then longer
             send(old, "orders", numbered(0, 200))
-            assert "the topic was made again" in once(*rename, status=1).stderr
+            assert "the topic was recreated" in once(*rename, status=1).stderr
 
 
 @test("mirror.odd-messages")

@@ -13,7 +13,7 @@ from harness.runner import Skip, test
 from harness.shim import shimmed
 from harness.wait import until
 
-RECOVERS = "may have forgotten"
+RECOVERS = "may have lost acknowledged writes"
 
 
 def with_load(broker, messages=100, size=300):

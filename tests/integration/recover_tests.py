@@ -86,14 +86,14 @@ def two_gone(context):
         (said := group.readiness(survivor)[1]) and "gantry cluster recover" in said and said))
     for uuid, address in names:
         assert f"({uuid} at {address})" in text, (uuid, address, text)
-    assert "1 of its 3 voters answer, 2 are needed" in text, text
+    assert "1 of its 3 voters are reachable, and a quorum needs 2" in text, text
     document = survivor.request("GET", "/readyz?format=json")[1]
     check = next(c for c in document["checks"] if c["name"] == "group")
     assert check["reason"] == "NoLeader" and all(uuid in check["message"] for uuid, _ in names), document
 
     term = raft(survivor)["term"]
     plan, said = gantry("recover", "--http", http_of(survivor), code=2)
-    assert "--accept-loss" in said and "nothing has been changed" in said, said
+    assert "--accept-loss" in said and "nothing was changed" in said, said
     plan = json.loads(plan)
     assert plan["chosen"] == group.uuid(survivor) and not plan["done"], plan
     assert sorted(plan["givenUp"]) == sorted(uuid for uuid, _ in names), plan
@@ -103,13 +103,13 @@ def two_gone(context):
     assert (now["term"], now["recoveries"], now["leader"]) == (term, [], ""), now
     table = subprocess.run([str(BINARIES / "gantry"), "cluster", "recover", "--http", http_of(survivor)],
                            capture_output=True, text=True, timeout=60)
-    assert table.returncode == 2 and "goes on alone" in table.stdout and "What is lost" in table.stdout, table
+    assert table.returncode == 2 and "continues alone" in table.stdout and "Data loss" in table.stdout, table
 
     done = gantry("recover", "--http", http_of(survivor), "--accept-loss")
     assert done["done"] and group.leader() is survivor, done
     now = raft(survivor)
     assert now["term"] > term and len(now["recoveries"]) == 1, now
-    warned = [line for line in survivor.log_text().splitlines() if "begins again with this member alone" in line]
+    warned = [line for line in survivor.log_text().splitlines() if "restarts with only this member" in line]
     assert len(warned) == 1 and all(uuid in warned[0] for uuid, _ in names), survivor.log_text()
     check_acked(survivor, "T", before)
     after = sends(survivor, "alone")
@@ -200,22 +200,22 @@ def refused(context):
         status, answer = ask(member, [])
         assert status == 409 and "cannot be given up" in answer["error"], (status, answer)
     _, said = gantry("recover", "--http", http_of(leader), "--accept-loss", code=1)
-    assert "nothing is to be recovered" in said, said
+    assert "no recovery is needed" in said, said
 
     one, two, *rest = group.followers(leader)
     for member in [leader, *rest]:
         member.kill()
     group.until("nobody to lead", lambda: not raft(one)["leader"] and not raft(two)["leader"])
     for body, text in (({"acceptLoss": False}, "acceptLoss"), ({"givenUp": "x"}, "list of uuids"), ({"force": 1}, "is not known"),
-                       ({"givenUp": []}, "must be one of"), ({"givenUp": ["0" * 32]}, "no other voter")):
+                       ({"givenUp": []}, "must be listed either"), ({"givenUp": ["0" * 32]}, "must be a voter of this broker set")):
         status, answer = ask(one, [two], **body)
         assert status == 400 and text in answer["error"], (body, status, answer)
     status, answer = ask(one, [])
-    assert status == 409 and f"member {uuids[two]} at {two.raft_address} answers" in answer["error"], (status, answer)
+    assert status == 409 and f"member {uuids[two]} at {two.raft_address} is reachable" in answer["error"], (status, answer)
     status, answer = ask(one, [two, leader])
     assert status == 503 and "has not said yet" in answer["error"], (status, answer)
     assert raft(one)["recoveries"] == [] and raft(two)["recoveries"] == []
-    assert "a change of the membership is refused request=recover" in one.log_text()
+    assert "membership change rejected request=recover" in one.log_text()
 
     # Found through the NameServer; the other survivor is told that it is given up, and stops by itself.
     done = gantry("recover", "--broker", "broker-a", "--namesrv", namesrv.address, "--accept-loss")
@@ -258,10 +258,10 @@ def power_cut(context):
     for member in group.members:
         after_a_power_cut(member)
         member.start()
-        assert "may have forgotten what it acknowledged" in member.log_text(), member.log_text()
+        assert "may have lost acknowledged writes" in member.log_text(), member.log_text()
     for member in group.members:
         text = group.until("readiness to say who is missing", lambda: (
-            (said := group.readiness(member)[1]) and "so that all 3 have to answer" in said and said))
+            (said := group.readiness(member)[1]) and "so all 3 must be reachable" in said and said))
         assert f"({uuid} at {gone.raft_address})" in text and "gantry cluster recover" in text, text
     plan = json.loads(gantry("recover", "--http", http_of(group.members[0]), code=2)[0])
     assert plan["givenUp"] == [uuid] and all(v["recovering"] for v in plan["voters"] if v["answers"]), plan

@@ -73,7 +73,7 @@ def own_nameserver(context):
         until("the route of a deleted topic to go", lambda: not names.master(name(7)))
         assert all(names.master(name(number)) for number in range(8, TOPICS, 499))
         whole = c.call(21)
-        assert whole.code == 1 and "ask for pages" in whole.remark, whole
+        assert whole.code == 1 and "request pages" in whole.remark, whole
     assert_within_memory(names)
     names.kill()
     names.start()

@@ -73,7 +73,7 @@ def cannot_be_renamed(context):
     group, former, uuid, acked = one_removed(context, knows_it=False)
     (former.store.parent / f"{former.store.name}.removed-{uuid}" / "in-the-way").mkdir(parents=True)
     former.start()
-    group.until("its second start", lambda: "is serving" in former.log_text().partition("can only join as it is")[2])
+    group.until("its second start", lambda: "is serving" in former.log_text().partition("can only rejoin with its existing data")[2])
     assert group.until("a candidate", lambda: candidates(group))[0]["uuid"] == uuid
     group.join(former)
     group.converge()
@@ -115,7 +115,7 @@ def no_way_back(context):
     group, former, uuid, _ = one_removed(context, knows_it=False)
     former.settings = [setting for setting in former.settings if not setting.startswith("raftInitialMembers=")]
     former.start()
-    group.until("the reason", lambda: "raftInitialMembers names no member" in former.log_text())
+    group.until("the reason", lambda: "raftInitialMembers lists no member" in former.log_text())
     assert group.uuid(former) == uuid and not aside(former)
 
 

@@ -123,7 +123,7 @@ def scrapes(context):
             deaf = [unread_answer(broker, "/metrics") for _ in range((64 << 20) // len(page) * 2)]
             assert 0 < http_connections(broker) < len(deaf) * 3 // 4, "the largest answers are dropped"
             until("the time to read them to be over", lambda: http_connections(broker) == 0, 90)
-    assert broker.log_text().count("does not show everything") == 2, "once for each path"
+    assert broker.log_text().count("omits series of") == 2, "once for each path"
     assert_within_memory(broker)
 
 
@@ -198,7 +198,7 @@ def lists(context):
         greedy[0].send_bytes(remoting.encode_json(21) * 20_000)
         while (answer := greedy[0].read_frame()).code == 0:
             pass
-        assert answer.code == 2 and "too many requests for lists" in answer.remark, answer
+        assert answer.code == 2 and "too many list requests" in answer.remark, answer
         assert greedy[1].call(21).code == 0, "another connection does not wait for all of those"
         greedy[0].close()
     assert_within_memory(broker)
@@ -207,7 +207,7 @@ def lists(context):
 def is_told_of_too_many_pops(connection):
     with contextlib.suppress(ConnectionError, EOFError):
         answer = connection.read_frame()
-        return answer and answer.code == 209 and "too many pops wait" in answer.remark
+        return answer and answer.code == 209 and "too many POP requests wait" in answer.remark
     return False
 
 

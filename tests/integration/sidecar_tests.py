@@ -273,12 +273,12 @@ def drains(context):
     assert done.returncode == 0 and took < 3, (done, took)
     leader.kill()
     done = drain(leader, 20)
-    assert done.returncode == 0 and "nothing to wait for" in done.stderr and "does not answer" in done.stderr, done
+    assert done.returncode == 0 and "nothing to wait for" in done.stderr and "is unreachable" in done.stderr, done
 
     alone = context.broker(store="alone")
     alone.start()
     done = drain(alone, 20)
-    assert done.returncode == 0 and "nobody can take over" in done.stderr and "no other voter" in done.stderr, done
+    assert done.returncode == 0 and "no other member can become leader" in done.stderr and "no other voter" in done.stderr, done
     os.kill(alone.pid(), signal.SIGSTOP)
     try:
         began = time.monotonic()

@@ -115,7 +115,7 @@ def alone(context):
     terms = terms_of(group)
     group.add_empty()
     status, answer, _ = lonely.request("PUT", "/v1/members", {"address": group.members[1].raft_address})
-    assert status == 503 and "is being connected" in answer["error"], (status, answer)
+    assert status == 503 and "connecting to" in answer["error"], (status, answer)
     assert listens(), "somebody is to join"
     attack(lonely.raft_port, everything(terms[lonely]))
     group.members[1].start()

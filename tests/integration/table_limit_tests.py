@@ -50,7 +50,7 @@ def fill(connection, what, request, at_once, at_most):
         taken += at_once - len(refused)
         assert taken <= at_most, f"{taken} requests for {what} are taken"
         if len(refused) == at_once:
-            assert f"no room for more {what}" in refused[0].remark, refused[0]
+            assert f"memory budget for {what}" in refused[0].remark, refused[0]
             print(f"    {what}: {taken} requests were taken", flush=True)
             assert taken > 0
             return taken
@@ -96,7 +96,7 @@ def read_groups_in_pages(c):
     """Each page has the read bans of its own groups, and no others."""
     assert c.call(353, {"group": "greedy0", "topic": "Wide", "readable": "false"}).code == 0
     whole = c.call(201)
-    assert whole.code == 1 and "ask for pages" in whole.remark, whole
+    assert whole.code == 1 and "request pages" in whole.remark, whole
     names, total = [], None
     while len(names) != total:
         answer = c.call(201, {"groupSeq": str(len(names)), "maxGroupNum": "2000"})
@@ -141,7 +141,7 @@ def fill_subscriptions(broker):
         assert c.call(34, {}, json.dumps(consumer("greedy", "greedy0", 500)).encode()).code == 0, "a known client stays"
     with broker.connect() as c:
         until("the room to be free", lambda: c.call(34, {}, json.dumps(consumer("next", "greedy9998", 500)).encode()).code == 0)
-    assert "no room for more subscriptions" in broker.log_text()
+    assert "memory budget for subscriptions" in broker.log_text()
 
 
 def fill_settings(c):
@@ -191,7 +191,7 @@ def tables(context):
         fill_settings(c)
         fill_topics(c)
         send_back(c, "greedy9997")
-    assert broker.log_text().count("no room for more topics") == 1, "the log says it once"
+    assert broker.log_text().count("memory budget for topics") == 1, "the log says it once"
     print(f"    {peak_bytes(broker) >> 20} MiB at the peak", flush=True)
     assert_within_memory(broker)
     broker.stop()
@@ -234,7 +234,7 @@ def leases(context):
         assert answers_to(c, subscribe({0: [0]}))[0].code == 0
         assert c.call(310, send_ext("Chats", 0, "__LITE_TOPIC\x01chat0000000\x02"), b"x").code == 0
         assert pop_lite(c).code == 210
-        assert "no room for more messages that are taken by POP" in broker.log_text()
+        assert "memory budget for unacknowledged POP messages" in broker.log_text()
         assert c.call(207, {"groupName": "greedy0", "cleanOffset": "true"}).code == 0
         assert hold_all("newcomer") > 0, "a deleted group makes room"
         assert pop_lite(c).code == 0, "the message of a lite topic has waited for that"
@@ -267,7 +267,7 @@ def waiting_heartbeats(context):
     with Innocent(produce_and_consume(broker)), broker.connect(60) as c:
         assert answers_to(c, [long])[0].code == 0
         turned_away = [answer for answer in answers_to(c, [long] * 40) if answer.code != 0]
-        assert turned_away and all("no room for more heartbeats" in answer.remark for answer in turned_away), turned_away[:1]
+        assert turned_away and all("memory budget for heartbeats" in answer.remark for answer in turned_away), turned_away[:1]
         assert answers_to(c, [long])[0].code == 0, "those that were taken have made room"
     assert_within_memory(broker)
 
@@ -295,7 +295,7 @@ def reports(context):
         for c in clients:
             c.send_bytes(remoting.encode_json(0, body=report, opaque=await_question(c), flag=1))
         assert until("the reports", shown) == 7 * 1000
-    assert "no room for more reports of consumers" in broker.log_text()
+    assert "memory budget for reports of consumers" in broker.log_text()
     assert_within_memory(broker)
 
 
@@ -325,7 +325,7 @@ def statistics(context):
             pulls = [encoded(11, {**pull_ext(f"T{i}", 0, 0), "consumerGroup": f"greedy{group}"}) for i in range(260)]
             serve_all(c, pulls)  # also those that are not counted
         for what in ("counters of groups", "rates of topics and groups"):
-            until(f"the table of {what} to be full", lambda: f"no room for more {what}" in broker.log_text())
+            until(f"the table of {what} to be full", lambda: f"memory budget for {what}" in broker.log_text())
     assert_within_memory(broker)
 
 
@@ -407,7 +407,7 @@ def lite_lag(context):
             serve_all(c, [send.replace(b"XXXXXXX", b"%07d" % i) for i in numbers])
         answers = answers_to(c, [encoded(200078, {"group": "agents", "topK": "3"})] * (counts_max + 1))
     refused, *counted = answers
-    assert refused.code == 2 and f"{counts_max} lags of lite topics are being counted" in refused.remark, refused
+    assert refused.code == 2 and f"{counts_max} consumer lag queries for lite topics are running" in refused.remark, refused
     for lag in (json.loads(answer.body) for answer in counted):
         most = [(one["liteTopic"], one["lagCount"]) for one in lag["lagCountTopK"]]
         assert (lag["totalLagCount"], most) == (count + 6, [("chat0000000", 4), ("chat0099999", 3), ("chat0002000", 2)]), lag

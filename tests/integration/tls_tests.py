@@ -123,7 +123,7 @@ def tool(context):
     for trusted, name, works in ((ours, SET, True), (ours, "other", False), (foreign, SET, False)):
         done = subprocess.run([BINARIES / "gantry", "cluster", "recover", "--http", f"{broker.host}:{broker.http_port}"], timeout=60,
                               capture_output=True, text=True, env={**os.environ, "GANTRY_TLS": trusted.path, "GANTRY_TLS_NAME": name})
-        assert (f"https://{broker.host}:{broker.http_port} does not answer" not in done.stderr) == works, done
+        assert (f"https://{broker.host}:{broker.http_port} is unreachable" not in done.stderr) == works, done
         assert ("leads" in done.stderr or "leader" in done.stderr) == works, done  # so there is nothing to recover
 
 

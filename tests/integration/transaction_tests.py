@@ -68,7 +68,7 @@ def once(context):
         for half in (kept, dropped):
             for outcome in (COMMIT, ROLLBACK):
                 answer = producer.end(half, outcome)
-                assert (answer.code, "ended already" in answer.remark) == (1, True), answer
+                assert (answer.code, "already ended" in answer.remark) == (1, True), answer
         assert producer.end(open_one._replace(position=kept.position + 1), COMMIT).code == 1
         assert producer.end(open_one._replace(offset=open_one.offset + 1), COMMIT).code == 1
         assert producer.end(open_one, COMMIT, group="another").code == 1

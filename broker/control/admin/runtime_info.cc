@@ -119,6 +119,7 @@ protocol::KVTable runtime_info(BrokerContext& context, LogLookup& lookup) {
   const std::int64_t up_s = (context.clock.wall_ms() - context.started_ms) / 1000;
   t["brokerVersion"] = std::to_string(protocol::kVersion);
   t["brokerVersionDesc"] = protocol::version_name(protocol::kVersion);
+  t["gantryVersion"] = GANTRY_VERSION;
   t["brokerActive"] = "true";
   t["gantryHttpAddress"] = context.http_address;  // for tools that administer the broker set
   t["gantryOpenTransactions"] = std::to_string(context.storage.state().transactions().all().size());

@@ -68,7 +68,7 @@ TEST_F(BoundedRequests, AHeartbeatHoldsNoMoreThanAClientHas) {
       refusal(RequestCode::kHeartBeat, {}, heartbeat_of(11, 1000).to_json()),
       "the heartbeat has 11000 subscriptions, at most 10000 are allowed per client [GTY-103]");
   EXPECT_THAT(refusal(RequestCode::kHeartBeat, {}, std::string((2 << 20) + 1, ' ')),
-              HasSubstr("at most 2097152 are taken"));
+              HasSubstr("at most 2097152 are allowed"));
   EXPECT_EQ(rig_.call(RequestCode::kGetConsumerListByGroup, {{"consumerGroup", "G0"}}).code, 1);
 }
 
