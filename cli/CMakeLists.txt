@@ -61,6 +61,7 @@ gantry_library(NAME cli
     common/usage.cc
     console/console.cc
     console/console_command.cc
+    console/console_invocation.cc
     console/console_logins.cc
     console/console_questions.cc
     demo/demo_service.cc

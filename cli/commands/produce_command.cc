@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <istream>
 #include <random>
+#include <sstream>
+#include <utility>
 
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
@@ -38,6 +40,7 @@ struct ProduceOptions {
   double rate = 0;
   std::int64_t retry_seconds = 10;
   bool quiet = false;
+  bool whole_input = false;
 };
 
 // Where message bodies come from: the arguments, or the lines of stdin.
@@ -47,6 +50,13 @@ class Bodies {
 
   bool next(std::string& body) {
     if (context_.env.stop.stop_requested()) return false;
+    if (options_.whole_input) {
+      if (taken_++ > 0) return false;
+      std::ostringstream all;
+      all << context_.env.in.rdbuf();
+      body = std::move(all).str();
+      return true;
+    }
     if (options_.bodies.empty()) return static_cast<bool>(std::getline(context_.env.in, body));
     const auto count = static_cast<std::int64_t>(options_.bodies.size());
     if (taken_ >= count * options_.repeat) return false;
@@ -192,6 +202,9 @@ Producer::Options producer_options(const Context& context, const ProduceOptions&
 }
 
 Outcome produce(Context& context, const ProduceOptions& options) {
+  if (options.whole_input && !options.bodies.empty()) {
+    return bad_usage("--whole-input reads the body from stdin, so give no BODY argument");
+  }
   auto message = message_template(context, options);
   if (!message) return std::unexpected(message.error());
   // Before stdin is read: a topic that does not exist is the most common mistake.
@@ -200,7 +213,7 @@ Outcome produce(Context& context, const ProduceOptions& options) {
   Producer producer(context.connections(), **context.name_server(),
                     producer_options(context, options), context.env.clock);
   Bodies bodies(context, options);
-  if (options.bodies.empty() && context.env.in_is_tty) {
+  if (options.bodies.empty() && !options.whole_input && context.env.in_is_tty) {
     context.env.err << "Each line becomes a message; Ctrl-D ends.\n" << std::flush;
   }
   Reporter reporter(context, options);
@@ -271,6 +284,7 @@ void add_produce_command(Command app, Context& context) {
           .between(1, 18);
   at.excludes(after).excludes(level);
   after.excludes(level);
+  command.add_flag("--whole-input", options->whole_input, "Send all of stdin as one message");
   command.add_option("-r,--rate", options->rate, "Messages per second; 0: unlimited")
       .not_negative();
   command.add_option("--repeat", options->repeat, "Send the arguments this many times").positive();

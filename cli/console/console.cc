@@ -3,12 +3,13 @@
 
 #include <arpa/inet.h>
 #include <fmt/core.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <sstream>
 
+#include "cli/common/text.h"
+#include "cli/console/console_invocation.h"
 #include "cli/run.h"
 #include "secrets/secret_text.h"
 
@@ -18,6 +19,7 @@ namespace {
 constexpr Logger kLog("console");
 // Pages show no more of a body, and ask for 25 messages every second.
 constexpr std::size_t kShownBodyBytes = 64 << 10;
+constexpr std::size_t kLoggedWordBytes = 300;
 
 struct File {
   std::string_view name, text;
@@ -58,7 +60,7 @@ bool is_our_host(std::string_view host, const std::vector<std::string>& ours) {
          std::ranges::find(ours, name) != ours.end();
 }
 
-// As console/login.js knows them.
+// As web/login.js knows them.
 std::string_view login_name(Login login) {
   constexpr auto kNames = std::to_array<std::string_view>({"nothing", "address", "token", "user"});
   return kNames.at(static_cast<std::size_t>(login));
@@ -117,9 +119,10 @@ http::Handler Console::guarded(http::Handler handler) const {
       return refusal(403, numbered(Cause::kWrongConsoleAddress, std::move(why)));
     };
     if (!is_our_host(request.host, options_.hosts)) {
-      return forbidden("The console does not answer to this host name.");
+      return forbidden("The console does not serve this host name.");
     }
-    if (!options_.tls.empty() && !request.encrypted) return forbidden("The console needs HTTPS.");
+    if (!options_.tls.empty() && !request.encrypted)
+      return forbidden("The console requires HTTPS.");
     return handler(request);
   };
 }
@@ -131,26 +134,32 @@ http::Response Console::answer(const ConsoleQuestion* question, const http::Requ
   Context own(environment, context_);
   const auto viewer = logins_.viewer_of(request, own);
   if (!viewer) {
-    kLog.warn(refusals_, "log-in refused: {} from={}", viewer.error().text(),
+    kLog.warn(refusals_, "login rejected: {} from={}", viewer.error().text(),
               request.remote_address);
     return refusal(viewer.error());
   }
-  // Strangers may read only what they could read at the brokers as well.
-  const bool needs_login = question == nullptr || question->changes() ||
+  // Anonymous visitors may read only what they could read at the brokers as well.
+  const bool needs_login = question == nullptr || question->needs_login() ||
                            options_.login == Login::kUser || !own.options.user.empty();
   if (needs_login && !viewer->is_logged_in) {
     return refusal(401, numbered(Cause::kNotLoggedIn, "Log in to do this."));
   }
   if (question == nullptr) return {.body = "{}"};
 
-  const auto words = question->command_line(request);
-  if (!words) return refusal(words.error());
+  const auto invocation = console_invocation(*question, request);
+  if (!invocation) return refusal(invocation.error());
+  in.str(invocation->input);
   Context context(environment, context_, viewer->user);
   context.options.body_bytes_max = kShownBodyBytes;
-  const auto code = static_cast<ExitCode>(run_within(context, *words, environment));
+  const auto code = static_cast<ExitCode>(run_within(context, invocation->words, environment));
   if (question->changes()) {
-    kLog.info("{} exit={} user={} from={}", fmt::join(*words, " "), static_cast<int>(code),
-              context.options.user, request.remote_address);
+    std::string line;
+    for (const std::string& word : invocation->words) {
+      line += printable(std::string_view(word).substr(0, kLoggedWordBytes)) + ' ';
+    }
+    kLog.info("{}exit={} user={} from={}", line, static_cast<int>(code),
+              printable(context.options.user), request.remote_address);
+    if (code == ExitCode::kOk && out.view().empty()) return {.body = "{}"};
   }
   const bool reported = question->kind == ConsoleQuestion::Kind::kReports && !out.view().empty();
   if (code == ExitCode::kOk || reported) return {.body = std::move(out).str()};

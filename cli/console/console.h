@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves the console for the browser. Its pages are in cli/console/console. Each of their questions
-// is answered by a command of this tool (ADR 0025). Owned by the main thread.
+// Serves the console for the browser. Its pages are in cli/console/web. Each of their requests
+// runs a command of this tool (ADR 0025). Owned by the main thread.
 #pragma once
 
 #include <string>
@@ -42,7 +42,7 @@ class Console {
  private:
   // Wraps a handler in the checks that every request of a browser has to pass.
   http::Handler guarded(http::Handler handler) const;
-  // A null `question` only checks the log-in.
+  // A null `question` only checks the login.
   http::Response answer(const ConsoleQuestion* question, const http::Request& request);
 
   const Context& context_;

@@ -27,7 +27,7 @@ std::expected<ConsoleOptions, Failure> console_options(const Context& context,
   ConsoleOptions options = arguments.console;
   if (arguments.users) {
     if (!arguments.token_file.empty() || !context.options.user.empty()) {
-      return bad_usage("with --users, each person has a user: leave out --user and --token-file");
+      return bad_usage("--users cannot be combined with --user or --token-file");
     }
     options.login = Login::kUser;
   } else if (!arguments.token_file.empty()) {
@@ -37,12 +37,12 @@ std::expected<ConsoleOptions, Failure> console_options(const Context& context,
     options.tokens = *std::move(tokens);
   } else if (arguments.is_shared()) {
     if (!context.options.user.empty()) {
-      return bad_usage("nobody could log in: with --address and --user, add --token-file");
+      return bad_usage("--address with --user requires --token-file, so that people can log in");
     }
     options.login = Login::kNothing;
   }
   if (arguments.tls.certificate.empty() != arguments.tls.key.empty()) {
-    return bad_usage("--certificate and --key belong together");
+    return bad_usage("--certificate and --key must be given together");
   }
   if (!arguments.tls.certificate.empty()) {
     auto tls = tls::server_context(arguments.tls);
@@ -69,7 +69,7 @@ Outcome serve_console(Context& context, const ConsoleArguments& arguments) {
                 "Choose another --port or --address.");
   }
   context.env.out << (context.options.json ? to_line({{"console", *address}})
-                                           : "Open " + *address + "\nCtrl-C stops.")
+                                           : "Open " + *address + "\nPress Ctrl-C to stop.")
                   << '\n'
                   << std::flush;
   sleep_until(context.env.stop, std::chrono::steady_clock::time_point::max());
@@ -81,27 +81,29 @@ Outcome serve_console(Context& context, const ConsoleArguments& arguments) {
 void add_console_command(Command app, Context& context) {
   auto arguments = std::make_shared<ConsoleArguments>();
   Command command =
-      add_command(app, context, "console", "Look at the cluster in a browser",
+      add_command(app, context, "console", "Serve the web console",
                   "  gantry console --namesrv mq.example.com:9876\n"
                   "  gantry console --address 0.0.0.0 --host console.example.com --users \\\n"
                   "    --certificate tls.crt --key tls.key\n",
                   [&context, arguments] { return serve_console(context, *arguments); });
   ConsoleOptions& console = arguments->console;
   command.add_option("--address", console.address, "IP address to listen on").show_default();
-  command.add_option("--port", console.port, "Port to listen on; 0: any free one")
+  command.add_option("--port", console.port, "Port to listen on; 0 picks a free port")
       .between(0, 65535)
       .show_default();
-  command.add_option("--host", console.hosts, "A DNS name that browsers use to reach it")
+  command
+      .add_option("--host", console.hosts,
+                  "DNS name that browsers use to reach the console (repeatable)")
       .one_each_time()
       .type_name("NAME");
   command.add_flag("--users", arguments->users,
-                   "People log in as users of the brokers, and have their rights");
-  command
-      .add_option("--token-file", arguments->token_file, "People log in with a token of this file")
+                   "Require a login as a broker user, and act with its permissions");
+  command.add_option("--token-file", arguments->token_file, "Accept the login tokens in this file")
       .type_name("FILE");
-  command.add_option("--certificate", arguments->tls.certificate, "Serve HTTPS with it (PEM)")
+  command.add_option("--certificate", arguments->tls.certificate, "TLS certificate for HTTPS (PEM)")
       .type_name("FILE");
-  command.add_option("--key", arguments->tls.key, "The key of the certificate").type_name("FILE");
+  command.add_option("--key", arguments->tls.key, "Private key of the certificate (PEM)")
+      .type_name("FILE");
 }
 
 }  // namespace gantry::cli

@@ -34,7 +34,7 @@ std::expected<Viewer, Failure> ConsoleLogins::viewer_of(const http::Request& req
     return not_logged_in("The token is wrong.");
   }
   auto user = user_in(request.authorization);
-  if (!user) return not_logged_in("Expected the name and the password of a user.");
+  if (!user) return not_logged_in("Expected a user name and a password.");
   if (const Outcome right = check_password(*user, context); !right) {
     return std::unexpected(right.error());
   }
@@ -45,15 +45,14 @@ std::expected<Viewer, Failure> ConsoleLogins::viewer_of(const http::Request& req
 // here; a command would send many.
 Outcome ConsoleLogins::check_password(const access::Credentials& user, Context& context) {
   if (!has_tries(context)) {
-    return fail(ExitCode::kFailed, Cause::kBusy,
-                "Too many passwords were wrong. Try again in a minute.");
+    return fail(ExitCode::kFailed, Cause::kBusy, "Too many failed logins. Try again in a minute.");
   }
   const auto nodes = context.brokers();
   if (!nodes) return std::unexpected(nodes.error());
   Context as_user(context.env, context, user);
   std::set<std::string> agreeing;
-  Outcome unanswered =
-      fail(ExitCode::kUnreachable, Cause::kNoBroker, "No broker is there to check the password.");
+  Outcome unanswered = fail(ExitCode::kUnreachable, Cause::kNoBroker,
+                            "No broker is available to check the password.");
   for (const BrokerNode& node : *nodes) {
     if (agreeing.contains(node.name)) continue;
     const auto answer = as_user.broker(node.address).runtime_info();

@@ -1,61 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/console/console_questions.h"
 
-#include <fmt/core.h>
-
-#include <algorithm>
-
-#include "base/clock.h"
-#include "cli/common/places.h"
-
 namespace gantry::cli {
-namespace {
-
-// From there, `consume` would wait for new messages and keep its worker.
-bool is_the_end(std::string_view from) {
-  const auto place = parse_place(from, system_clock().wall_ms());
-  return place && place->kind == Place::Kind::kLatest;
-}
-
-}  // namespace
 
 std::vector<ConsoleQuestion> console_questions() {
-  using Kind = ConsoleQuestion::Kind;
+  using enum ConsoleQuestion::Kind;
+  using enum ConsoleQuestion::Input;
+  // tests/compat/interface.py expects each name and the start of its command on one line.
+  // clang-format off
   return {
       {"top", {"top", "--once"}},
       {"doctor", {"doctor"}},
       {"brokers", {"cluster"}},
-      {"members", {"cluster", "members"}, "", {"broker"}},
-      {"topics", {"topic", "list"}},
-      {"topic", {"topic", "describe"}, "topic"},
-      {"groups", {"group", "list"}},
-      {"group", {"group", "describe"}, "group"},
-      {"read", {"consume", "--count=25"}, "topic", {"queue", "from"}, Kind::kReads},
-      {"query", {"message", "query"}, "", {"topic", "key", "tag"}},
-      {"message", {"message", "get"}, "id", {"topic"}},
-      {"trace", {"message", "trace"}, "id"},
-      {"letters", {"dlq", "list"}, "group"},
-      {"resend", {"dlq", "resend", "--yes"}, "group", {"queue", "offset"}, Kind::kChanges},
-  };
-}
+      {"members", {"cluster", "members"}, {}, {"broker"}},
 
-std::expected<std::vector<std::string>, Failure> ConsoleQuestion::command_line(
-    const http::Request& request) const {
-  std::vector<std::string> words = command;
-  words.insert(words.begin(), "--json");
-  for (const auto& [key, value] : request.query) {
-    if (key == argument) continue;
-    if (value.empty() || std::ranges::find(options, key) == options.end()) {
-      return bad_usage(fmt::format("The parameter '{}' is unknown or empty.", key));
-    }
-    if (key == "from" && is_the_end(value)) return bad_usage("No message lies behind the end.");
-    words.push_back(fmt::format("--{}={}", key, value));
-  }
-  if (const auto given = request.query.find(argument);
-      !argument.empty() && given != request.query.end()) {
-    words.insert(words.end(), {"--", given->second});
-  }
-  return words;
+      {"topics", {"topic", "list"}, {}, {"all"}},
+      {"topic", {"topic", "describe"}, {"topic"}},
+      {"create_topic", {"topic", "create"}, {"topic"},
+       {"queues", "permission", "type", "attribute", "broker"}, kChanges},
+      {"update_topic", {"topic", "create", "--update"}, {"topic"},
+       {"read-queues", "write-queues", "permission", "type", "attribute", "order", "broker"},
+       kDestroys},
+      {"delete_topic", {"topic", "delete", "--yes"}, {"topic"}, {}, kDestroys},
+
+      {"groups", {"group", "list"}, {}, {"all"}},
+      {"group", {"group", "describe"}, {"group"}},
+      {"create_group", {"group", "create"}, {"group"},
+       {"retries", "delivery", "attribute"}, kChanges},
+      {"update_group", {"group", "create", "--update"}, {"group"},
+       {"retries", "delivery", "attribute"}, kChanges},
+      {"delete_group", {"group", "delete", "--yes"}, {"group"}, {}, kDestroys},
+      {"preview_reset", {"group", "reset-offset", "--dry-run"}, {"group"},
+       {"topic", "to", "queue"}, kReads},
+      {"reset_offsets", {"group", "reset-offset", "--yes"}, {"group"},
+       {"topic", "to", "queue"}, kDestroys},
+
+      {"read", {"consume", "--count=25"}, {"topic"}, {"queue", "from"}, kReads},
+      {"query", {"message", "query"}, {}, {"topic", "key", "tag"}},
+      {"message", {"message", "get"}, {"id"}, {"topic"}},
+      {"trace", {"message", "trace"}, {"id"}},
+      {"send", {"produce", "--whole-input", "--retry=0"}, {"topic"},
+       {"tag", "key", "property", "sharding-key", "deliver-after"}, kChanges, kBody},
+      {"letters", {"dlq", "list"}, {"group"}},
+      {"resend", {"dlq", "resend", "--yes"}, {"group"}, {"queue", "offset"}, kChanges},
+
+      // With --password-file, these commands print no password.
+      {"users", {"user", "list"}, {}, {}, kReadsPrivate},
+      {"create_user", {"user", "create", "--password-file=-"}, {"user"}, {"super"},
+       kChanges, kPassword},
+      {"set_password", {"user", "password", "--password-file=-"}, {"user"}, {},
+       kDestroys, kPassword},
+      {"enable_user", {"user", "enable"}, {"user"}, {}, kChanges},
+      {"disable_user", {"user", "disable"}, {"user"}, {}, kDestroys},
+      {"delete_user", {"user", "delete", "--yes"}, {"user"}, {}, kDestroys},
+
+      {"rules", {"acl", "list"}, {}, {}, kReadsPrivate},
+      {"allow", {"acl", "allow"}, {"user", "actions", "resource"}, {"from"}, kChanges},
+      {"deny", {"acl", "deny"}, {"user", "actions", "resource"}, {"from"}, kChanges},
+      {"delete_rule", {"acl", "remove"}, {"user", "resource"}, {}, kDestroys},
+  };
+  // clang-format on
 }
 
 }  // namespace gantry::cli

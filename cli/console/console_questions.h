@@ -1,32 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the pages of the console may ask, and the commands that answer it (ADR 0025). Nothing else
-// of the command line can be reached.
+// The routes of the console's API, and the command behind each (ADR 0025). No other command or
+// option can be reached.
 #pragma once
 
 #include <cstdint>
-#include <expected>
 #include <string>
 #include <vector>
-
-#include "cli/common/failure.h"
-#include "http/http_server.h"
 
 namespace gantry::cli {
 
 struct ConsoleQuestion {
+  enum class Kind : std::uint8_t {
+    kReports,       // its output is the response even if it fails, because it describes the failure
+    kReads,         // it prints as it goes, so its output before a failure is incomplete
+    kReadsPrivate,  // the same, and it always needs a login
+    kChanges,
+    kDestroys,  // a change whose parameter `confirm` must repeat the first argument
+  };
+  // The parameter that becomes the command's stdin, and so stays out of its arguments and the log.
+  enum class Input : std::uint8_t { kNone, kBody, kPassword };
+
   std::string name;
   std::vector<std::string> command;
-  std::string argument{};              // the parameter that becomes the command's argument
-  std::vector<std::string> options{};  // parameters that become options of the same name
-  enum class Kind : std::uint8_t {
-    kReports,  // what it prints is an answer even if it fails, because it tells of the trouble
-    kReads,    // it prints as it goes, so what it has printed before a failure is incomplete
-    kChanges,
-  } kind = Kind::kReports;
+  std::vector<std::string> arguments{};  // required parameters that become positional arguments
+  std::vector<std::string> options{};    // parameters that become options; none may name a file
+  Kind kind = Kind::kReports;
+  Input input = Input::kNone;
 
-  bool changes() const { return kind == Kind::kChanges; }
-
-  std::expected<std::vector<std::string>, Failure> command_line(const http::Request& request) const;
+  bool changes() const { return kind == Kind::kChanges || kind == Kind::kDestroys; }
+  bool needs_login() const { return changes() || kind == Kind::kReadsPrivate; }
 };
 
 std::vector<ConsoleQuestion> console_questions();

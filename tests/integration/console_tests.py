@@ -2,107 +2,67 @@
 """The console in a real browser, and the demo. With GANTRY_UPDATE_DOCS=1, the tests take the pictures in docs/images."""
 import base64
 import json
-import os
 import ssl
-import subprocess
-import urllib.error
-import urllib.request
-from pathlib import Path
 
 from access_tests import ADMIN, ALICE, FIRST_USER, call
 from authority import Authority
 from harness.broker import send_ext
-from harness.browser import ENTER, ESCAPE, TAB, Browser
+from harness.browser import ENTER, ESCAPE, TAB
+from harness.console import ROOT, UPDATE_DOCS, ConsoleBrowser, ask, proof, serve, shared, status, up
 from harness.namesrv import NameServer
 from harness.runner import test
 from harness.tool import command, gantry
 from harness.wait import until
 from wire import remoting
 
-ROOT = Path(__file__).resolve().parents[2]
-PICTURES = os.environ.get("GANTRY_UPDATE_DOCS") == "1"
-
-
-def serve(context, words, **options):
-    """The process, and the addresses that it has printed."""
-    process = subprocess.Popen([*words, "--json"], stdout=subprocess.PIPE, **options)
-    context.processes.append(process)
-    return process, json.loads(process.stdout.readline())
-
-
-def up(context, *more):
-    return serve(context, command("127.0.0.1:1", "up", "--data", context.work / "data", "--namesrv-port", 0, "--broker-port", 0,
-                                  "--http-port", 0, "--set", "mappedFileSizeCommitLog=4194304", *more))
-
-
-def ask(console, question, method="GET", tls=None, **headers):
-    """The status and the body."""
-    try:
-        request = urllib.request.Request(f"{console.split('#')[0]}api/{question}", method=method, headers=headers)
-        with urllib.request.urlopen(request, timeout=60, context=tls) as answer:
-            return answer.status, answer.read().decode()
-    except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
-
-
-def status(*arguments, **more):
-    return ask(*arguments, **more)[0]
-
-
-def shared(context, namesrv, *options):
-    """The address of a console for several people."""
-    return serve(context, command(namesrv, "console", "--address", "127.0.0.2", "--port", 0, *options))[1]["console"]
-
-
-def take_picture(browser, name):
-    if PICTURES:
-        (ROOT / "docs/images" / f"{name}.png").write_bytes(browser.picture())
-
 
 @test("console.a-walk-through-the-demo")
 def demo(context):
     process, where = up(context, "--demo")
     home = where["console"].split("#")[0]
-    browser = Browser(context)
-    browser.screen(1180, 830, "light")
+    browser = ConsoleBrowser(context)
+    browser.screen(1180, 900, "light")
     browser.open(home)
     browser.sees(r"Read-only.*Messages in per second\s+[1-9].*demo-orders.*demo-shipping")
-    if PICTURES:
+    if UPDATE_DOCS:
         browser.sees(r"last 7\d s", 120)
-    take_picture(browser, "console-overview")
+    browser.screenshot("overview", in_docs=True)
     browser.choose("a", "demo-billing")
     browser.sees(r'demo@demo-billing.*demo-orders\s+3\s+\{"order":7,')
-    browser.choose("tr:last-child button")
-    browser.sees("To send it again, log in")
+    browser.choose("tbody tr:last-child button")
+    browser.sees("To resend it, log in")
 
     browser.open(where["console"])
     browser.sees("Logged in")
     assert browser.evaluate("location.hash") == "#overview"
     browser.screen(1180, 460, "dark")
     browser.choose("a", "demo-billing")
-    browser.choose("tr:last-child button")
+    browser.choose("tbody tr:last-child button")
     order = browser.sees(r'"order": (\d+)')[1]
-    take_picture(browser, "console-dead-letter")
-    browser.choose("button", "Send again")
-    sent = browser.sees(r"It was sent as (\w+)")[1]
+    browser.screenshot("dead-letter", in_docs=True)
+    browser.choose("button", "Resend")
+    sent = browser.sees(r"Resent as (\w+)")[1]
     until("the new message", lambda: f'"order":{order},' in gantry(where["namesrv"], "message", "get", sent, "-t", "demo-orders", status=None).stdout)
 
+    browser.press(ESCAPE)
+    browser.choose("a", "Browse the dead-letter topic")
+    browser.sees("Messages in %DLQ%demo-billing")
+    browser.choose("td button")
+    browser.submit("Resend", "Resent as")
+
     browser.screen(360, 700, "dark")
-    pages = {"overview": "Busiest topics", "brokers": r"Raft members of broker-a.*leads", "topics": r"demo-orders\s+NORMAL\s+4",
+    pages = {"overview": "Busiest topics", "brokers": r"Raft members of broker-a.*leading", "topics": r"demo-orders\s+NORMAL\s+4",
              "topics/demo-orders": "broker-a:3.*demo-analytics", "groups": r"demo-analytics\s+1", "groups/demo-shipping": "demo@demo-shipping",
-             "messages/demo-orders": r"order-\d", "doctor": "warning: group demo-billing"}
+             "messages/demo-orders": r"order-\d", "doctor": r"warning\s+.*demo-billing"}
     for page, expected in pages.items():
         browser.open(f"{home}#{page}")
         browser.sees(expected)
-        assert browser.evaluate("document.documentElement.scrollWidth <= innerWidth"), f"{page} does not fit a phone"
-        for node in browser.devtools("Accessibility.getFullAXTree")["nodes"]:
-            if node.get("role", {}).get("value") in ("button", "link", "checkbox", "combobox", "searchbox"):
-                assert node["name"]["value"], f"{page}: a screen reader has no name for {node}"
-    assert not (errors := browser.errors()), errors
+        browser.assert_accessible(page)
+    browser.assert_no_errors()
     browser.open(f"{home}#brokers")
     process.terminate()
     assert process.wait(60) == 0
-    browser.sees("this console does not answer")
+    browser.sees("server is unreachable")
 
 
 @test("console.finds-and-decodes-messages")
@@ -110,9 +70,9 @@ def messages(context):
     _, where = up(context, "--set", "traceTopicEnable=true")
     gantry(where["namesrv"], "topic", "create", "things")
     page = where["console"].split("#")[0] + "#messages/things"
-    browser = Browser(context)
+    browser = ConsoleBrowser(context)
     browser.open(page)
-    browser.sees("There are none")
+    browser.sees("No messages")
     identifier = gantry(where["namesrv"], "produce", "things", '{"n":9007199254740993,"s":"a, b"}', "--key", "a/b").stdout.split()[0]
     with remoting.Connection(where["broker"]) as client:
         trace = "\x01".join(("Pub", "1000", "region", "the-senders", "things", identifier, "", "", "host", "1", "2", "0", "id", "true"))
@@ -127,18 +87,18 @@ def messages(context):
     browser.press(f"{TAB}{TAB}a/b{ENTER}")
     browser.sees("Found by key.*9007199254740993")
     assert "markup" not in browser.text()
-    browser.press(5 * TAB + ENTER)
+    browser.press(13 * TAB + ENTER)  # the form, the search, the table and its six headings
     browser.sees(r'\{\n  "n": 9007199254740993,\n  "s": "a, b"\n\}.*sent\s+the-senders')
     browser.press(ESCAPE)
     until("the message to close", lambda: "the-senders" not in browser.text())
 
     for search, expected in ((f"id/{identifier}", "Found by id.*a/b"), ("time/1h ago", "Found by time.*a/b.*markup.*binary"),
-                             ("time/teatime", "teatime"), ("key/other", "Found by key.*There are none"), ("tag/raw", "Found by tag.*binary")):
+                             ("time/teatime", "teatime"), ("key/other", "Found by key.*No messages"), ("tag/raw", "Found by tag.*binary")):
         browser.open(f"{page}/{search}")
         browser.sees(expected)
     browser.choose("td button")
     browser.sees(r"0000  ff 00 41 42 +\.\.AB")
-    assert not (errors := browser.errors()), errors
+    browser.assert_no_errors()
     assert sum(file.stat().st_size for file in (ROOT / "cli/console/web").iterdir()) <= 200_000
 
 
@@ -182,7 +142,7 @@ def with_token(context):
     token.write_text("the-first-of-two-tokens\n")
     console = shared(context, where["namesrv"], "--token-file", token)
     assert "#" not in console, "a token would go into a log"
-    browser = Browser(context)
+    browser = ConsoleBrowser(context)
     browser.open(console)
     browser.sees("Read-only.*Broker sets")
     browser.choose("a", "Log in")
@@ -194,7 +154,7 @@ def with_token(context):
     browser.sees("Logged in.*Broker sets")
     token.write_text("the-second-of-two-tokens\n")
     browser.sees("Read-only.*Token")
-    assert not (errors := browser.errors()), errors
+    browser.assert_no_errors()
 
     read_only = shared(context, where["namesrv"], "--host", "mq.example.com").replace("mq.example.com", "127.0.0.2")
     for host, expected in (("mq.example.com:443", 200), ("192.0.2.1", 200), ("192.0.2.1.example.com", 403)):
@@ -213,9 +173,6 @@ def with_token(context):
 
 @test("console.users-have-their-own-rights")
 def with_users(context):
-    def proof(user):
-        return {"Authorization": "Basic " + base64.b64encode(":".join(user).encode()).decode()}
-
     def as_admin(*words):
         return gantry(where["namesrv"], *words, env={"GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1]})
 
@@ -233,7 +190,7 @@ def with_users(context):
     assert "the body in hers" in ask(console, "read?topic=hers", **proof(ALICE))[1]
     assert "user alice may not" in ask(console, "read?topic=secret", **proof(ALICE))[1]
 
-    browser = Browser(context)
+    browser = ConsoleBrowser(context)
     browser.open(console)
     browser.sees("Password")
     browser.press(f"{TAB}{ADMIN[0]}{TAB}{ADMIN[1]}{ENTER}")
@@ -241,7 +198,7 @@ def with_users(context):
     browser.choose("a", "Log out")
     browser.sees("Read-only.*Password")
     assert browser.evaluate("sessionStorage.length") == 0
-    assert not (errors := browser.errors()), errors
+    browser.assert_no_errors()
 
     # These would be enough to lock the console's address out, even if a new minute begins in between.
     assert {status(console, "top", **proof(("alice", f"guess-{n}"))) for n in range(220)} == {401, 429}

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pages about the whole cluster.
 import { ask } from './api.js';
-import { Plot, element, link, note, table, time } from './elements.js';
+import { Plot, element, link, problem, timeCell } from './elements.js';
+import { table } from './table.js';
 
-const plots = { sent: new Plot('Messages in per second'), consumed: new Plot('Messages out per second'), lag: new Plot('Lag of all groups') };
+const plots = { sent: new Plot('Messages in per second'), consumed: new Plot('Messages out per second'), lag: new Plot('Total consumer lag') };
 const sum = (rows, field) => rows.reduce((total, row) => total + (row[field] ?? 0), 0);
-const largest = (rows, field) => rows.toSorted((a, b) => b[field] - a[field]).slice(0, 10);
+const largest = (rows, field) => rows.toSorted((a, b) => b[field] - a[field]);
 const percent = ratio => ratio === undefined ? undefined : `${Math.round(100 * ratio)} %`;
-const problem = text => element('span', { class: 'problem' }, text);
+const STATES = new Map([['leads', 'leading'], ['silent', 'unreachable']]);
 
 export const overview = () => ({
   title: 'Overview',
@@ -20,18 +21,18 @@ export const overview = () => ({
         'Name': set => set.broker,
         'Leader': set => set.error ? problem(set.error) : set.leader || problem('none'),
         'Members': set => set.members,
-        'Disk': set => percent(set.diskRatio),
-      }),
+        'Disk usage': set => percent(set.diskRatio),
+      }, { pageSize: 10, empty: 'No broker is registered.' }),
       table('Busiest topics', largest(topics, 'inPerS'), {
         'Topic': row => link('topics', row.topic),
         'In per second': row => row.inPerS,
         'Messages': row => row.messages,
-      }, 'There are none. Create one with: gantry topic create orders'),
-      table('Groups with the most lag', largest(groups, 'lag'), {
+      }, { pageSize: 10, empty: 'No topics yet. Create one on the Topics page.' }),
+      table('Consumer groups with the most lag', largest(groups, 'lag'), {
         'Group': row => link('groups', row.group),
         'Out per second': row => row.outPerS,
-        'Lag': row => row.lag,
-      }),
+        'Consumer lag': row => row.lag,
+      }, { pageSize: 10, empty: 'No consumer groups yet.' }),
     ];
   },
 });
@@ -42,12 +43,12 @@ async function raftMembers(broker) {
     return table(`Raft members of ${broker} in term ${set.term}`, set.members, {
       'Address': member => member.address,
       'Role': member => member.role,
-      'State': member => member.state,
-      'Bytes behind': member => member.lagBytes,
-      'Id': member => member.uuid,
+      'State': member => STATES.get(member.state) ?? member.state,
+      'Replication lag (bytes)': member => member.lagBytes,
+      'ID': member => member.uuid,
     });
   } catch (error) {
-    return table(`Raft members of ${broker}`, [], {}, error.message);
+    return table(`Raft members of ${broker}`, [], {}, { error });
   }
 }
 
@@ -60,11 +61,11 @@ export const brokers = () => ({
       table('Registered brokers', brokers, {
         'Broker set': row => row.broker,
         'Address': row => row.address,
-        'Role': row => row.reachable ? (row.id === 0 ? 'leader' : 'follower') : problem('no answer'),
+        'Role': row => row.reachable ? (row.id === 0 ? 'leader' : 'follower') : problem('unreachable'),
         'In per second': row => row.inTps,
         'Out per second': row => row.outTps,
-        'Disk': row => percent(row.diskRatio),
-        'Started': row => time(row.bootMs),
+        'Disk usage': row => percent(row.diskRatio),
+        'Started': row => timeCell(row.bootMs),
       }),
       ...await Promise.all([...sets].map(raftMembers)),
     ];
@@ -76,8 +77,11 @@ export const doctor = () => ({
   everyMs: 15_000,
   async load() {
     const { findings } = await ask('doctor');
-    if (findings.length === 0) return [note('The doctor has found nothing.')];
-    return findings.map(({ severity, subject, what, remedy }) => element('article', {},
-      element('h2', { class: severity }, `${severity}: ${subject}`), element('p', {}, what), note(`Next: ${remedy}`)));
+    return [table('Findings', findings, {
+      'Severity': ({ severity }) => element('span', { class: severity }, severity),
+      'Subject': finding => finding.subject,
+      'Finding': finding => element('div', { class: 'prose' }, finding.what),
+      'Remedy': finding => element('div', { class: 'prose' }, finding.remedy),
+    }, { empty: 'No problems found.' })];
   },
 });

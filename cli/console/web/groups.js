@@ -1,61 +1,73 @@
 // SPDX-License-Identifier: Apache-2.0
-// The list of consumer groups, and one group with its dead letters.
-import { ask, isLoggedIn, orElse, tell } from './api.js';
-import { Plot, element, link, note, queueName, table, time } from './elements.js';
+// The list of consumer groups, and one group with its dead-letter messages.
+import { NotLoggedIn, ask, orElse } from './api.js';
+import { Plot, count, element, link, queueName, timeCell, toggle, toolbar } from './elements.js';
+import { action } from './forms.js';
+import { createGroup, deleteGroup, deliveryOf, editGroup } from './group_forms.js';
 import { opener, preview } from './message.js';
+import { resetOffsets } from './reset_form.js';
+import { resender } from './send_form.js';
+import { table } from './table.js';
 
-const list = {
-  title: 'Groups',
-  everyMs: 3000,
-  load: async () => [table('All groups', (await ask('groups')).groups, {
-    'Group': row => link('groups', row.group),
-    'Consumers': row => row.members,
-    'Out per second': row => row.tps,
-    'Lag': row => row.lag,
-  })],
-};
+function list() {
+  const all = toggle('Show system groups');
+  return {
+    title: 'Consumer groups',
+    everyMs: 3000,
+    tools: toolbar(action('Create group', createGroup, 'primary'), all),
+    load: async () => [table('All groups', (await ask('groups', { all: all.control.checked || undefined })).groups, {
+      'Group': row => link('groups', row.group),
+      'Consumers': row => row.members,
+      'Out per second': row => row.tps,
+      'Consumer lag': row => row.lag,
+    }, { empty: 'No consumer groups yet.' })],
+  };
+}
 
-function resender(group, { queue, offset, fromTopic }) {
-  if (!isLoggedIn()) return element('p', { class: 'faint' }, 'To send it again, ', element('a', { href: '#login' }, 'log in'), '.');
-  const status = element('p', { role: 'status' }, `Every group that consumes ${fromTopic} will get it again.`);
-  async function resend({ target }) {
-    target.disabled = true;
-    status.textContent = await tell('resend', { group, queue, offset })
-      .then(({ sent }) => `It was sent as ${sent[0].id}. The dead letter stays.`, error => error.message);
-  }
-  return element('div', {}, status, element('button', { onclick: resend }, 'Send again'));
+// A user who may not read these messages still sees the rest of the page.
+async function deadLetters(group) {
+  const { letters = [], total, error } = await ask('letters', { group }).catch(orElse({})).catch(error => ({ error }));
+  if (error instanceof NotLoggedIn) throw error;
+  return [
+    table('Newest dead-letter messages', letters, {
+      'Stored': letter => opener(letter.message, () => resender(group, letter)),
+      'Topic': letter => letter.fromTopic,
+      'Delivery attempts': letter => letter.deliveries,
+      'Body': letter => preview(letter.message),
+    }, { error }),
+    element('p', {}, total > 0 && link('messages', `%DLQ%${group}`, `Browse the dead-letter topic (${count(total)})`)),
+  ];
 }
 
 function one(group) {
-  const plot = new Plot('Lag');
+  const plot = new Plot('Consumer lag');
   return {
-    title: `Group ${group}`,
+    title: `Consumer group ${group}`,
+    tools: toolbar(
+      action('Reset offsets', () => resetOffsets(group)),
+      action('Edit group', () => editGroup(group)),
+      action('Delete group', () => deleteGroup(group), 'danger')),
     async load() {
-      const [{ lag, queues, members }, { letters }] =
-        await Promise.all([ask('group', { group }), ask('letters', { group }).catch(orElse({ letters: [] }))]);
+      const [{ lag, config, queues, members }, letters] = await Promise.all([ask('group', { group }), deadLetters(group)]);
       return [
         plot.add(lag),
+        element('p', {}, `Delivery: ${deliveryOf(config)}. Maximum redeliveries: ${config.retryMaxTimes}.`),
         table('Queues', queues, {
           'Topic': queue => link('topics', queue.topic),
           'Queue': queueName,
-          'Lag': queue => queue.lag,
-          'Owner': queue => queue.owner,
-          'Last pull': queue => time(queue.lastPullMs),
-        }),
+          'Consumer lag': queue => queue.lag,
+          'Assigned to': queue => queue.owner,
+          'Last pull': queue => timeCell(queue.lastPullMs),
+        }, { empty: 'The group has no offsets yet.' }),
         table('Consumers', members, {
           'Client': member => member.clientId,
           'Address': member => member.address,
           'Language': member => member.language,
-        }, 'None is online.'),
-        table('Newest dead letters', letters, {
-          'Stored': letter => opener(letter.message, () => resender(group, letter)),
-          'Topic': letter => letter.fromTopic,
-          'Deliveries': letter => letter.deliveries,
-          'Body': letter => preview(letter.message),
-        }),
+        }, { empty: 'No consumer is online.' }),
+        ...letters,
       ];
     },
   };
 }
 
-export const groups = name => name ? one(name) : list;
+export const groups = name => name ? one(name) : list();

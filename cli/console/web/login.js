@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page on which people log in.
-import { ask, logIn, logOut, tell } from './api.js';
+import { ask, basicProof, logIn, logOut, tell } from './api.js';
 import { element, note } from './elements.js';
 
 const field = (label, name, type, autocomplete) =>
   element('label', {}, `${label} `, element('input', { name, type, autocomplete, required: true }));
-const base64 = text => btoa(String.fromCharCode(...new TextEncoder().encode(text)));
 
 // `proofOf` makes the header Authorization from the fields.
 function form(explanation, proofOf, ...fields) {
@@ -25,12 +24,12 @@ function form(explanation, proofOf, ...fields) {
 }
 
 const ways = {
-  nothing: () => [note('This console is read-only. Nobody can log in.')],
-  address: () => [note('To log in, open the address that gantry has printed.')],
-  token: () => form('With the token of this console, you can send dead letters again.',
+  nothing: () => [note('This console is read-only. To allow changes, start it with --users or --token-file.')],
+  address: () => [note('To log in, open the address that gantry printed when it started.')],
+  token: () => form('Enter the token of this console to make changes.',
     ({ token }) => `Bearer ${token.trim()}`, field('Token', 'token', 'password', 'current-password')),
-  user: () => form('Log in as a user of the brokers. You can do what their rules allow you.',
-    ({ user, password }) => `Basic ${base64(`${user}:${password}`)}`,
+  user: () => form('Log in as a broker user. The console acts with that user’s permissions.',
+    ({ user, password }) => basicProof(user, password),
     field('User', 'user', 'text', 'username'), field('Password', 'password', 'password', 'current-password')),
 };
 

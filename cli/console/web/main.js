@@ -3,61 +3,104 @@
 //
 // A page is a function of the parts of the address. It returns its `title`, a function `load` that gives its elements,
 // and optionally `tools` that stand above them and `everyMs`, the time between two loads (null: it is loaded once).
-import { NotLoggedIn, isLoggedIn, logIn, logOut } from './api.js';
+import { NotLoggedIn, currentUser, isLoggedIn, logIn, logOut } from './api.js';
 import { brokers, doctor, overview } from './cluster.js';
-import { element, update } from './elements.js';
+import { button, element, note, shown, update } from './elements.js';
 import { groups } from './groups.js';
 import { login } from './login.js';
 import { messages } from './messages.js';
 import { topics } from './topics.js';
+import { users } from './users.js';
 
-const pages = new Map(Object.entries({ overview, brokers, topics, groups, doctor, messages, login }));
+const pages = new Map(Object.entries({ overview, brokers, topics, groups, users, doctor, messages, login }));
+let current;         // the page, its `content`, and the state of its loads
+let nextNotice = '';  // for the page that a change leads to
 
 function say(id, text) {
   const place = document.getElementById(id);
-  if (place.textContent !== text) place.textContent = text;
+  if (place.textContent !== shown(text)) place.textContent = shown(text);
 }
 
-async function refresh(page, content) {
-  let trouble = '';
-  try {
-    update(content, await page.load());
-  } catch (error) {
-    if (error instanceof NotLoggedIn) return location.replace('#login');
-    trouble = error.message;
-  }
-  if (!content.isConnected) return;
-  say('trouble', trouble);
-  say('access', isLoggedIn() ? 'Logged in' : 'Read-only');
+function showAccess() {
+  say('access', !isLoggedIn() ? 'Read-only' : currentUser() ? `Logged in as ${currentUser()}` : 'Logged in');
   say('door', isLoggedIn() ? 'Log out' : 'Log in');
 }
 
-// Rows do not move while somebody is about to choose one of them.
-const isWanted = content => document.getElementById('live').checked && !document.hidden &&
-  !document.querySelector('dialog') && !content.querySelector('button:hover, button:focus-visible');
+async function refresh(page) {
+  const load = ++page.loads;
+  const result = await page.load().then(nodes => ({ nodes }), error => ({ error }));
+  if (page !== current || load !== page.loads) return;  // a later load has newer data
+  if (result.error instanceof NotLoggedIn) return location.replace('#login');
+  if (result.nodes) {
+    page.hasData = true;
+    update(page.content, result.nodes);
+  } else if (!page.hasData) {
+    update(page.content, [note('This page could not be loaded.'), button('Retry', show)]);
+  }
+  say('trouble', !result.error ? '' : result.error.message + (page.hasData ? '\nThe data below may be out of date.' : ''));
+  showAccess();
+}
 
-async function show() {
-  const [name, ...parts] = location.hash.slice(1).split('/').map(decodeURIComponent);
+// Rows do not move while somebody is about to choose one of them.
+const isWanted = ({ content }) => document.getElementById('live').checked && !document.hidden &&
+  !document.querySelector('dialog') && !content.querySelector('td button:hover, td button:focus-visible');
+
+async function keepFresh(page) {
+  for (let wanted = true; page === current; wanted = isWanted(page)) {
+    const began = performance.now();
+    if (wanted) await refresh(page);
+    if (page.everyMs === null) return;
+    // A slow load is costly for the brokers, so it is repeated less often.
+    await new Promise(resolve => setTimeout(resolve, Math.max(page.everyMs, performance.now() - began)));
+  }
+}
+
+function addressParts() {
+  try {
+    return location.hash.slice(1).split('/').map(decodeURIComponent);
+  } catch {
+    return [];
+  }
+}
+
+function show() {
+  const [name, ...parts] = addressParts();
   if (name === 'login' && parts.length > 0) {
     logIn(`Bearer ${parts[0]}`);
     return location.replace('#overview');
   }
   if (!pages.has(name)) return location.replace('#overview');
-  const page = { everyMs: 1000, tools: '', ...pages.get(name)(...parts) };
-  const heading = element('h1', { tabindex: -1 }, page.title);
-  const content = element('div', {}, 'Loading…');
-  document.querySelector('main').replaceChildren(heading, page.tools, content);
-  document.title = `${page.title} · Gantry`;
+  current = { everyMs: 1000, tools: '', ...pages.get(name)(...parts), content: element('div', {}, 'Loading…'), loads: 0 };
+  const heading = element('h1', { tabindex: -1 }, current.title);
+  document.querySelector('main').replaceChildren(heading, current.tools, current.content);
+  document.title = shown(`${current.title} · Gantry`);
   for (const entry of document.querySelectorAll('nav a')) entry.setAttribute('aria-current', entry.hash === `#${name}` && 'page');
+  say('trouble', '');
+  showNotice(nextNotice);
+  nextNotice = '';
+  showAccess();
   heading.focus();
-  await refresh(page, content);
-  while (page.everyMs !== null) {
-    await new Promise(resolve => setTimeout(resolve, page.everyMs));
-    if (!content.isConnected) return;
-    if (isWanted(content)) await refresh(page, content);
-  }
+  keepFresh(current);
 }
 
-document.getElementById('door').onclick = logOut;
+function showNotice(text, failed = false) {
+  say('notice', text);
+  document.getElementById('notice').classList.toggle('problem', failed);
+}
+
+addEventListener('announce', ({ detail: { notice, failed, next } }) => {
+  if (next && next !== location.hash) {
+    nextNotice = notice;
+    return location.assign(next);
+  }
+  showNotice(notice, failed);
+  scrollTo(0, 0);
+  refresh(current);
+});
+addEventListener('refresh', () => refresh(current));
 addEventListener('hashchange', show);
+document.getElementById('door').onclick = () => {
+  logOut();
+  showAccess();
+};
 show();

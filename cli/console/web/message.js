@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // One message: its body, properties and trace.
 import { ask, orElse } from './api.js';
-import { count, element, note, table, time } from './elements.js';
+import { button, count, element, openDialog, time } from './elements.js';
+import { table } from './table.js';
 
 const SHOWN_MAX = 64 * 1024;
 const isText = ({ body }) => body !== undefined && !/[\0-\x08\x0e-\x1f]/.test(body);
@@ -50,30 +51,30 @@ async function trace(id) {
   const { steps } = await ask('trace', { id }).catch(orElse({ steps: [] }));
   return table('Trace', steps, {
     'Time': step => step.time,
-    'What': step => step.what,
-    'Group': step => step.group,
+    'Event': step => step.what,
+    'Consumer group': step => step.group,
     'Client': step => step.client,
     'Result': step => step.result,
-  }, 'No client has traced this message.');
+  }, { empty: 'No client has traced this message.' });
 }
 
 async function open(message, actions) {
   const facts = {
-    'Id': message.id,
-    'Place': `${message.topic}, queue ${message.queue}, offset ${message.offset}`,
+    'ID': message.id,
+    'Location': `${message.topic}, queue ${message.queue}, offset ${message.offset}`,
     'Sent': `${time(message.bornMs)} from ${message.bornHost}`,
   };
-  const dialog = element('dialog', { 'aria-label': `Message ${message.id}`, onclose: () => dialog.remove() },
-    element('button', { onclick: () => dialog.close() }, 'Close'),
-    element('h2', {}, message.bodyBytes > SHOWN_MAX ? `The start of its ${count(message.bodyBytes)} bytes` : 'Body'),
+  const dialog = openDialog({ 'aria-label': `Message ${message.id}` },
+    button('Close', () => dialog.close()),
+    element('h2', {}, message.bodyBytes > SHOWN_MAX ? `Body (first 64 KiB of ${count(message.bodyBytes)} bytes)` : 'Body'),
     element('pre', {}, decoded(message)),
     actions,
-    table('Properties', [facts, message.properties].flatMap(Object.entries), { 'Name': ([name]) => name, 'Value': ([, value]) => value }));
-  document.querySelector('main').append(dialog);
-  dialog.showModal();
-  dialog.append(await trace(message.id).catch(error => note(error.message)));
+    table('Properties', [facts, message.properties].flatMap(Object.entries),
+      { 'Name': ([name]) => name, 'Value': ([, value]) => element('div', { class: 'prose' }, value) }));
+  dialog.append(await trace(message.id).catch(error => table('Trace', [], {}, { error })));
 }
 
 // A button that opens the message. Its value tells it from that of another message when the page is updated.
 export const opener = (message, actions = () => '') =>
-  element('button', { value: message.offsetId, 'aria-haspopup': 'dialog', onclick: () => open(message, actions()) }, time(message.storedMs));
+  button(time(message.storedMs), () => open(message, actions()),
+    { value: message.offsetId, 'data-sort': message.storedMs, 'aria-haspopup': 'dialog' });

@@ -1,63 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
 // The message browser: it follows a topic or searches in it.
-import { ask, askLines, orElse } from './api.js';
-import { address, element, queueName, table } from './elements.js';
+import { address, button, element, queueName } from './elements.js';
+import { action } from './forms.js';
 import { opener, preview } from './message.js';
+import { newest, searches } from './message_sources.js';
+import { resender, sendMessage } from './send_form.js';
+import { table } from './table.js';
 
-const PAGE = 25;  // as many as the question "read" returns
-const oldestFirst = (a, b) => a.storedMs - b.storedMs || a.position - b.position;
-const newestFirst = (a, b) => oldestFirst(b, a);
-
-async function read(topic, queues, from) {
-  const pages = queues.map(queue => askLines('read', { topic, queue: queueName(queue), from: from(queue) }));
-  return (await Promise.all(pages)).flat();
-}
-
-// Returns a function that gives the newest messages, and reads only those that it has not seen.
-function follower(topic) {
-  const next = new Map();
-  const start = queue => Math.max(queue.minOffset, queue.maxOffset - PAGE, next.get(queueName(queue)) ?? 0);
-  let newest = [];
-  return async () => {
-    const { queues } = await ask('topic', { topic });
-    const changed = queues.sort((a, b) => b.lastStoredMs - a.lastStoredMs).slice(0, PAGE).filter(queue => start(queue) < queue.maxOffset);
-    const fresh = await read(topic, changed, queue => `offset:${start(queue)}`);
-    for (const message of fresh) next.set(queueName(message), message.offset + 1);
-    newest = [...newest, ...fresh].sort(newestFirst).slice(0, PAGE);
-    return newest;
-  };
-}
-
-const query = async parameters => (await ask('query', parameters)).messages.sort(newestFirst);
-const searches = {
-  key: (topic, key) => query({ topic, key }),
-  tag: (topic, tag) => query({ topic, tag }),
-  id: async (topic, id) => [await ask('message', { topic, id })],
-  time: async (topic, from) => (await read(topic, (await ask('topic', { topic })).queues, () => from)).sort(oldestFirst).slice(0, PAGE),
-};
+const DEAD_LETTER_PREFIX = '%DLQ%';
+// A message that was found by key, tag or ID does not name its broker set.
+const queueOf = message => message.broker && queueName(message);
 
 function searchForm(topic, by, wanted) {
-  const kind = element('select', {}, Object.keys(searches).map(name => element('option', { selected: name === by }, name)));
-  const text = element('input', { type: 'search', value: wanted, 'aria-label': 'What to search for' });
+  const kind = element('select', {}, [...searches.keys()].map(name => element('option', { selected: name === by }, name)));
+  const text = element('input', { type: 'search', value: wanted, 'aria-label': 'Search term' });
   kind.onchange = () => { text.placeholder = kind.value === 'time' ? '15m ago' : ''; };
   function search(event) {
     event.preventDefault();
     location.hash = address('messages', topic, kind.value, text.value.trim());
   }
-  return element('form', { role: 'search', onsubmit: search }, element('label', {}, 'Search by ', kind), text, element('button', {}, 'Search'));
+  return element('form', { role: 'search', onsubmit: search },
+    element('label', {}, 'Find by ', kind), text, element('button', {}, 'Find'), action('Send message', () => sendMessage(topic)));
 }
 
-export function messages(topic, by = 'key', wanted = '') {
-  const find = wanted ? () => searches[by](topic, wanted).catch(orElse([])) : follower(topic);
+function actionsOf(topic, message) {
+  if (!topic.startsWith(DEAD_LETTER_PREFIX)) return '';
+  return resender(topic.slice(DEAD_LETTER_PREFIX.length), { queue: queueOf(message), offset: message.offset });
+}
+
+const pausedNote = () => element('p', { class: 'faint' }, 'New messages are not shown while you browse older ones. ',
+  button('Follow the topic', () => dispatchEvent(new Event('hashchange'))));
+
+export function messages(topic = '', by = 'key', wanted = '') {
+  const isSearch = wanted !== '' && searches.has(by);
+  const source = isSearch ? searches.get(by)(topic, wanted) : newest(topic);
   return {
-    title: `Messages of ${topic}`,
+    title: `Messages in ${topic}`,
     tools: searchForm(topic, by, wanted),
-    everyMs: wanted ? null : 1000,
-    load: async () => [table(wanted ? `Found by ${by}` : 'Newest messages', await find(), {
-      'Stored': message => opener(message),
-      'Tag': message => message.tag,
-      'Keys': message => message.keys,
-      'Body': preview,
-    })],
+    everyMs: isSearch ? null : 1000,
+    async load() {
+      const { rows, more, isPaused } = await source();
+      return [
+        table(isSearch ? `Found by ${by}` : 'Newest messages', rows, {
+          'Stored': message => opener(message, () => actionsOf(topic, message)),
+          'Queue': message => queueOf(message) ?? String(message.queue),
+          'Offset': message => message.offset,
+          'Tag': message => message.tag,
+          'Keys': message => message.keys,
+          'Body': preview,
+        }, { more, empty: 'No messages.' }),
+        ...isPaused ? [pausedNote()] : [],
+      ];
+    },
   };
 }
