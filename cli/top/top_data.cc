@@ -2,6 +2,7 @@
 #include "cli/top/top_data.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "cli/common/group_data.h"
@@ -29,12 +30,15 @@ void take_names(Map& known, const Found& found, const Brokers& brokers_of) {
   }
 }
 
-// The one that was asked longest ago, before `before_us`.
+// The entries, the least recently asked first.
 template <class Map>
-Map::iterator longest_ago(Map& all, std::int64_t before_us) {
-  const auto first =
-      std::ranges::min_element(all, {}, [](const auto& entry) { return entry.second.asked_us; });
-  return first != all.end() && first->second.asked_us < before_us ? first : all.end();
+std::vector<typename Map::value_type*> in_asking_order(Map& all) {
+  std::vector<typename Map::value_type*> entries;
+  for (auto& entry : all) entries.push_back(&entry);
+  std::ranges::sort(entries, {}, [](const auto* entry) {
+    return std::tie(entry->second.asked_us, entry->first);
+  });
+  return entries;
 }
 
 }  // namespace
@@ -48,13 +52,15 @@ Outcome TopData::refresh(std::chrono::milliseconds budget) {
     if (auto listed = refresh_names(); !listed) return listed;
     if (!leaders_.empty()) names_us_ = begin_us;
   }
-  while (now_us() - begin_us < std::chrono::microseconds(budget).count() &&
-         !context_.env.stop.stop_requested()) {
-    const auto topic = longest_ago(topics_, begin_us);
-    const auto group = longest_ago(groups_, begin_us);
-    if (topic == topics_.end() && group == groups_.end()) break;
-    if (topic != topics_.end()) look(topic->first, topic->second);
-    if (group != groups_.end()) look(group->first, group->second);
+  const auto topics = in_asking_order(topics_);
+  const auto groups = in_asking_order(groups_);
+  for (std::size_t i = 0; i < std::max(topics.size(), groups.size()); ++i) {
+    if (now_us() - begin_us >= std::chrono::microseconds(budget).count() ||
+        context_.env.stop.stop_requested()) {
+      break;
+    }
+    if (i < topics.size()) look(topics[i]->first, topics[i]->second);
+    if (i < groups.size()) look(groups[i]->first, groups[i]->second);
   }
   return {};
 }
