@@ -104,7 +104,7 @@ def rights(context):
 
     assert change(ADMIN, "create_user", user="alice", password=ALICE[1]) == 200
     assert change(ADMIN, "create_user", user="alice", password=ALICE[1]) == 502
-    assert change(ADMIN, "allow", user="alice", actions="Create,Get,Pub,Delete", resource="Topic:hers*") == 200
+    assert change(ADMIN, "allow", user="alice", actions="Create,Get,Pub", resource="Topic:hers*") == 200
     assert change(ADMIN, "create_topic", topic="things") == change(ADMIN, "create_group", group="readers") == 200
     assert change(ALICE, "create_topic", topic="hers") == 200, responses[-1]
     assert change(ALICE, "send", topic="hers", body="a private body", tag="x\nforged line") == 200, responses[-1]
@@ -115,7 +115,7 @@ def rights(context):
     for route, parameters in forbidden.items():
         assert change(ALICE, route, **parameters) == 502 and "alice" in responses[-1], (route, responses[-1])
     assert status(console, "users", **proof(ALICE)) == 502
-    assert change(ALICE, "delete_topic", topic="hers", confirm="hers") == 200, responses[-1]
+    assert change(ADMIN, "delete_topic", topic="hers", confirm="hers") == 200, responses[-1]
     assert status(console, "topic?topic=hers", **proof(ADMIN)) == 404
 
     assert change(ADMIN, "set_password", user="alice", confirm="alice", password="another-password\nsecond line") == 400

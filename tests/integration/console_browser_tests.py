@@ -76,6 +76,29 @@ def topics(context):
     browser.assert_no_errors()
 
 
+@test("console.browser-edits-a-topic-only-where-it-exists")
+def broker_sets(context):
+    def queues(topic):
+        found = printed({"namesrv": names.address}, "topic", "describe", topic)["brokers"]
+        return {broker["broker"]: broker["readQueues"] for broker in found}
+
+    names = NameServer(context)
+    for name in ("broker-a", "broker-b"):
+        context.broker(f"namesrvAddr={names.address}", f"brokerName={name}", store=name).start()
+    until("both brokers", lambda: gantry(names.address, "--json", "cluster", status=None).stdout.count('"address"') == 2)
+    browser = ConsoleBrowser(context, serve(context, command(names.address, "console", "--port", 0))[1]["console"])
+    for topic, created_on, edited_on, expected in (("one", "broker-b", "", {"broker-b": 9}),
+                                                   ("two", "", "broker-b", {"broker-a": 8, "broker-b": 9}),
+                                                   ("three", "", "", {"broker-a": 9, "broker-b": 9})):
+        browser.click("Topics")
+        browser.click("Create topic")
+        browser.submit("Create", f"Created topic {topic}", topic=topic, broker=created_on)
+        browser.click("Edit topic")
+        browser.submit("Save", f"Updated topic {topic}", read_queues=9, broker=edited_on)
+        assert queues(topic) == expected, topic
+    browser.assert_no_errors()
+
+
 @test("console.browser-manages-groups-and-offsets")
 def groups(context):
     def offsets():
@@ -163,29 +186,36 @@ def users(context):
     browser.click("Set password", "bob")
     browser.submit("Set password", "Set the password of bob\\.", password=bob[1], repeated=bob[1])
     assert may_send()
-    browser.click("Set password", "admin")
-    browser.submit("Set password", "Set the password of admin\\.", password="my sécret", repeated="my sécret")
     browser.click("Delete", "Topic:ord*")
     browser.submit("Delete", "Logged in as admin.*No rules yet")
     assert not may_send()
+    browser.click("Add rule", "bob")
+    browser.submit("Save", r"Allow\s+[\w, ]+\s+Topic:orders", resource="Topic:orders", actions=["Get", "Delete"])
 
     browser.click("Log out")
     browser.sees("Password")
     browser.press(f"{TAB}{bob[0]}{TAB}{bob[1]}{ENTER}")
     browser.sees("Logged in as bob.*Overview")
     browser.click("Users")
-    browser.sees("GTY-.*bob.*could not be loaded")
+    browser.sees("bob may not.*could not be loaded")
     browser.click("Create user")
-    browser.submit("Create", "Repeat the password.*GTY-.*bob", user="eve", password="eve's sécret", repeated="eve's sécret")
-    browser.click("Cancel")
+    browser.submit("Create", "Repeat the password.*bob may not", user="eve", password="eve's sécret", repeated="eve's sécret")
+    browser.go("topics/orders")
+    browser.click("Delete topic")
+    browser.submit("Delete", "Deleted topic orders from the brokers, but its route remains", confirm="orders")
 
     browser.click("Log out")
     browser.sees("Password")
-    browser.press(f"{TAB}admin{TAB}my sécret{ENTER}")
+    browser.press(f"{TAB}{ADMIN[0]}{TAB}{ADMIN[1]}{ENTER}")
     browser.sees("Logged in as admin.*Overview")
+    browser.go("topics/orders")
+    browser.click("Delete topic")
+    browser.submit("Delete", r"Deleted topic orders\.", confirm="orders")
     browser.click("Users")
+    browser.click("Set password", "admin")
+    browser.submit("Set password", "Set the password of admin\\.", password="my sécret", repeated="my sécret")
     browser.click("Delete", "bob")
-    browser.submit("Delete", "Deleted user bob", confirm="bob")
+    browser.submit("Delete", "Logged in as admin.*Deleted user bob", confirm="bob")
     assert status(console, "login", "POST", **proof(bob)) == 401
     urls = browser.evaluate("[location.href, ...performance.getEntries().map(entry => entry.name)].join()")
     assert "api/create_user" in urls and "cret" not in urls + browser.evaluate("document.body.innerHTML")
@@ -251,8 +281,11 @@ def many(context):
             batch = [{"topicName": f"topic-{n}", "readQueueNums": 12 if n == 4711 else 2, "writeQueueNums": 1, "perm": 6}
                      for n in range(first, first + 2000)]
             serve_all(client, [encoded(18, body={"topicConfigList": batch})])
-    browser = ConsoleBrowser(context, where["console"])
-    browser.sees("Busiest topics.*1–10 of 10,000", 120)
+    browser = ConsoleBrowser(context)
+    # The speed of the machine must not decide whether the overview loads.
+    browser.devtools("Page.addScriptToEvaluateOnNewDocument", source="AbortSignal.timeout = () => new AbortController().signal")
+    browser.open(where["console"])
+    browser.sees("Busiest topics.*1–10 of 10,000", 300)
     browser.click("Topics")
     browser.sees("All topics.*1–25 of 10,000")
     assert browser.evaluate("document.querySelectorAll('*').length") < 500

@@ -21,7 +21,7 @@ def demo(context):
     process, where = up(context, "--demo")
     home = where["console"].split("#")[0]
     browser = ConsoleBrowser(context)
-    browser.screen(1180, 900, "light")
+    browser.screen(1180, 840, "light")
     browser.open(home)
     browser.sees(r"Read-only.*Messages in per second\s+[1-9].*demo-orders.*demo-shipping")
     if UPDATE_DOCS:
@@ -212,7 +212,7 @@ def half_way(context):
     context.broker(f"namesrvAddr={names.address}").start()
     other = context.broker(f"namesrvAddr={names.address}", "brokerName=broker-b", store="other")
     other.start()
-    until("both brokers", lambda: gantry(names.address, "cluster", status=None).stdout.count("master") == 2)
+    until("both brokers", lambda: gantry(names.address, "--json", "cluster", status=None).stdout.count('"address"') == 2)
     gantry(names.address, "topic", "create", "things", "--queues", 1)
     gantry(names.address, "produce", "things", "x", "--repeat", 2)
     console = shared(context, names.address)

@@ -41,13 +41,17 @@ function valuesOf(form) {
 const announce = detail => dispatchEvent(new CustomEvent('announce', { detail }));
 
 // A button for a change. Without a login it leads to the login page.
-export const action = (text, open, kind) => button(text, async () => {
+export const action = (text, open, kind) => button(text, async ({ target }) => {
   if (!isLoggedIn()) return location.assign('#login');
+  if (target.ariaBusy) return;
+  document.getElementById('notice').replaceChildren();
+  target.ariaBusy = 'true';  // while the form's data loads
   try {
     await open();
   } catch (error) {
     announce({ notice: error.message, failed: true });
   }
+  target.ariaBusy = null;
 }, { class: kind, 'aria-haspopup': 'dialog' });
 
 // `run` gets the values of the fields. It returns `{ notice, next }` after a change, which closes all dialogs, or nothing

@@ -20,7 +20,7 @@ function form(explanation, proofOf, ...fields) {
       status.textContent = error.message;
     }
   }
-  return [note(explanation), element('form', { onsubmit: submit }, fields, element('button', {}, 'Log in')), status];
+  return [note(explanation), element('form', { method: 'post', onsubmit: submit }, fields, element('button', {}, 'Log in')), status];
 }
 
 const ways = {
