@@ -134,6 +134,7 @@ int parse_and_run(const std::vector<std::string>& arguments, Context& context,
   add_global_options(Command(app), context);
   add_all_commands(Command(app), context);
   std::vector<std::string> reversed(arguments.rbegin(), arguments.rend());
+  for (std::string& argument : reversed) argument = protect_brackets(std::move(argument));
   try {
     app.parse(std::move(reversed));
   } catch (const CLI::Success& request) {  // --help or --version

@@ -2,9 +2,25 @@
 #include "cli/common/command_line.h"
 
 #include <CLI/CLI.hpp>
+#include <type_traits>
 #include <utility>
 
 namespace gantry::cli {
+namespace {
+
+constexpr std::string_view kProtectedEnd{"]\0", 2};  // no real argument contains a NUL
+
+std::string unprotected(std::string argument) {
+  if (argument.starts_with('[') && argument.ends_with(kProtectedEnd)) argument.pop_back();
+  return argument;
+}
+
+}  // namespace
+
+std::string protect_brackets(std::string argument) {
+  if (argument.starts_with('[') && argument.ends_with(']')) argument.push_back('\0');
+  return argument;
+}
 
 Argument& Argument::required() {
   option_->required();
@@ -58,7 +74,12 @@ Argument& Argument::excludes(const Argument& other) {
 
 template <class Value>
 Argument Command::add_option(const std::string& names, Value& value, const std::string& what) {
-  return Argument(*app_->add_option(names, value, what));
+  CLI::Option* const option = app_->add_option(names, value, what);
+  if constexpr (std::is_same_v<Value, std::string> ||
+                std::is_same_v<Value, std::vector<std::string>>) {
+    option->transform(unprotected);
+  }
+  return Argument(*option);
 }
 template Argument Command::add_option(const std::string&, std::string&, const std::string&);
 template Argument Command::add_option(const std::string&, int&, const std::string&);

@@ -54,6 +54,9 @@ class Command {
   CLI::App* app_;
 };
 
+// For each argument before it is parsed. The parser would split "[1,2]" into two values.
+std::string protect_brackets(std::string argument);
+
 // A family of commands, e.g. `topic`; one of them must be named.
 Command add_family(Command parent, const std::string& name, const std::string& what);
 

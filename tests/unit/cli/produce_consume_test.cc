@@ -41,6 +41,13 @@ TEST_F(ProduceTest, SendsTheArguments) {
   EXPECT_THAT(ran.out, HasSubstr(" broker-a:"));
 }
 
+TEST_F(ProduceTest, AJsonArrayIsOneBody) {
+  const Ran ran = run_gantry(cluster_, {"produce", "orders", "[1,2]", "[]", "--tag", "[a]"});
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_THAT(cluster_.bodies("orders"), UnorderedElementsAre("[1,2]", "[]"));
+  EXPECT_EQ(protocol::find_property(cluster_.properties("orders"), "TAGS"), "[a]");
+}
+
 TEST_F(ProduceTest, SendsTheLinesOfStdin) {
   const Ran ran = run_gantry(cluster_, {"produce", "orders", "--quiet"}, "a\n\nb b\n");
   EXPECT_EQ(ran.code, 0) << ran.err;
