@@ -48,7 +48,7 @@ TEST(TopicCreate, AnotherShapeNeedsUpdate) {
   cluster.add_topic("orders", 2);
   Ran ran = run_gantry(cluster, {"topic", "create", "orders", "--queues", "4"});
   EXPECT_EQ(ran.code, 1);
-  EXPECT_THAT(ran.err, HasSubstr("exists on broker broker-a with 2 queues"));
+  EXPECT_THAT(ran.err, HasSubstr("exists on broker broker-a with 2 write queues"));
   EXPECT_THAT(ran.err, HasSubstr("--update"));
   ran = run_gantry(cluster, {"topic", "create", "orders", "--queues", "4", "--update"});
   EXPECT_EQ(ran.code, 0) << ran.err;

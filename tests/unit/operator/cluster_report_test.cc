@@ -47,7 +47,7 @@ TEST(ClusterReport, SaysWhoIsAwayAndThatNobodyElseMayGo) {
   const auto conditions = conditions_of({set_of(3, 2)});
   EXPECT_EQ(find(conditions, "Ready").status, Truth::kYes);
   EXPECT_EQ(find(conditions, "Degraded").status, Truth::kYes);
-  EXPECT_THAT(find(conditions, "Degraded").message, HasSubstr("b-2:1 of broker-0 is away"));
+  EXPECT_THAT(find(conditions, "Degraded").message, HasSubstr("b-2:1 of broker-0 is unreachable"));
   EXPECT_EQ(find(conditions, "QuorumAtRisk").status, Truth::kYes);
   EXPECT_EQ(find(conditions_of({set_of(5, 4)}), "QuorumAtRisk").status, Truth::kNo);
   EXPECT_EQ(find(conditions_of({set_of(1, 1)}), "QuorumAtRisk").status, Truth::kNo)
