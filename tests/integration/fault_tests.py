@@ -386,7 +386,7 @@ def wiped(context):
         assert status == 200, "it learns beside what is left of the old member"
         promote = f"/v1/members/{scene.group.uuid(follower)}/promote"
         status, answer = scene.group.ask_leader("POST", promote)
-        assert status == 409 and f"member {old} has the address" in answer["error"], (status, answer)
+        assert status == 409 and f"member {old} already has the address" in answer["error"], (status, answer)
         scene.group.remove(old)
         scene.group.join(follower)
         scene.caught_up(follower)
