@@ -156,7 +156,6 @@ def interface(folder, known_routes=()):
     with Servers(folder) as servers, Wire(servers.broker) as wire, Wire(servers.namesrv) as names:
         ports = {"broker": servers.http, "namesrv": servers.namesrv_http}
         fill(wire, "a")
-        wire.must(15, consumerGroup="readers-a", topic="%RETRY%readers-a", queueId=0, commitOffset=0)  # for its lag
         wait_for("a route", lambda: names.call(105, topic="chats-a").code == 0)
         found.update({"metric families": list(metrics(ports)), "JSON fields": list(json_fields(servers)),
                       "HTTP routes": list(routes(ports, known_routes))})

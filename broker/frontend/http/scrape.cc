@@ -10,11 +10,12 @@
 #include "base/clock.h"
 #include "broker/common/stats.h"
 #include "broker/messaging/client/client_manager.h"
+#include "protocol/group_topics.h"
 
 namespace gantry::broker {
 namespace {
 
-// Those that it has offsets for, subscribes to, or was counted with.
+// Those that it has offsets for, subscribes to, was counted with, or has retries in.
 std::vector<std::string> topics_of(const MetricSources& sources, const std::string& group,
                                    std::vector<std::string> counted) {
   std::set<std::string> topics(std::move_iterator(counted.begin()),
@@ -25,6 +26,9 @@ std::vector<std::string> topics_of(const MetricSources& sources, const std::stri
   if (const ConsumerGroup* online = sources.clients.consumers(group)) {
     for (const auto& [topic, subscription] : online->subscriptions) topics.insert(topic);
   }
+  std::string retries = protocol::retry_topic(group);
+  const auto* const queue = sources.context.storage.queues().find(retries, 0);
+  if (queue != nullptr && queue->max() > queue->min()) topics.insert(std::move(retries));
   return {topics.begin(), topics.end()};
 }
 

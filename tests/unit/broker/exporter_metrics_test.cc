@@ -203,6 +203,18 @@ TEST_F(ExporterMetricsTest, ValuesAreThoseOfTheGroup) {
   EXPECT_EQ(value("rocketmq_group_retrydiff"), std::nullopt);
 }
 
+TEST_F(ExporterMetricsTest, RetriesThatNobodyHasPulledAreLag) {
+  rig.config.message_delay_level = "1s";
+  start();
+  const Sent sent = rig.send("T", "body");
+  pull_and_commit("T", "G", 1);
+  send_back(sent, "1");
+  EXPECT_TRUE(rig.eventually([&] {
+    return ::testing::Value(rig.http_get("/metrics/exporter"),
+                            ::testing::ContainsRegex("\nrocketmq_group_retrydiff[^\n]* 1\n"));
+  }));
+}
+
 TEST_F(ExporterMetricsTest, OneBrokerOfSeveralShowsWhatAConsumerSays) {
   start();
   Consumer consumer(rig);
