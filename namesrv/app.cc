@@ -46,6 +46,8 @@ RouteTableOptions route_options(const config::NamesrvConfig& config) {
   options.route_cache_bytes_max = std::min(options.route_cache_bytes_max, memory / 8);
   options.support_acting_master = config.support_acting_master;
   options.delete_topic_with_broker_registration = config.delete_topic_with_broker_registration;
+  // Users whom only the brokers know may delete topics there, but cannot delete routes here.
+  options.delete_topic_with_full_registration = config.authentication_enabled;
   return options;
 }
 

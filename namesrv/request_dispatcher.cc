@@ -83,11 +83,24 @@ std::string_view doubt_about(Services& services, const Exchange& exchange) {
          "and Signature of innerClientAuthenticationCredentials or initAuthenticationUser";
 }
 
+bool deletes_absent_route(const Services& services, const protocol::CommandView& request) {
+  if (request.code != to_int(protocol::RequestCode::kDeleteTopicInNamesrv)) return false;
+  const auto route = services.routes.route(request.ext.get("topic"));
+  const std::string_view cluster = request.ext.get("clusterName");
+  return !route || std::ranges::none_of(route->broker_datas, [&](const auto& broker) {
+    return cluster.empty() || broker.cluster == cluster;
+  });
+}
+
 bool may_change(Services& services, const Row& row, Exchange& exchange) {
   if (!row.traits.changes || services.may_change.empty()) return true;
   const protocol::CommandView& request = exchange.request();
   const std::string from = exchange.connection().peer().text();
   if (const std::string_view doubt = doubt_about(services, exchange); !doubt.empty()) {
+    if (deletes_absent_route(services, request)) {  // changes nothing, and routes are public
+      exchange.reply(ResponseCode::kSuccess);
+      return false;
+    }
     static RateLimit limit(1000);
     kAccess.warn(limit, "{} refused: {} from={}", request_label(request.code), doubt, from);
     exchange.reply(ResponseCode::kNoPermission, Cause::kNotAuthenticated, std::string(doubt));

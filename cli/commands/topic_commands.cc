@@ -387,9 +387,13 @@ Outcome delete_topic(Context& context, const DeleteOptions& options) {
     }
   }
   const auto names = context.name_server();
-  if (auto done = (*names)->delete_topic(options.topic, options.cluster); !done) {
-    return fail(done.error());
-  }
+  // A NameServer that does not know this user refuses until the brokers have withdrawn the route.
+  Result<void> unrouted;
+  wait_until(context.env.stop, std::chrono::seconds(5), std::chrono::milliseconds(50), [&] {
+    unrouted = (*names)->delete_topic(options.topic, options.cluster);
+    return unrouted || unrouted.error().code != ErrorCode::kInvalidArgument;
+  });
+  if (!unrouted) return fail(unrouted.error());
   if (context.options.json) {
     print_json(context, {{"topic", options.topic}, {"deleted", true}});
   } else {

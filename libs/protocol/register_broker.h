@@ -46,6 +46,8 @@ struct RegisterBrokerHeader {
   bool compressed = false;
   std::uint32_t body_crc32 = 0;  // 31 bits; 0 = not checked
   std::optional<std::string> zone_name;
+  // Gantry only: a round names every topic. Apache RocketMQ's brokers may send a subset.
+  std::optional<bool> lists_all_topics;
 
   bool operator==(const RegisterBrokerHeader&) const = default;
 
@@ -60,6 +62,7 @@ struct RegisterBrokerHeader {
     f.may("externalAddr", t.external_addr);
     f.given("haServerAddr", t.ha_server_addr);
     f.may("heartbeatTimeoutMillis", t.heartbeat_timeout_ms);
+    f.may("listsAllTopics", t.lists_all_topics);
     f.may("__ZONE_NAME", t.zone_name);
   }
 };

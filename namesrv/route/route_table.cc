@@ -89,7 +89,10 @@ RegisterResult RouteTable::register_broker(const protocol::RegisterBrokerHeader&
                            header.broker_id == addrs.begin()->first;
   if (master || prime_slave) {
     if (first || version_changed) broker.outdated = true;
-    result.topics_left = topics_to_take(broker, table, part, channel);
+    const bool deletes_unlisted =
+        options_.delete_topic_with_broker_registration ||
+        (options_.delete_topic_with_full_registration && header.lists_all_topics.value_or(false));
+    result.topics_left = topics_to_take(broker, table, part, channel, deletes_unlisted);
     take_more_topics(result);
   }
 
@@ -211,16 +214,15 @@ bool RouteTable::put_address(Broker& broker, const protocol::RegisterBrokerHeade
 // If another broker has begun a round meanwhile, this one's first parts no longer count, so its
 // last part proves nothing about the topics that were not named.
 TopicsLeft RouteTable::topics_to_take(Broker& broker, const protocol::TopicConfigTable& table,
-                                      const protocol::RegistrationPart& part,
-                                      ChannelId channel) const {
+                                      const protocol::RegistrationPart& part, ChannelId channel,
+                                      bool deletes_unlisted) const {
   if (part.begins_round) {
     ++broker.round;
     broker.round_channel = channel;
     if (std::exchange(broker.outdated, false)) broker.rewrites = true;
   }
   const bool complete = part.ends_round && broker.round_channel == channel;
-  const bool deletes =
-      complete && options_.delete_topic_with_broker_registration && table.mapping_infos.empty();
+  const bool deletes = complete && deletes_unlisted && table.mapping_infos.empty();
   const bool rewrite_all = broker.rewrites || broker.outdated || part.has_changes;
   if (complete) broker.rewrites = false;
   return {.broker_name = broker.data.broker_name,

@@ -39,6 +39,8 @@ inline constexpr std::int64_t kBrokerTimeoutMsDefault = 120'000;
 struct RouteTableOptions {
   bool support_acting_master = false;
   bool delete_topic_with_broker_registration = false;
+  // The same, but only for brokers whose registrations list all their topics.
+  bool delete_topic_with_full_registration = false;
   std::size_t route_cache_bytes_max = 64U << 20U;
   std::size_t topic_bytes_max = memory::kUnlimited, broker_bytes_max = memory::kUnlimited;
 };
@@ -223,7 +225,8 @@ class RouteTable {
   // Puts the address in; true when that id was not taken before. `news`: a change is worth a line.
   bool put_address(Broker& broker, const protocol::RegisterBrokerHeader& header, bool news);
   TopicsLeft topics_to_take(Broker& broker, const protocol::TopicConfigTable& table,
-                            const protocol::RegistrationPart& part, ChannelId channel) const;
+                            const protocol::RegistrationPart& part, ChannelId channel,
+                            bool deletes_unlisted) const;
   // False: none is left. A topic without room is left out, and `result` says why.
   bool take_next_topic(Broker& broker, RegisterResult& result);
   Result<void> put_queues(std::string_view topic, Broker& broker, const TopicQueues& queues);

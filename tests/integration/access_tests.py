@@ -9,6 +9,7 @@ from harness.broker import BINARIES, send_ext
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
+from harness.tool import gantry
 from harness.wait import until
 from wire import remoting
 
@@ -133,6 +134,24 @@ def http_token(context):
     group.until("the successor to lead", lambda: group.leader() is successor)
     assert "POST /v1/raft/transfer refused: no valid token from=127.0.0.1" in "".join(m.log_text() for m in group.members)
     assert "audit: POST /v1/raft/transfer status=200 from=127.0.0.1" in leader.log_text()
+
+
+@test("access.a-user-of-the-brokers-deletes-a-topic-with-its-route")
+def deletes_route(context):
+    names = NameServer(context, settings=("authenticationEnabled=true", FIRST_USER, MEMBERS))
+    broker = context.broker("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS, f"namesrvAddr={names.address}")
+    broker.start()
+    until("her user", lambda: call(broker.address, ADMIN, 3001, {"username": "alice"}, b'{"password":"alice-password","userType":"Super"}').code == 0)
+    as_alice = {**os.environ, "GANTRY_USER": ALICE[0], "GANTRY_PASSWORD": ALICE[1]}
+    until("the registration", lambda: broker.address.encode() in call(names.address, None, 106, {}).body)
+    for topic in ("Orders", "Payments"):
+        gantry(names.address, "topic", "create", topic, env=as_alice)
+    gantry(names.address, "topic", "delete", "Orders", "--yes", env=as_alice)
+    assert call(names.address, None, 105, {"topic": "Orders"}).code == 17
+    for user in (None, ALICE):
+        assert call(names.address, user, 216, {"topic": "Payments"}).code == REFUSED
+        assert call(names.address, user, 216, {"topic": "Payments", "clusterName": "DefaultCluster"}).code == REFUSED
+    assert call(names.address, None, 105, {"topic": "Payments"}).code == 0
 
 
 @test("access.name-servers-note-changes-and-stop-guessing")

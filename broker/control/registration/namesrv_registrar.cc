@@ -167,11 +167,11 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   // NameServers take topics only from the leader. If this member becomes that, its version is new.
   if (broker_id() != 0) {
     namesrv.untold.forget();
-    return registration({}, {});
+    return registration({}, {}, false);
   }
   if (fit_into(table, namesrv.takes_parts ? RegistrationParts::kPartBytes : kWholeBytesMax)) {
     namesrv.untold.forget();
-    return registration({table.all().begin(), table.all().end()}, table.data_version());
+    return registration({table.all().begin(), table.all().end()}, table.data_version(), true);
   }
   RegistrationParts::Part part = namesrv.untold.take(table);
   if (!namesrv.takes_parts) {
@@ -183,9 +183,9 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
               table.size());
     // Unless the version is new, it ignores the topics that it knows already.
     part.version.counter += ++parts_as_whole_;
-    return registration(part.topics, part.version);
+    return registration(part.topics, part.version, false);
   }
-  protocol::Command request = registration(part.topics, part.version);
+  protocol::Command request = registration(part.topics, part.version, true);
   request.code = to_int(protocol::RequestCode::kRegisterPart);
   protocol::FieldWriter writer(request);
   protocol::RegistrationPart::fields(writer, part.place);
@@ -193,7 +193,8 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
 }
 
 protocol::Command NamesrvRegistrar::registration(
-    const std::vector<const protocol::TopicConfig*>& topics, protocol::DataVersion version) const {
+    const std::vector<const protocol::TopicConfig*>& topics, protocol::DataVersion version,
+    bool lists_all_topics) const {
   const config::BrokerConfig& c = context_.config;
   protocol::RegisterBrokerHeader header;
   header.broker_name = c.broker_name;
@@ -202,6 +203,7 @@ protocol::Command NamesrvRegistrar::registration(
   header.ha_server_addr = fmt::format("{}:{}", c.broker_ip2, c.raft_listen_port);
   header.broker_id = broker_id().value_or(0);
   if (!c.leader_external_address.empty()) header.external_addr = c.leader_external_address;
+  if (lists_all_topics) header.lists_all_topics = true;
   protocol::RegisterBrokerBody body;
   // A leader of an earlier term must not take the route back.
   version.state_version = context_.storage.replica().core().term().v;

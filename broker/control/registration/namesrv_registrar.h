@@ -114,7 +114,7 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   void ask_next(std::vector<std::string> addresses, protocol::Command request, Answer done);
   protocol::Command next_registration(Namesrv& namesrv);
   protocol::Command registration(const std::vector<const protocol::TopicConfig*>& topics,
-                                 protocol::DataVersion version) const;
+                                 protocol::DataVersion version, bool lists_all_topics) const;
   std::int32_t own_perm() const;
   // As clients see it in routes: the broker's own permission limits every topic's.
   std::int32_t visible_perm(const protocol::TopicConfig& topic) const;

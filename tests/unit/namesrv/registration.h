@@ -32,6 +32,7 @@ struct BrokerSpec {
   std::optional<std::int64_t> timeout_ms = std::nullopt;
   std::vector<std::string> filter_servers = {};
   std::optional<std::string> external = std::nullopt;
+  std::optional<bool> lists_all_topics = std::nullopt;
 };
 
 inline protocol::RegisterBrokerHeader header_of(const BrokerSpec& spec) {
@@ -45,6 +46,7 @@ inline protocol::RegisterBrokerHeader header_of(const BrokerSpec& spec) {
   header.zone_name = spec.zone;
   header.heartbeat_timeout_ms = spec.timeout_ms;
   header.external_addr = spec.external;
+  header.lists_all_topics = spec.lists_all_topics;
   return header;
 }
 

@@ -365,6 +365,16 @@ TEST_F(RouteTableTest, TopicsTheBrokerNoLongerHasGoWhenAsked) {
   EXPECT_TRUE(table.route("C"));
 }
 
+TEST_F(RouteTableTest, OnlyFullRegistrationsWithdrawTopics) {
+  reset({.delete_topic_with_full_registration = true});
+  register_broker(table, {.topics = {{"A"}, {"B"}}});
+  register_broker(table, {.version = version(2), .topics = {{"B"}}});
+  EXPECT_TRUE(table.route("A"));
+  register_broker(table, {.version = version(3), .topics = {{"B"}}, .lists_all_topics = true});
+  EXPECT_FALSE(table.route("A"));
+  EXPECT_TRUE(table.route("B"));
+}
+
 // --- registrations in parts ---
 
 class RegistrationPartsTest : public RouteTableTest {
