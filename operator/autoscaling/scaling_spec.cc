@@ -6,10 +6,9 @@
 #include "json/fields.h"
 
 namespace gantry::ops {
+namespace {
 
 using Json = nlohmann::json;
-
-namespace {
 
 Json owned_by(const CustomResource& resource) {
   return {{"name", resource.name},
