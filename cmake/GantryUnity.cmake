@@ -4,8 +4,8 @@
 #   instantiated only once (ADR 0028). Private names must therefore be unique in a folder; tools/check-names checks that.
 option(GANTRY_UNITY "Compile several files of a folder as one unit" ON)
 set(GANTRY_UNITY_FILES_MAX 16)
-# The feature folders of these programs are small, so each program counts as one folder.
-set(GANTRY_UNITY_WHOLE_PROGRAMS cli sidecar operator)
+# The feature folders below these are small, so each tree counts as one folder.
+set(GANTRY_UNITY_WHOLE_TREES cli sidecar operator broker/control broker/messaging)
 # Every file may have its own logger and its own table. No header may use these names.
 set(GANTRY_NAMES_PER_FILE kLog kRows)
 
@@ -20,8 +20,11 @@ function(gantry_unity target)
   cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE program)
   foreach(source IN LISTS sources)
     cmake_path(GET source PARENT_PATH folder)
-    if(program IN_LIST GANTRY_UNITY_WHOLE_PROGRAMS)
+    string(REGEX REPLACE "/.*" "" layer "${folder}")
+    if(program IN_LIST GANTRY_UNITY_WHOLE_TREES)
       set(folder "")
+    elseif("${program}/${layer}" IN_LIST GANTRY_UNITY_WHOLE_TREES)
+      set(folder "${layer}")
     endif()
     string(MAKE_C_IDENTIFIER "${target}/${folder}" group)
     list(LENGTH files_${group} index)

@@ -10,7 +10,7 @@
 namespace gantry::broker {
 namespace {
 
-constexpr std::chrono::seconds kPeriod{1};
+constexpr std::chrono::seconds kLiteExpiryPeriod{1};
 constexpr int kLitesPerLook = 20'000;  // some milliseconds
 constexpr std::size_t kExpiredPerLook = 1000;
 constexpr std::int64_t kMsPerMinute = 60'000;
@@ -18,7 +18,7 @@ constexpr std::int64_t kMsPerMinute = 60'000;
 }  // namespace
 
 LiteExpiry::LiteExpiry(MessagingContext& context)
-    : context_(context), timer_(context.loop.every(kPeriod, [this] { look_on(); })) {}
+    : context_(context), timer_(context.loop.every(kLiteExpiryPeriod, [this] { look_on(); })) {}
 
 // A message that comes meanwhile keeps its lite topic alive: it lies behind `before`.
 void LiteExpiry::look_on() {

@@ -8,7 +8,7 @@ namespace gantry::broker {
 namespace {
 
 using std::chrono::milliseconds;
-constexpr std::int64_t kWaitMaxMs = 1000;  // a machine that was suspended looks again soon
+constexpr std::int64_t kAlarmWaitMaxMs = 1000;  // a machine that was suspended looks again soon
 constexpr int kRingsPerRun = 500;
 
 }  // namespace
@@ -43,7 +43,8 @@ void PopAlarms::unset(const state::QueueKey& of) {
 Scheduler::Source::Next PopAlarms::until_first() const {
   if (alarms_.empty()) return kWhenWoken;
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-  return milliseconds(std::clamp<std::int64_t>(alarms_.begin()->first - now_ms, 0, kWaitMaxMs));
+  return milliseconds(
+      std::clamp<std::int64_t>(alarms_.begin()->first - now_ms, 0, kAlarmWaitMaxMs));
 }
 
 Scheduler::Source::Next PopAlarms::begin() {

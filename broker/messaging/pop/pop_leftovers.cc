@@ -14,8 +14,8 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("pop");
-constexpr std::chrono::seconds kPeriod{10};
-constexpr std::size_t kMovesAtOnce = 64;
+constexpr std::chrono::seconds kStaleLeasePeriod{10};
+constexpr std::size_t kLeaseMovesAtOnce = 64;
 constexpr std::int64_t kAnySpan = std::numeric_limits<std::int64_t>::max();
 constexpr std::int32_t kFirstLevel = 1;  // as soon as a retry can be
 
@@ -41,7 +41,8 @@ std::string_view popped_topic(std::string_view topic, std::string_view group) {
 }  // namespace
 
 PopLeftovers::PopLeftovers(MessagingContext& context)
-    : context_(context), timer_(context.loop.every(kPeriod, [this] { move_far_behind(); })) {}
+    : context_(context),
+      timer_(context.loop.every(kStaleLeasePeriod, [this] { move_far_behind(); })) {}
 
 template <class Visit>
 void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
@@ -81,7 +82,7 @@ void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
 bool PopLeftovers::find_old(LogPosition limit, std::int64_t span, Round& round) const {
   visit_old(limit, span, round.stuck_groups, [&](Leftover leftover) {
     round.left.push_back(std::move(leftover));
-    return round.left.size() < kMovesAtOnce;
+    return round.left.size() < kLeaseMovesAtOnce;
   });
   return !round.left.empty();
 }

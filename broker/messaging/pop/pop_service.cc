@@ -18,8 +18,8 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kSoon{1};
-constexpr std::chrono::milliseconds kCrowdedPeriod{5};
-constexpr std::size_t kSmallAnswerBytes = 64 << 10;
+constexpr std::chrono::milliseconds kPopBackpressurePeriod{5};
+constexpr std::size_t kSmallPopResponseBytes = 64 << 10;
 constexpr std::size_t kUncommittedBytesPerSession = 4U << 20;
 // A client that has given up must not get messages: nobody else would, for a while.
 constexpr std::int64_t kLookOnMs = 1000;
@@ -80,7 +80,7 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
               .done = std::move(done),
               .deadline_ms = deadline_ms,
               .arrived_us = now_us};
-  if (uncommitted_.bytes() > kSmallAnswerBytes || backlog_.has(pop.request.session) ||
+  if (uncommitted_.bytes() > kSmallPopResponseBytes || backlog_.has(pop.request.session) ||
       pop.is_congested()) {
     backlog_.add(std::move(pop));
   } else {
@@ -142,7 +142,7 @@ void PopService::execute(HeldPop pop) {
     return;
   }
   // Consumers have not taken enough of their earlier answers.
-  if (batch.records.size() > kSmallAnswerBytes && !has_room_for(batch.records.size())) {
+  if (batch.records.size() > kSmallPopResponseBytes && !has_room_for(batch.records.size())) {
     reader_.put_back(pop.request, batch);
     return hold(std::move(pop), true);
   }
@@ -222,8 +222,8 @@ bool PopService::may_stall(HeldPop& pop) {
 }
 
 void PopService::run_soon() {
-  if (!has_room_for(kSmallAnswerBytes)) {
-    soon_timer_ = context_.loop.after(kCrowdedPeriod, [this] { run_soon(); });
+  if (!has_room_for(kSmallPopResponseBytes)) {
+    soon_timer_ = context_.loop.after(kPopBackpressurePeriod, [this] { run_soon(); });
     return;
   }
   soon_timer_.reset();

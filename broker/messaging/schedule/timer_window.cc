@@ -10,7 +10,7 @@ namespace {
 
 using storage::TimerEntry;
 constexpr int kReadsPerFill = 64;
-constexpr std::size_t kEntriesPerRead = 256;
+constexpr std::size_t kTimerEntriesPerRead = 256;
 
 // For a heap whose first element is the one that comes first. A recall comes before the timers of
 // its time.
@@ -51,7 +51,7 @@ Result<bool> TimerWindow::fill(const state::TimerTable& progress) {
     part_ = {*slot, QueueOffset(0), *slot + storage::TimerIndex::kSlotMs, {}};
     known_to_ms_ = std::max(known_to_ms_, *slot);
   }
-  std::array<TimerEntry, kEntriesPerRead> entries;
+  std::array<TimerEntry, kTimerEntriesPerRead> entries;
   for (int i = 0; i < kReadsPerFill; ++i) {
     const auto count = index_.read(part_->slot, part_->at, entries);
     if (!count) return std::unexpected(count.error());

@@ -19,14 +19,13 @@ namespace {
 constexpr Logger kLog("transaction");
 constexpr std::size_t kSliceMax = 64;     // records in memory, and in one command
 constexpr std::size_t kLooksMax = 10000;  // at open transactions, before others have their turn
-constexpr std::int64_t kMsPerHour = 3600 * 1000;
+constexpr std::int64_t kHourMs = 3600 * 1000;
 
 }  // namespace
 
 CheckLimits CheckService::limits() const {
   const config::BrokerConfig& c = context_.config;
-  return {c.transaction_time_out_ms, c.transaction_check_max,
-          c.file_reserved_time_hours * kMsPerHour};
+  return {c.transaction_time_out_ms, c.transaction_check_max, c.file_reserved_time_hours * kHourMs};
 }
 
 Scheduler::Source::Next CheckService::begin() { return end_round(); }

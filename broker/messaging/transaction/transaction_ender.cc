@@ -18,7 +18,7 @@ namespace gantry::broker {
 namespace {
 
 namespace property = protocol::property;
-constexpr std::int64_t kMsPerSecond = 1000;
+constexpr std::int64_t kSecondMs = 1000;
 
 // TRANS_CHECK_MAX_TIME_TOPIC as Apache RocketMQ makes it.
 protocol::TopicConfig given_up_topic() {
@@ -137,7 +137,7 @@ void TransactionEnder::count(const Pending& pending) {
   ++(pending.how == TransactionEnd::kCommit ? counts.committed : counts.rolled_back);
   // Whole seconds, as RocketMQ counts them.
   const std::int64_t whole_seconds =
-      std::max<std::int64_t>(0, context_.clock.wall_ms() - pending.born_ms) / kMsPerSecond;
+      std::max<std::int64_t>(0, context_.clock.wall_ms() - pending.born_ms) / kSecondMs;
   const auto seconds = static_cast<double>(whole_seconds);
   const auto bucket = std::ranges::lower_bound(bounds, seconds) - bounds.begin();
   ++counts.latency.counts[static_cast<std::size_t>(bucket)];
