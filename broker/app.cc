@@ -165,14 +165,15 @@ class Serving final : private storage::RoleObserver {
   StoreHost store_host_{shard_, config_, remoting_port(), config::detect_host().ipv4,
                         [this](const protocol::RecordHost& host) { context_.store_host = host; }};
   ConfigFile config_file_{*ground_.surroundings.files, shard_, ground_.surroundings.inputs};
-  BrokerContext context_{{config_, *ground_.surroundings.clock, *ground_.surroundings.files, shard_,
-                          *storage_, stats_, store_host_.value(), &buffers_},
-                         config_file_,
-                         connections_,
-                         fmt::format("{}:{}", config_.broker_ip1, remoting_port()),
-                         fmt::format("{}:{}", config_.broker_ip1, ground_.http.port()),
-                         security_.member,
-                         security_.as_client()};
+  BrokerContext context_{
+      {config_, *ground_.surroundings.clock, *ground_.surroundings.files, shard_, *storage_, stats_,
+       store_host_.value(), &buffers_},
+      config_file_,
+      connections_,
+      net::HostPort{config_.broker_ip1, remoting_port()}.text(),
+      net::HostPort{config_.broker_ip1, static_cast<std::uint16_t>(ground_.http.port())}.text(),
+      security_.member,
+      security_.as_client()};
   AccessControl access_{context_, security_.first_user};
   FirstUser first_user_{context_, security_.first_user};
   GroupPeers peers_{shard_, *storage_, config_, security_, context_.clock};

@@ -182,6 +182,9 @@ void fill_defaults(BrokerConfig& config, const HostFacts& host) {
   if (config.broker_name.empty()) config.broker_name = host.host_name;
   if (config.broker_ip1.empty()) config.broker_ip1 = host.ipv4;
   if (config.broker_ip2.empty()) config.broker_ip2 = config.broker_ip1;
+  for (std::string* ip : {&config.broker_ip1, &config.broker_ip2}) {
+    if (ip->starts_with('[') && ip->ends_with(']')) *ip = ip->substr(1, ip->size() - 2);
+  }
   if (config.namesrv_addr.empty()) config.namesrv_addr = split_list(host.namesrv_addr);
   // Whoever moves listenPort runs several brokers on one host, which cannot all have 8081.
   if (config.grpc_server_port == BrokerConfig::kUsualPort) {
@@ -193,8 +196,9 @@ void fill_defaults(BrokerConfig& config, const HostFacts& host) {
     config.raft_listen_port = config.listen_port + 1;
   }
   if (config.raft_advertised_address.empty() && config.raft_listen_port != 0) {
+    const std::string& ip = config.broker_ip1;
     config.raft_advertised_address =
-        config.broker_ip1 + ":" + std::to_string(config.raft_listen_port);
+        (ip.contains(':') ? "[" + ip + "]" : ip) + ":" + std::to_string(config.raft_listen_port);
   }
   fill_path(config.store_path_root_dir, "${user.home}/store", host.home);
   fill_path(config.store_path_commit_log, config.store_path_root_dir + "/commitlog", host.home);

@@ -42,6 +42,13 @@ std::string text_of(const sockaddr_storage& address) {
   return ::inet_ntop(address.ss_family, ip, text.data(), text.size()) != nullptr ? text.data() : "";
 }
 
+// An IPv4 client of a dual-stack listener keeps its IPv4 address.
+std::string unmapped(std::string address) {
+  constexpr std::string_view kMapped = "::ffff:";
+  if (address.starts_with(kMapped) && address.contains('.')) address.erase(0, kMapped.size());
+  return address;
+}
+
 int port_of(int socket) {
   sockaddr_storage address{};
   socklen_t size = sizeof address;
@@ -87,8 +94,10 @@ Result<SocketLoop::Fd> SocketLoop::bind(const std::string& address, int port) {
   int error = 0;
   for (const addrinfo* at = found; at != nullptr; at = at->ai_next) {
     Fd socket(::socket(at->ai_family, at->ai_socktype | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    const int on = 1;
+    const int on = 1, off = 0;
     if (socket.get() >= 0 &&
+        (at->ai_family != AF_INET6 ||
+         ::setsockopt(socket.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) == 0) &&
         ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
         ::bind(socket.get(), at->ai_addr, at->ai_addrlen) == 0 &&
         ::listen(socket.get(), kBacklog) == 0) {
@@ -101,7 +110,10 @@ Result<SocketLoop::Fd> SocketLoop::bind(const std::string& address, int port) {
 
 Result<int> SocketLoop::listen(const std::string& address, int port) {
   if (thread_.joinable()) return make_error(ErrorCode::kConflict, "http: already listening");
-  Result<Fd> bound = bind(address, port);
+  // 0.0.0.0 means every address of both families, where the system has IPv6.
+  const bool every_address = address == "0.0.0.0";
+  Result<Fd> bound = bind(every_address ? "::" : address, port);
+  if (!bound && every_address) bound = bind(address, port);
   if (!bound) return std::unexpected(std::move(bound).error());
   wake_ = Fd(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
   if (wake_.get() < 0) {
@@ -242,7 +254,7 @@ void SocketLoop::accept_new() {
                                                          .client = std::move(client),
                                                          .reader = RequestReader(limits)})
                                  .first->second;
-    connection.remote_address = text_of(from);
+    connection.remote_address = unmapped(text_of(from));
     connection.deadline_us = now_us() + options_.request_timeout.count() * 1000;
     read(id, connection);  // most requests are there already
   }

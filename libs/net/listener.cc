@@ -38,7 +38,11 @@ Result<std::uint16_t> Listener::open(const std::string& address, std::uint16_t p
                       fmt::format("listen address '{}' is not an IP address", address));
   }
   name_ = HostPort{address, port}.text();
-  GANTRY_TRY(bind({ip, port}, backlog));
+  // As in RocketMQ, 0.0.0.0 means every address of both families, where the system has IPv6.
+  if (!ip.is_v4() || !ip.is_unspecified() || !bind({Tcp::v6(), port}, backlog)) {
+    acceptor_.close(error);
+    GANTRY_TRY(bind({ip, port}, backlog));
+  }
   const Tcp::endpoint bound = acceptor_.local_endpoint(error);
   if (error) return make_error(ErrorCode::kIo, fmt::format("{}: {}", name_, error.message()));
   name_ = HostPort{address, bound.port()}.text();

@@ -200,7 +200,8 @@ protocol::Command NamesrvRegistrar::registration(
   header.broker_name = c.broker_name;
   header.broker_addr = own_address();
   header.cluster_name = c.broker_cluster_name;
-  header.ha_server_addr = fmt::format("{}:{}", c.broker_ip2, c.raft_listen_port);
+  header.ha_server_addr =
+      net::HostPort{c.broker_ip2, static_cast<std::uint16_t>(c.raft_listen_port)}.text();
   header.broker_id = broker_id().value_or(0);
   if (!c.leader_external_address.empty()) header.external_addr = c.leader_external_address;
   if (lists_all_topics) header.lists_all_topics = true;

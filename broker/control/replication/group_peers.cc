@@ -143,7 +143,7 @@ Result<void> GroupPeers::open() {
 // `port` may be 0 as long as nobody listens there.
 Result<void> GroupPeers::set_address(std::uint16_t port) {
   std::string host = config_.broker_ip1;
-  raft_address_ = fmt::format("{}:{}", host, port);
+  raft_address_ = net::HostPort{host, port}.text();
   if (!config_.raft_advertised_address.empty()) {
     raft_address_ = config_.raft_advertised_address;
     auto parsed = net::parse_host_port(raft_address_);

@@ -29,6 +29,10 @@ def free_port():
     return _spare_ports.pop()
 
 
+def host_port(host, port):
+    return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+
+
 class StartError(Exception):
     """The process ended instead of serving; `output` is what it printed."""
 
@@ -63,7 +67,7 @@ class Broker:
         self.port = free_port()
         self.http_port = free_port()
         self.raft_port = free_port()
-        self.address = f"{host}:{self.port}"
+        self.address = host_port(host, self.port)
         self.log = self.work / f"broker-{self.port}.log"
         self.process = None
 
@@ -86,7 +90,7 @@ class Broker:
 
     @property
     def raft_address(self):
-        return f"{self.host}:{self.raft_port}"
+        return host_port(self.host, self.raft_port)
 
     def pid(self):
         return self.process.pid

@@ -12,10 +12,10 @@ from wire import remoting
 class Group:
     """Members of one broker set."""
 
-    def __init__(self, context, *settings, members=3, network=None, inside=tuple):
+    def __init__(self, context, *settings, members=3, network=None, inside=tuple, host="127.0.0.1"):
         """`inside()` returns the prefix of a member's command."""
         self.context, self.settings, self.network, self.inside = context, settings, network, inside
-        self.members = []
+        self.host, self.members = host, []
         for _ in range(members):
             self._make(*settings)
         listed = ";".join(m.raft_address for m in self.members)
@@ -30,7 +30,7 @@ class Group:
         return group
 
     def _make(self, *settings):
-        where = {"inside": self.inside()}
+        where = {"host": self.host, "inside": self.inside()}
         if self.network:
             host, inside = self.network.add()
             where = {"host": host, "inside": inside}

@@ -3,14 +3,14 @@
 import subprocess
 import threading
 
-from harness.broker import BINARIES, await_ready, free_port
+from harness.broker import BINARIES, await_ready, free_port, host_port
 from wire import remoting
 
 
 class NameServer:
     def __init__(self, context, host="127.0.0.1", inside=(), settings=(), arguments=()):
         self.port, self.http_port = free_port(), free_port()
-        self.address = f"{host}:{self.port}"
+        self.address = host_port(host, self.port)
         self.log = context.work / f"namesrv-{self.port}.log"
         values = [f"listenPort={self.port}", f"httpPort={self.http_port}", f"bindAddress={host}", f"httpAddress={host}",
                   f"kvConfigPath={context.work}/kvConfig-{self.port}.json", *settings]

@@ -87,7 +87,7 @@ class Connection:
     def __init__(self, address, timeout=10.0, user=None, tls=None):
         self.user = user
         host, port = address.rsplit(":", 1)
-        self.socket = socket.create_connection((host, int(port)), timeout)
+        self.socket = socket.create_connection((host.strip("[]"), int(port)), timeout)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_hostname=host)
         self.timeout = timeout
