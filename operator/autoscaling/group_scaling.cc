@@ -10,6 +10,7 @@
 #include "errors/cause.h"
 #include "json/fields.h"
 #include "json/parse.h"
+#include "kube/pods.h"
 #include "operator/autoscaling/group_lag.h"
 
 namespace gantry::ops {
@@ -20,6 +21,9 @@ using Json = nlohmann::json;
 constexpr const char* kScaledObject = "scaledObject";  // of the status: its name
 constexpr const char* kStarted = "started";            // of the status: there are start offsets
 constexpr const char* kKedaRefuses = "KedaRefuses";
+constexpr const char* kKedaPaused = "KedaPaused";
+constexpr const char* kWaitingForKeda = "WaitingForKeda";
+constexpr const char* kAutoscalerFails = "AutoscalerFails";
 
 Condition scaling_condition(Truth status, std::string reason, std::string message) {
   return {.type = "Scaling",
@@ -39,6 +43,16 @@ bool belongs_to(const Json& object, const std::string& uid) {
     if (text_at(owner, "/uid") == uid) return true;
   }
   return false;
+}
+
+// Null if the object has no condition of that type.
+Json status_condition(const Json& object, std::string_view type) {
+  const Json::json_pointer conditions("/status/conditions");
+  if (!object.contains(conditions) || !object[conditions].is_array()) return {};
+  for (const Json& condition : object[conditions]) {
+    if (text_at(condition, "/type") == type) return condition;
+  }
+  return {};
 }
 
 // By an object of that name that somebody else has made.
@@ -66,6 +80,11 @@ GroupScaling::GroupScaling(kube::ApiClient& client, const std::string& name_spac
                         .kind = "TriggerAuthentication",
                         .plural = "triggerauthentications"},
                        name_space),
+      autoscalers_(client,
+                   {.api_version = "autoscaling/v2",
+                    .kind = "HorizontalPodAutoscaler",
+                    .plural = "horizontalpodautoscalers"},
+                   name_space),
       connections_(connections),
       scaler_(std::move(scaler)) {}
 
@@ -103,8 +122,10 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
   }
   besides.more = {{kStarted, true}, {kScaledObject, resource.name}};
   besides.conditions = {ask_keda(resource, *scaling, stop)};
-  // It may have looked at the target or the scaler before these were there.
-  besides.settled = besides.conditions.front().reason != kKedaRefuses;
+  // KEDA's objects are not watched, so states that it may leave by itself are polled.
+  const std::string& reason = besides.conditions.front().reason;
+  besides.settled =
+      reason != kKedaRefuses && reason != kWaitingForKeda && reason != kAutoscalerFails;
   return besides;
 }
 
@@ -172,20 +193,45 @@ Condition GroupScaling::ask_keda(const CustomResource& resource, const ScalingSp
     }
     return not_scaling("ScaledObjectRefused", Cause::kCannotScale, applied.error().describe());
   }
-  // What KEDA says of it, e.g. that there is no such target.
-  const Json object = parse_json(applied->json);
-  const Json::json_pointer conditions("/status/conditions");
-  if (object.contains(conditions) && object[conditions].is_array()) {
-    for (const Json& condition : object[conditions]) {
-      if (text_at(condition, "/type") != "Ready") continue;
-      if (text_at(condition, "/status") != "False") continue;
-      return not_scaling(kKedaRefuses, Cause::kCannotScale, text_at(condition, "/message"));
-    }
-  }
+  if (auto obstacle = find_obstacle(parse_json(applied->json), stop)) return *std::move(obstacle);
   return scaling_condition(
       Truth::kYes, "ScaledByKeda",
       fmt::format("KEDA keeps {} to {} replicas of {} {}", scaling.replicas_min,
                   scaling.replicas_max, scaling.target_kind, scaling.target));
+}
+
+std::optional<Condition> GroupScaling::find_obstacle(const Json& scaled,
+                                                     const std::stop_token& stop) {
+  const auto blocked = [](const char* reason, std::string message) {
+    return not_scaling(reason, Cause::kCannotScale, std::move(message));
+  };
+  const Json ready = status_condition(scaled, "Ready");
+  if (text_at(ready, "/status") == "False")
+    return blocked(kKedaRefuses, text_at(ready, "/message"));
+  if (text_at(status_condition(scaled, "Paused"), "/status") == "True") {
+    return blocked(kKedaPaused, "an autoscaling.keda.sh annotation pauses the ScaledObject");
+  }
+  const std::string name = text_at(scaled, "/status/hpaName");
+  if (text_at(ready, "/status") != "True" || !kube::is_object_name(name)) {
+    return blocked(kWaitingForKeda,
+                   "KEDA has not accepted the ScaledObject: check that its operator is running");
+  }
+  const auto autoscaler = autoscalers_.get(name, stop);
+  if (!autoscaler) {
+    // A Role written for an earlier release lacks this permission.
+    if (autoscaler.error().is_status(403)) return std::nullopt;
+    return blocked(kAutoscalerFails, autoscaler.error().describe());
+  }
+  const Json state = parse_json(autoscaler->json);
+  for (const char* type : {"AbleToScale", "ScalingActive"}) {
+    const Json condition = status_condition(state, type);
+    // At zero replicas the autoscaler is disabled, and KEDA starts the first consumer itself.
+    if (text_at(condition, "/status") == "False" &&
+        text_at(condition, "/reason") != "ScalingDisabled") {
+      return blocked(kAutoscalerFails, text_at(condition, "/message"));
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace gantry::ops

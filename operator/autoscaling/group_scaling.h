@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <tuple>
@@ -37,8 +38,10 @@ class GroupScaling {
                            const protocol::MessageQueue& queue, bool latest);
   Condition ask_keda(const CustomResource& resource, const ScalingSpec& scaling,
                      const std::stop_token& stop);
+  // Empty if KEDA and its HorizontalPodAutoscaler report that they scale.
+  std::optional<Condition> find_obstacle(const nlohmann::json& scaled, const std::stop_token& stop);
 
-  kube::Objects scaled_objects_, authentications_;
+  kube::Objects scaled_objects_, authentications_, autoscalers_;
   client::Connections& connections_;
   const ScalerAccess scaler_;
   // Queues that have a start already, by group, broker set and topic.

@@ -49,25 +49,53 @@ class GroupScalingTest : public ::testing::Test {
 };
 
 TEST_F(GroupScalingTest, AsksKedaWithACertificate) {
-  EXPECT_EQ(look_after("billing").reason, "ScaledByKeda");
+  EXPECT_EQ(look_after("billing").reason, "WaitingForKeda");
   EXPECT_EQ(objects.get("scaledobjects", "billing")["spec"]["triggers"][0]["authenticationRef"],
             (Json{{"name", "billing"}}));
   EXPECT_EQ(
       objects.get("triggerauthentications", "billing")["metadata"]["ownerReferences"][0]["uid"],
       "ours");
-  EXPECT_EQ(look_after("billing").reason, "ScaledByKeda") << "what is its own is no obstacle";
+  EXPECT_EQ(look_after("billing").reason, "WaitingForKeda") << "what is its own is no obstacle";
 }
 
 // KEDA may have looked before its target was there.
 TEST_F(GroupScalingTest, LooksAgainSoonWhenKedaRefuses) {
-  EXPECT_EQ(look_after("billing").reason, "ScaledByKeda");
-  EXPECT_TRUE(settled);
+  EXPECT_EQ(look_after("billing").reason, "WaitingForKeda");
+  EXPECT_FALSE(settled);
   Json object = objects.get("scaledobjects", "billing");
   object["status"]["conditions"] = {
       {{"type", "Ready"}, {"status", "False"}, {"message", "no such target"}}};
   objects.put("scaledobjects", object);
   EXPECT_EQ(look_after("billing").message, "no such target [GTY-607]");
   EXPECT_FALSE(settled);
+}
+
+TEST_F(GroupScalingTest, IsTrueOnlyWhileKedaAndItsAutoscalerScale) {
+  const auto report = [&](const char* kind, const char* name, const char* type, const char* value,
+                          const char* reason = "") {
+    Json conditions = Json::array({{{"type", type}, {"status", value}, {"reason", reason}}});
+    if (std::string_view(type) == "Paused")
+      conditions.push_back({{"type", "Ready"}, {"status", "True"}});
+    const kube::ObjectKind object{.api_version = "any/v1", .kind = "Any", .plural = kind};
+    const Json patch{{"status", {{"conditions", conditions}, {"hpaName", "hpa"}}}};
+    EXPECT_TRUE(kube::Objects(client, object, "shop").apply_status(name, patch.dump(), "keda"));
+    return look_after("billing").reason;
+  };
+  constexpr const char* kAutoscalers = "horizontalpodautoscalers";
+  EXPECT_EQ(look_after("billing").status, Truth::kNo) << "only KEDA's CRDs are installed";
+  EXPECT_EQ(report("scaledobjects", "billing", "Ready", "Unknown"), "WaitingForKeda");
+  EXPECT_EQ(report("scaledobjects", "billing", "Ready", "True"), "AutoscalerFails")
+      << "it is missing";
+  objects.put(kAutoscalers, {{"metadata", {{"name", "hpa"}}}});
+  EXPECT_EQ(report(kAutoscalers, "hpa", "ScalingActive", "False", "FailedGetExternalMetric"),
+            "AutoscalerFails");
+  EXPECT_EQ(report(kAutoscalers, "hpa", "AbleToScale", "False", "FailedGetScale"),
+            "AutoscalerFails");
+  EXPECT_EQ(report(kAutoscalers, "hpa", "ScalingActive", "False", "ScalingDisabled"),
+            "ScaledByKeda");
+  EXPECT_EQ(report(kAutoscalers, "hpa", "ScalingActive", "True"), "ScaledByKeda");
+  EXPECT_TRUE(settled);
+  EXPECT_EQ(report("scaledobjects", "billing", "Paused", "True"), "KedaPaused");
 }
 
 TEST_F(GroupScalingTest, LeavesAloneWhatOthersHaveMade) {
@@ -104,9 +132,9 @@ TEST_F(GroupScalingTest, StoresWhereANewGroupBeginsAndNewQueuesFromTheirFirstMes
   const std::vector<BrokerSet> sets{{.name = "broker-0", .leader = leader.address()}};
 
   has_queues(1);
-  EXPECT_EQ(look_after("billing", sets).reason, "ScaledByKeda");
+  EXPECT_EQ(look_after("billing", sets).reason, "WaitingForKeda");
   has_queues(2);
-  EXPECT_EQ(look_after("billing", sets).reason, "ScaledByKeda");
+  EXPECT_EQ(look_after("billing", sets).reason, "WaitingForKeda");
   EXPECT_EQ(committed["0"], "9") << "startFrom: latest";
   EXPECT_EQ(committed["1"], "2") << "it came later";
   EXPECT_EQ(leader.asked(Code::kUpdateConsumerOffset), 2U);
