@@ -74,7 +74,10 @@ void collect_raft(const replog::Replica& replica, Sink& sink) {
   static constexpr MetricSpec kLag{
       .name = "gantry_raft_lag_bytes",
       .help = "Replication lag of a member behind the end of the leader's log"};
+  static constexpr MetricSpec kMemberInfo{.name = "gantry_raft_member_info",
+                                          .help = "Always 1; the label is this member's uuid"};
   const raft::Core& core = replica.core();
+  sink.sample(kMemberInfo, {{"member", core.self()}}, 1);
   sink.sample(kTerm, {}, static_cast<double>(core.term().v));
   sink.sample(kLeader, {}, replica.leading() ? 1 : 0);
   sink.sample(kHasLeader, {}, core.leader().empty() ? 0 : 1);

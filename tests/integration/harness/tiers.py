@@ -29,12 +29,13 @@ TIMED = (
     "group.clients-of-the-leaders-address-dial-again", "members.two-in-maintenance",
     "sidecar.the-label-follows-the-leader", "sidecar.drain-never-holds-up-a-pod",
 )
-# These choose a fresh seed, or install further programs: Chromium, shells, SeaweedFS, nghttpx, mkfs, an earlier Gantry.
+# These choose a fresh seed, or install further programs: Chromium, shells, SeaweedFS, nghttpx, mkfs, Prometheus,
+# an earlier Gantry.
 OTHER_LONG = (
     "faults.one-after-the-other", "console.a-walk-through-the-demo", "console.finds-and-decodes-messages",
     "console.shared-with-a-token", "console.users-have-their-own-rights", "examples.completion", "backup.in-a-bucket",
     "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls", "upgrade.*",
-    "platform.starts-serves-and-frees-space-on-full-[xb]*", "console.browser-*",
+    "platform.starts-serves-and-frees-space-on-full-[xb]*", "console.browser-*", "dashboards.*",
 )
 # These wait for minutes.
 SLOW = ("leases.of-a-response-that-may-have-missed-its-deadline",)

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The values that the chart's dashboards show, with real brokers and a real Prometheus."""
+import json
+import re
+from pathlib import Path
+
+from harness.broker import send_ext
+from harness.group import Group
+from harness.prometheus import Prometheus
+from harness.runner import test
+from harness.wait import until
+from wire import remoting
+
+FOLDER = Path(__file__).resolve().parents[2] / "charts/gantry/dashboards"
+BOARDS = {path.stem: json.loads(path.read_text()) for path in FOLDER.glob("*.json")}
+ADMIN = ("admin", "admin-password")
+SECURED = ("authenticationEnabled=true", 'initAuthenticationUser={"username":"admin","password":"admin-password"}')
+HEARTBEAT = {"clientID": "only-one", "producerDataSet": [], "consumerDataSet": [{
+    "groupName": "billing", "consumeType": "CONSUME_PASSIVELY", "messageModel": "CLUSTERING", "consumeFromWhere": "CONSUME_FROM_LAST_OFFSET",
+    "subscriptionDataSet": [{"topic": "Orders", "subString": "*", "subVersion": 1}]}]}
+
+
+def filled(expression, namespace):
+    return re.sub(r"\$(cluster|broker|topic|group|pod)\b", ".*", expression.replace("$__rate_interval", "5s").replace("$namespace", namespace))
+
+
+class Dashboard:
+    """Two releases with equal names: three members in the namespace `shop`, and one in `bank`."""
+
+    def __init__(self, context):
+        self.shop, self.bank = Group(context), context.broker(*SECURED, store="bank")
+        self.shop.start()
+        self.bank.start()
+        self.leader = self.shop.leader()
+        self.pods = {member: f"mq-{number}" for number, member in enumerate(self.shop.members)}
+        places = [*((member, "shop", pod) for member, pod in self.pods.items()), (self.bank, "bank", "mq-0")]
+        self.prometheus = Prometheus(context, {f"127.0.0.1:{member.http_port}": {"namespace": namespace, "job": "mq-broker-0", "pod": pod}
+                                               for member, namespace, pod in places})
+
+    def series(self, title, namespace="shop"):
+        panel = next(panel for panel in BOARDS["gantry"]["panels"] if panel["title"] == title)
+        return [result for target in panel["targets"] for result in self.prometheus.query(filled(target["expr"], namespace))]
+
+    def shows(self, title, wanted, namespace="shop"):
+        def values():
+            return [value for _, value in self.series(title, namespace)]
+        try:
+            until(title, lambda: values() == wanted)
+        except AssertionError as error:
+            raise AssertionError(f"{title} in {namespace} shows {values()}, expected {wanted}") from error
+
+
+@test("dashboards.show-members-that-are-down")
+def members(context):
+    board = Dashboard(context)
+    board.shows("Healthy members", [3, 3, 0])
+    board.shows("Healthy members", [1, 1, 0], "bank")
+    board.shows("Healthy members", [4, 4, 0], ".*")
+    board.shows("Unavailable broker sets", [0])
+    first, second = board.shop.followers(board.leader)
+    first.kill()
+    with board.leader.connect() as connection:
+        assert connection.call(310, send_ext("Orders", 0), b"x" * 1000).code == 0
+    board.shows("Healthy members", [2, 3, 1])
+    board.shows("Unavailable broker sets", [0])
+    until("the lag of the stopped pod alone",
+          lambda: [labels["pod"] for labels, lag in board.series("Replication lag") if lag > 1000] == [board.pods[first]])
+    for stopped in (second, board.leader):
+        stopped.kill()
+        board.shows("Healthy members", [0, 3, 3])
+        board.shows("Unavailable broker sets", [1])
+    board.shows("Unavailable broker sets", [1], ".*")
+    board.shows("Unavailable broker sets", [0], "bank")
+
+
+@test("dashboards.count-each-consumer-dead-letter-and-refusal-once")
+def counts(context):
+    board = Dashboard(context)
+    for title in ("Dead letters (last hour)", "Server errors (last 5 minutes)", "Refused logins (last 5 minutes)"):
+        board.shows(title, [0])
+    with board.leader.connect() as connection:
+        sent = connection.call(310, send_ext("Orders", 0), b"x")
+        back = connection.call(36, {"offset": str(int(sent.ext["msgId"][-16:], 16)), "group": "billing", "delayLevel": "-1",
+                                    "originMsgId": sent.ext["msgId"], "originTopic": "Orders", "unitMode": "false", "maxReconsumeTimes": "16"})
+        assert back.code == 0, back
+    board.shows("Dead letters (last hour)", [1])
+    board.shows("Dead letters (last 5 minutes)", [1])
+    board.shows("Dead letters (last hour)", [0], "bank")
+
+    connections = [member.connect() for member in board.shop.members]
+    for connection in connections:
+        assert connection.call(34, {}, json.dumps(HEARTBEAT).encode()).code == 0
+    until("all members to export the consumer", lambda: len(board.prometheus.query('rocketmq_consumer_connections{consumer_group="billing"}')) == 3)
+    board.shows("Consumers", [1])
+    for connection in connections:
+        connection.close()
+
+    with remoting.Connection(board.bank.address, user=(ADMIN[0], "wrong")) as connection:
+        assert connection.call(310, send_ext("Orders", 0), b"x").code == 16
+    board.shows("Refused logins (last 5 minutes)", [1], "bank")
+    board.shows("Refused logins (last 5 minutes)", [0])
+    memory = [value for _, value in board.series("Memory usage")]
+    assert len(memory) == 3 and all(2**20 < value < 2**30 for value in memory), memory
+    assert len(board.series("CPU usage")) == 3
+
+    for name, content in BOARDS.items():
+        for panel in content["panels"]:
+            for target in panel.get("targets", ()):
+                assert "$namespace" in target["expr"], f"{name}: {panel['title']} merges all releases"
+                board.prometheus.query(filled(target["expr"], ".*"))  # raises if Prometheus rejects the query

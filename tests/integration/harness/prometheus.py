@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Debian's Prometheus on loopback. The program is unpacked from its package, whose installation would start a server."""
+import json
+import os
+import subprocess
+import tempfile
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+from harness.broker import free_port
+from harness.wait import until
+
+PROGRAM = Path(__file__).resolve().parents[3] / "build/tools/prometheus"
+DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def program():
+    if not PROGRAM.exists():
+        PROGRAM.parent.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=PROGRAM.parent) as folder:
+            subprocess.run(["apt-get", "download", "-q", "prometheus"], cwd=folder, capture_output=True, check=True)
+            subprocess.run(["dpkg-deb", "-x", next(Path(folder).glob("*.deb")), folder], check=True)
+            os.replace(Path(folder) / "usr/bin/prometheus", PROGRAM)
+    return PROGRAM
+
+
+class Prometheus:
+    def __init__(self, context, targets):
+        """`targets` maps an HTTP address to the labels that a ServiceMonitor would add."""
+        static = [{"targets": [address], "labels": labels} for address, labels in targets.items()]
+        config = context.work / "prometheus.yml"
+        config.write_text(json.dumps({"global": {"scrape_interval": "500ms"}, "scrape_configs": [{"job_name": "gantry", "static_configs": static}]}))
+        self.address = f"127.0.0.1:{free_port()}"
+        with open(context.work / "prometheus.out", "ab") as log:
+            self.process = subprocess.Popen([program(), f"--config.file={config}", f"--storage.tsdb.path={context.work / 'tsdb'}",
+                                             f"--web.listen-address={self.address}"], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        context.processes.append(self)
+        until("every target to be scraped", lambda: self._targets_up() == len(targets))
+
+    def _targets_up(self):
+        try:
+            return len(self.query("up == 1"))
+        except OSError:  # still starting
+            return 0
+
+    def query(self, expression):
+        """(labels, value) of each result of an instant query."""
+        with DIRECT.open(f"http://{self.address}/api/v1/query", urllib.parse.urlencode({"query": expression}).encode(), 20) as response:
+            return [(result["metric"], float(result["value"][1])) for result in json.load(response)["data"]["result"]]
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
