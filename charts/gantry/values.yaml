@@ -170,6 +170,10 @@ console:
 
 autoscaling: {}
 
+service:
+  ipFamilyPolicy: ""
+  ipFamilies: []
+
 external:
   enabled: false
   type: NodePort

@@ -132,3 +132,25 @@ def long_names():
         longest = name + "-0000000000" if o["kind"] == "StatefulSet" else name  # what the controller makes of it
         if len(longest) > 63:
             raise Failure(f"{o['kind']} {name}: {len(longest)} characters with what is added to it, at most 63 fit")
+
+
+def services(*options):
+    return helm.select(helm.template("--set", "external.enabled=true", *options), "Service")
+
+
+@test("render.every-service-has-the-ip-families")
+def ip_families():
+    for service in services():
+        expect(not {"ipFamilies", "ipFamilyPolicy"} & service["spec"].keys(), f"the cluster's default is overridden: {service}")
+    for policy, families in (("SingleStack", ["IPv6"]), ("RequireDualStack", ["IPv6", "IPv4"])):
+        for service in services("--set", f"service.ipFamilyPolicy={policy}", "--set-json", f"service.ipFamilies={json.dumps(families)}"):
+            expect((service["spec"]["ipFamilyPolicy"], service["spec"]["ipFamilies"]) == (policy, families), f"{service}")
+    expect("need service.ipFamilyPolicy" in helm.refusal("--set", "service.ipFamilies={IPv4,IPv6}"), "two families in a single stack")
+
+
+@test("render.no-port-that-accepts-tls-claims-plain-http")
+def app_protocols():
+    for setting, console in (("external.type=LoadBalancer", "http"), ("external.nodePorts={30911}", "http"), ("console.tlsSecret=mine", "https")):
+        for service in services("--set", setting):
+            wanted = console if service["metadata"]["name"].endswith("-console") else "tcp"
+            expect({port.get("appProtocol") for port in service["spec"]["ports"]} == {wanted}, f"{service}")

@@ -66,6 +66,10 @@
   }
  },
  "autoscaling": {},
+ "service": {
+  "ipFamilyPolicy": "",
+  "ipFamilies": []
+ },
  "external": {
   "enabled": false,
   "type": "NodePort",

@@ -21,6 +21,7 @@
 {{- include "gantry.validate.security" . -}}
 {{- include "gantry.validate.resources" . -}}
 {{- include "gantry.validate.network" . -}}
+{{- include "gantry.validate.service" . -}}
 {{- include "gantry.validate.drain" . -}}
 {{- include "gantry.validate.lostVolumes" . -}}
 {{- include "gantry.validate.namesrv" . -}}

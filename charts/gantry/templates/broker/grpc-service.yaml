@@ -9,9 +9,9 @@ metadata:
     {{- include "gantry.labels" . | nindent 4 }}
     app.kubernetes.io/component: broker
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   selector:
     {{- include "gantry.selectorLabels" . | nindent 4 }}
     app.kubernetes.io/component: broker
   ports:
-    # Service meshes would take the name for a promise of plain HTTP/2, but most clients speak TLS.
     - {name: grpc, port: {{ include "gantry.port.grpc" . }}, targetPort: grpc, appProtocol: tcp}

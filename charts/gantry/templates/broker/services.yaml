@@ -13,17 +13,18 @@ metadata:
     gantry.dev/broker-set: {{ include "gantry.set.brokerName" $ctx }}
     {{- include "gantry.metricsLabel" $ | nindent 4 }}
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
     {{- include "gantry.set.selectorLabels" $ctx | nindent 4 }}
   ports:
-    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting}
-    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast}
-    - {name: raft, port: {{ include "gantry.port.raft" $ }}, targetPort: raft}
-    - {name: http, port: {{ include "gantry.port.brokerHttp" $ }}, targetPort: http}
+    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting, appProtocol: tcp}
+    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast, appProtocol: tcp}
+    - {name: raft, port: {{ include "gantry.port.raft" $ }}, targetPort: raft, appProtocol: tcp}
+    - {name: http, port: {{ include "gantry.port.brokerHttp" $ }}, targetPort: http, appProtocol: tcp}
     {{- if $.Values.sidecar.enabled }}
-    - {name: sidecar-http, port: {{ include "gantry.port.sidecarHttp" $ }}, targetPort: sidecar-http}
+    - {name: sidecar-http, port: {{ include "gantry.port.sidecarHttp" $ }}, targetPort: sidecar-http, appProtocol: tcp}
     {{- end }}
 {{- if $.Values.sidecar.enabled }}
 ---
@@ -38,12 +39,13 @@ metadata:
     app.kubernetes.io/component: broker
     gantry.dev/broker-set: {{ include "gantry.set.brokerName" $ctx }}
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   publishNotReadyAddresses: true
   selector:
     {{- include "gantry.set.selectorLabels" $ctx | nindent 4 }}
     {{ $.Values.sidecar.leaderLabel }}: "true"
   ports:
-    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting}
-    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast}
+    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting, appProtocol: tcp}
+    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast, appProtocol: tcp}
 {{- end }}
 {{- end }}

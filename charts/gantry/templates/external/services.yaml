@@ -21,6 +21,7 @@ metadata:
     {{- end }}
   {{- end }}
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   {{- include "gantry.external.spec" $ctx | nindent 2 }}
   publishNotReadyAddresses: true
   selector:
@@ -28,15 +29,15 @@ spec:
     {{ $.Values.sidecar.leaderLabel }}: "true"
   ports:
     {{- if eq $external.type "LoadBalancer" }}
-    - {name: remoting, port: {{ $port }}, targetPort: remoting}
-    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast}
+    - {name: remoting, port: {{ $port }}, targetPort: remoting, appProtocol: tcp}
+    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast, appProtocol: tcp}
     {{- else if $port }}
-    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting, nodePort: {{ $port }}}
-    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast, nodePort: {{ sub $port 2 }}}
+    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting, nodePort: {{ $port }}, appProtocol: tcp}
+    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast, nodePort: {{ sub $port 2 }}, appProtocol: tcp}
     {{- else }}
     # Kubernetes chooses the node ports. A hook then moves the fast one to two below the other.
-    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting}
-    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast}
+    - {name: remoting, port: {{ include "gantry.port.remoting" $ }}, targetPort: remoting, appProtocol: tcp}
+    - {name: fast, port: {{ include "gantry.port.fast" $ }}, targetPort: fast, appProtocol: tcp}
     {{- end }}
     - {name: grpc, port: {{ include "gantry.port.grpc" $ }}, targetPort: grpc, appProtocol: tcp}
 {{- end }}
@@ -55,6 +56,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   {{- include "gantry.external.spec" (dict "root" .) | nindent 2 }}
   selector:
     {{- include "gantry.namesrv.selectorLabels" . | nindent 4 }}
@@ -62,6 +64,7 @@ spec:
     - name: remoting
       port: {{ include "gantry.port.namesrv" . }}
       targetPort: external
+      appProtocol: tcp
       {{- with int $external.namesrv.nodePort }}
       nodePort: {{ . }}
       {{- end }}

@@ -10,13 +10,14 @@ metadata:
     app.kubernetes.io/component: namesrv
     {{- include "gantry.metricsLabel" . | nindent 4 }}
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
     {{- include "gantry.namesrv.selectorLabels" . | nindent 4 }}
   ports:
-    - {name: remoting, port: {{ include "gantry.port.namesrv" . }}, targetPort: remoting}
-    - {name: http, port: {{ include "gantry.port.namesrvHttp" . }}, targetPort: http}
+    - {name: remoting, port: {{ include "gantry.port.namesrv" . }}, targetPort: remoting, appProtocol: tcp}
+    - {name: http, port: {{ include "gantry.port.namesrvHttp" . }}, targetPort: http, appProtocol: tcp}
 ---
 # What clients are given: any ready NameServer knows all routes.
 apiVersion: v1
@@ -27,8 +28,9 @@ metadata:
     {{- include "gantry.labels" . | nindent 4 }}
     app.kubernetes.io/component: namesrv
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   selector:
     {{- include "gantry.namesrv.selectorLabels" . | nindent 4 }}
   ports:
-    - {name: remoting, port: {{ include "gantry.port.namesrv" . }}, targetPort: remoting}
+    - {name: remoting, port: {{ include "gantry.port.namesrv" . }}, targetPort: remoting, appProtocol: tcp}
 {{- end }}

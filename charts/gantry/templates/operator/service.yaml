@@ -10,11 +10,12 @@ metadata:
     app.kubernetes.io/component: operator
     {{- include "gantry.metricsLabel" . | nindent 4 }}
 spec:
+  {{- include "gantry.service.ipFamilies" $ }}
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
     {{- include "gantry.operator.selectorLabels" . | nindent 4 }}
   ports:
-    - {name: http, port: {{ include "gantry.port.operatorHttp" . }}, targetPort: http}
-    - {name: scaler, port: {{ include "gantry.port.scaler" . }}, targetPort: scaler}
+    - {name: http, port: {{ include "gantry.port.operatorHttp" . }}, targetPort: http, appProtocol: tcp}
+    - {name: scaler, port: {{ include "gantry.port.scaler" . }}, targetPort: scaler, appProtocol: tcp}
 {{- end }}
