@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Servers on IPv6 and on both address families."""
+
 import json
 import socket
 import urllib.request
@@ -47,14 +48,21 @@ def both_families(context):
     need_ipv6()
     names = NameServer(context, host="::1", settings=("bindAddress=0.0.0.0",))
     for number, own in enumerate(("::1", "[::1]")):
-        broker = context.broker(f"brokerIP1={own}", "bindAddress=0.0.0.0", "httpAddress=0.0.0.0", f"namesrvAddr=127.0.0.1:{names.port}",
-                                store=f"store{number}")
+        broker = context.broker(
+            f"brokerIP1={own}",
+            "bindAddress=0.0.0.0",
+            "httpAddress=0.0.0.0",
+            f"namesrvAddr=127.0.0.1:{names.port}",
+            store=f"store{number}",
+        )
         broker.start()
         until("the route", lambda port=broker.port: names.master("TBW102") == f"[::1]:{port}")
         for host in ("127.0.0.1", "[::1]"):
             with remoting.Connection(f"{host}:{broker.port}") as connection:
                 sent = connection.call(310, send_ext("Six", 0), b"x")
             assert sent.code == 0 and sent.ext["msgId"].startswith("0" * 31 + "1"), sent
-            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{host}:{broker.http_port}/v1/node") as node:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                f"http://{host}:{broker.http_port}/v1/node"
+            ) as node:
                 assert json.load(node)["brokerId"] == 0
         broker.stop()

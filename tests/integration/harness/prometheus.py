@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Debian's Prometheus on loopback. The program is unpacked from its package, whose installation would start a server."""
+
 import json
 import os
 import subprocess
@@ -30,11 +31,24 @@ class Prometheus:
         """`targets` maps an HTTP address to the labels that a ServiceMonitor would add."""
         static = [{"targets": [address], "labels": labels} for address, labels in targets.items()]
         config = context.work / "prometheus.yml"
-        config.write_text(json.dumps({"global": {"scrape_interval": "500ms"}, "scrape_configs": [{"job_name": "gantry", "static_configs": static}]}))
+        config.write_text(
+            json.dumps(
+                {"global": {"scrape_interval": "500ms"}, "scrape_configs": [{"job_name": "gantry", "static_configs": static}]}
+            )
+        )
         self.address = f"127.0.0.1:{free_port()}"
         with open(context.work / "prometheus.out", "ab") as log:
-            self.process = subprocess.Popen([program(), f"--config.file={config}", f"--storage.tsdb.path={context.work / 'tsdb'}",
-                                             f"--web.listen-address={self.address}"], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.process = subprocess.Popen(
+                [
+                    program(),
+                    f"--config.file={config}",
+                    f"--storage.tsdb.path={context.work / 'tsdb'}",
+                    f"--web.listen-address={self.address}",
+                ],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
         context.processes.append(self)
         until("every target to be scraped", lambda: self._targets_up() == len(targets))
 
@@ -46,7 +60,9 @@ class Prometheus:
 
     def query(self, expression):
         """(labels, value) of each result of an instant query."""
-        with DIRECT.open(f"http://{self.address}/api/v1/query", urllib.parse.urlencode({"query": expression}).encode(), 20) as response:
+        with DIRECT.open(
+            f"http://{self.address}/api/v1/query", urllib.parse.urlencode({"query": expression}).encode(), 20
+        ) as response:
             return [(result["metric"], float(result["value"][1])) for result in json.load(response)["data"]["result"]]
 
     def kill(self):
