@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "client/broker.h"
+#include "config/source.h"
 #include "errors/cause.h"
 #include "http/http_client.h"
 #include "json/fields.h"
@@ -69,6 +70,45 @@ std::ptrdiff_t voters(const membership_client::SetState& set) {
   return std::ranges::count_if(set.members, &SetMember::voter);
 }
 
+// Members differ while a change of the security settings is rolled out.
+std::optional<bool> serves_anonymous(const BrokerSet& set, client::Connections& connections) {
+  std::optional<bool> serves;
+  for (const std::string& address : set.members) {
+    const auto text = client::Broker(connections, address).configuration();
+    if (!text) continue;
+    const auto entries = config::parse_properties(*text);
+    if (!entries) continue;
+    const auto is_on = [&](std::string_view key) {
+      return std::ranges::any_of(*entries, [&](const config::Entry& entry) {
+        return entry.key == key && entry.value == "true";
+      });
+    };
+    if (!is_on("authenticationEnabled") || is_on("anonymousAllowed")) return true;
+    serves = false;
+  }
+  return serves;
+}
+
+Condition anonymous_access(const std::vector<SetReport>& sets) {
+  constexpr const char* kType = "AnonymousAccess";
+  std::string open, silent;
+  for (const SetReport& report : sets) {
+    if (!report.serves_anonymous) {
+      add_problem(silent, report.set.name + " has not reported its settings");
+    } else if (*report.serves_anonymous) {
+      add_problem(open, report.set.name + " serves clients without credentials");
+    }
+  }
+  if (!open.empty()) {
+    return {kType, Truth::kYes, "SecurityNotEnforced",
+            open +
+                ". Set security.enabled=true with security.enforce=false, give the clients "
+                "users, then set security.enforce=true"};
+  }
+  if (!silent.empty()) return {kType, Truth::kUnknown, "SettingsUnknown", silent};
+  return {kType, Truth::kNo, "SecurityEnforced", "every client must authenticate"};
+}
+
 }  // namespace
 
 SetReport ask(const BrokerSet& set, client::Connections& connections) {
@@ -81,6 +121,7 @@ SetReport ask(const BrokerSet& set, client::Connections& connections) {
         fmt::format("the leader of {} is unreachable: {}", set.name, info.error().message);
     return report;
   }
+  report.serves_anonymous = serves_anonymous(set, connections);
   report.in_per_second = per_second(*info, "putTps");
   report.out_per_second = per_second(*info, "getTransferredTps");
   report.disk_used = std::strtod(text_of(*info, "commitLogDiskRatio").c_str(), nullptr);
@@ -121,7 +162,8 @@ std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
       condition("QuorumAtRisk", at_risk, false, at_risk.empty() ? "MembersToSpare" : "NoneToSpare",
                 Cause::kMemberBehind, "every broker set keeps its quorum if one member fails"),
       condition("Progressing", waiting, false, waiting.empty() ? "AsAskedFor" : "MembersChange",
-                Cause::kChangePending, "the membership matches the desired state")};
+                Cause::kChangePending, "the membership matches the desired state"),
+      anonymous_access(sets)};
 }
 
 Json summary_of(const std::vector<SetReport>& sets) {

@@ -24,11 +24,12 @@ struct SetReport {
   double disk_used = 0;               // of the volume with the log, from 0 to 1
   std::optional<std::int64_t> lag{};  // messages that groups have not consumed
   std::optional<membership_client::SetState> members{};
+  std::optional<bool> serves_anonymous{};  // any member does; empty: no member has said
 };
 
 SetReport ask(const BrokerSet& set, client::Connections& connections);
 
-// Ready, Degraded, QuorumAtRisk and Progressing.
+// Ready, Degraded, QuorumAtRisk, Progressing and AnonymousAccess.
 std::vector<Condition> conditions_of(const std::vector<SetReport>& sets);
 
 // What stands beside them in the status.

@@ -190,3 +190,19 @@ tests:
               runbook_url: docs/operations/runbooks.md#gantrymetricsleftout
               summary: Metrics of mq-gantry-broker-0 are incomplete
               description: "/metrics omits 12 groups, so consumer alerts do not cover them."
+
+  - name: security is enforced on one member after the other
+    interval: 1m
+    input_series:
+      - {series: 'gantry_anonymous_allowed{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",pod="p0"}', values: '1x5 0x40'}
+      - {series: 'gantry_anonymous_allowed{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",pod="p1"}', values: '1x25 0x20'}
+    alert_rule_test:
+      - alertname: GantryAnonymousAccess
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
+            exp_annotations:
+              runbook_url: docs/operations/runbooks.md#gantryanonymousaccess
+              summary: Broker set broker-0 serves anonymous clients
+              description: Anyone who can reach broker set broker-0 can read, send and delete messages without credentials.
+      - {alertname: GantryAnonymousAccess, eval_time: 30m, exp_alerts: []}

@@ -66,6 +66,7 @@ def shown():
         condition, status = ready("gantrycluster", CLUSTER), release.get("gantrycluster", CLUSTER).get("status", {})
         return condition and condition["status"] == "True" and (status.get("ready"), status.get("members")) == ("1/1", "3/3")
     until("the cluster to be ready with three members", is_shown, detail=lambda: release.get("gantrycluster", CLUSTER))
+    expect(release.cluster_condition("AnonymousAccess") == "True", "this release has no security, and must say so")
     say(namespaced("get", "gantry").strip().replace("\n", "\n    "))
 
 

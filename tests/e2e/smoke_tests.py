@@ -35,6 +35,7 @@ def send_and_receive():
     wait_until_healthy()
     gantry("topic", "create", TOPIC, "--queues", 1)
     send_and_read_everything("after the installation")
+    until("the operator to report that security is enforced", lambda: release.cluster_condition("AnonymousAccess") == "False")
 
 
 @test("smoke.leader-deleted")

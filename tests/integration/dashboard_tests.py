@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The values that the chart's dashboards show, with real brokers and a real Prometheus."""
+
 import json
 import re
 from pathlib import Path
@@ -15,13 +16,27 @@ FOLDER = Path(__file__).resolve().parents[2] / "charts/gantry/dashboards"
 BOARDS = {path.stem: json.loads(path.read_text()) for path in FOLDER.glob("*.json")}
 ADMIN = ("admin", "admin-password")
 SECURED = ("authenticationEnabled=true", 'initAuthenticationUser={"username":"admin","password":"admin-password"}')
-HEARTBEAT = {"clientID": "only-one", "producerDataSet": [], "consumerDataSet": [{
-    "groupName": "billing", "consumeType": "CONSUME_PASSIVELY", "messageModel": "CLUSTERING", "consumeFromWhere": "CONSUME_FROM_LAST_OFFSET",
-    "subscriptionDataSet": [{"topic": "Orders", "subString": "*", "subVersion": 1}]}]}
+HEARTBEAT = {
+    "clientID": "only-one",
+    "producerDataSet": [],
+    "consumerDataSet": [
+        {
+            "groupName": "billing",
+            "consumeType": "CONSUME_PASSIVELY",
+            "messageModel": "CLUSTERING",
+            "consumeFromWhere": "CONSUME_FROM_LAST_OFFSET",
+            "subscriptionDataSet": [{"topic": "Orders", "subString": "*", "subVersion": 1}],
+        }
+    ],
+}
 
 
 def filled(expression, namespace):
-    return re.sub(r"\$(cluster|broker|topic|group|pod)\b", ".*", expression.replace("$__rate_interval", "5s").replace("$namespace", namespace))
+    return re.sub(
+        r"\$(cluster|broker|topic|group|pod)\b",
+        ".*",
+        expression.replace("$__rate_interval", "5s").replace("$namespace", namespace),
+    )
 
 
 class Dashboard:
@@ -34,8 +49,13 @@ class Dashboard:
         self.leader = self.shop.leader()
         self.pods = {member: f"mq-{number}" for number, member in enumerate(self.shop.members)}
         places = [*((member, "shop", pod) for member, pod in self.pods.items()), (self.bank, "bank", "mq-0")]
-        self.prometheus = Prometheus(context, {f"127.0.0.1:{member.http_port}": {"namespace": namespace, "job": "mq-broker-0", "pod": pod}
-                                               for member, namespace, pod in places})
+        self.prometheus = Prometheus(
+            context,
+            {
+                f"127.0.0.1:{member.http_port}": {"namespace": namespace, "job": "mq-broker-0", "pod": pod}
+                for member, namespace, pod in places
+            },
+        )
 
     def series(self, title, namespace="shop"):
         panel = next(panel for panel in BOARDS["gantry"]["panels"] if panel["title"] == title)
@@ -44,6 +64,7 @@ class Dashboard:
     def shows(self, title, wanted, namespace="shop"):
         def values():
             return [value for _, value in self.series(title, namespace)]
+
         try:
             until(title, lambda: values() == wanted)
         except AssertionError as error:
@@ -63,8 +84,10 @@ def members(context):
         assert connection.call(310, send_ext("Orders", 0), b"x" * 1000).code == 0
     board.shows("Healthy members", [2, 3, 1])
     board.shows("Unavailable broker sets", [0])
-    until("the lag of the stopped pod alone",
-          lambda: [labels["pod"] for labels, lag in board.series("Replication lag") if lag > 1000] == [board.pods[first]])
+    until(
+        "the lag of the stopped pod alone",
+        lambda: [labels["pod"] for labels, lag in board.series("Replication lag") if lag > 1000] == [board.pods[first]],
+    )
     for stopped in (second, board.leader):
         stopped.kill()
         board.shows("Healthy members", [0, 3, 3])
@@ -80,8 +103,18 @@ def counts(context):
         board.shows(title, [0])
     with board.leader.connect() as connection:
         sent = connection.call(310, send_ext("Orders", 0), b"x")
-        back = connection.call(36, {"offset": str(int(sent.ext["msgId"][-16:], 16)), "group": "billing", "delayLevel": "-1",
-                                    "originMsgId": sent.ext["msgId"], "originTopic": "Orders", "unitMode": "false", "maxReconsumeTimes": "16"})
+        back = connection.call(
+            36,
+            {
+                "offset": str(int(sent.ext["msgId"][-16:], 16)),
+                "group": "billing",
+                "delayLevel": "-1",
+                "originMsgId": sent.ext["msgId"],
+                "originTopic": "Orders",
+                "unitMode": "false",
+                "maxReconsumeTimes": "16",
+            },
+        )
         assert back.code == 0, back
     board.shows("Dead letters (last hour)", [1])
     board.shows("Dead letters (last 5 minutes)", [1])
@@ -90,7 +123,10 @@ def counts(context):
     connections = [member.connect() for member in board.shop.members]
     for connection in connections:
         assert connection.call(34, {}, json.dumps(HEARTBEAT).encode()).code == 0
-    until("all members to export the consumer", lambda: len(board.prometheus.query('rocketmq_consumer_connections{consumer_group="billing"}')) == 3)
+    until(
+        "all members to export the consumer",
+        lambda: len(board.prometheus.query('rocketmq_consumer_connections{consumer_group="billing"}')) == 3,
+    )
     board.shows("Consumers", [1])
     for connection in connections:
         connection.close()
@@ -99,6 +135,10 @@ def counts(context):
         assert connection.call(310, send_ext("Orders", 0), b"x").code == 16
     board.shows("Refused logins (last 5 minutes)", [1], "bank")
     board.shows("Refused logins (last 5 minutes)", [0])
+    allowed = {
+        labels["namespace"]: value for labels, value in board.prometheus.query("max by (namespace) (gantry_anonymous_allowed)")
+    }
+    assert allowed == {"shop": 1, "bank": 0}
     memory = [value for _, value in board.series("Memory usage")]
     assert len(memory) == 3 and all(2**20 < value < 2**30 for value in memory), memory
     assert len(board.series("CPU usage")) == 3

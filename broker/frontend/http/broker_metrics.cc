@@ -139,6 +139,8 @@ void collect_own(const ScrapeTurn& turn) {
       .name = "gantry_anonymous_requests_total",
       .type = MetricType::kCounter,
       .help = "Requests served without credentials (anonymousAllowed)"};
+  static constexpr MetricSpec kAnonymousAllowed{
+      .name = "gantry_anonymous_allowed", .help = "1 while clients without credentials are served"};
   static constexpr MetricSpec kRefused{.name = "gantry_refused_requests_total",
                                        .type = MetricType::kCounter,
                                        .help = "Requests rejected by access control, by reason"};
@@ -161,6 +163,9 @@ void collect_own(const ScrapeTurn& turn) {
   turn.sink.sample(kDropped, {{"reason", "topic_deleted"}}, number(counted.dropped_with_topic));
   turn.sink.sample(kDropped, {{"reason", "group_deleted"}}, number(counted.dropped_with_group));
   const AccessControl::Stats& access = turn.sources.context.access->stats();
+  const config::BrokerConfig& config = turn.sources.context.config;
+  turn.sink.sample(kAnonymousAllowed, {},
+                   !config.authentication_enabled || config.anonymous_allowed ? 1 : 0);
   turn.sink.sample(kAnonymous, {}, number(access.anonymous));
   turn.sink.sample(kRefused, {{"reason", "user"}}, number(access.not_proved));
   turn.sink.sample(kRefused, {{"reason", "rule"}}, number(access.not_allowed));

@@ -74,6 +74,12 @@ def condition(pod, kind):
     return next((c["status"] for c in pod["status"].get("conditions", ()) if c["type"] == kind), "missing")
 
 
+def cluster_condition(kind):
+    """The status of a condition of the release's GantryCluster."""
+    found = get("gantryclusters")["items"]
+    return condition({"status": {}, **found[0]}, kind) if found else "missing"
+
+
 def ready(component, count):
     """All its pods are there, ready and meant to stay."""
     found = pods(component)

@@ -63,6 +63,17 @@ TEST(ClusterReport, ASetWithoutALeader) {
   EXPECT_EQ(summary_of(sets)["ready"], "1/2");
 }
 
+TEST(ClusterReport, OneOpenSetMeansAnonymousAccess) {
+  std::vector<SetReport> sets{set_of(3, 3), set_of(3, 3)};
+  const auto status = [&] { return find(conditions_of(sets), "AnonymousAccess").status; };
+  sets[0].serves_anonymous = false;
+  EXPECT_EQ(status(), Truth::kUnknown);
+  sets[1].serves_anonymous = false;
+  EXPECT_EQ(status(), Truth::kNo);
+  sets[1].serves_anonymous = true;
+  EXPECT_EQ(status(), Truth::kYes);
+}
+
 TEST(ClusterReport, LagIsThatOfAllSetsOrNotKnown) {
   std::vector<SetReport> sets{set_of(3, 3), set_of(3, 3)};
   sets[0].lag = 7;

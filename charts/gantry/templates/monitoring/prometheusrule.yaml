@@ -104,6 +104,12 @@ spec:
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryRestarts" "severity" "warning") | nindent 10 }}
             summary: '{{`{{ $labels.pod }} is restarting repeatedly`}}'
             description: '{{`A container of {{ $labels.pod }} (port {{ $labels.endpoint }}) has restarted {{ $value }} times within an hour.`}}'
+        - alert: GantryAnonymousAccess
+          expr: max by (namespace, job, cluster, node_id) (gantry_anonymous_allowed{ {{- $series -}} }) == 1
+          for: 15m
+          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryAnonymousAccess" "severity" "warning") | nindent 10 }}
+            summary: '{{`Broker set {{ $labels.node_id }} serves anonymous clients`}}'
+            description: '{{`Anyone who can reach broker set {{ $labels.node_id }} can read, send and delete messages without credentials.`}}'
         - alert: GantryMetricsLeftOut
           expr: max by (namespace, job, path, of) (gantry_metrics_left_out{ {{- $series -}} }) > 0
           for: 15m
