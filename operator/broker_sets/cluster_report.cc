@@ -72,21 +72,22 @@ std::ptrdiff_t voters(const membership_client::SetState& set) {
 
 // Members differ while a change of the security settings is rolled out.
 std::optional<bool> serves_anonymous(const BrokerSet& set, client::Connections& connections) {
-  std::optional<bool> serves;
+  bool all_known = !set.members.empty();
   for (const std::string& address : set.members) {
     const auto text = client::Broker(connections, address).configuration();
-    if (!text) continue;
-    const auto entries = config::parse_properties(*text);
-    if (!entries) continue;
+    const auto entries = text ? config::parse_properties(*text) : std::unexpected(text.error());
+    if (!entries) {
+      all_known = false;
+      continue;
+    }
     const auto is_on = [&](std::string_view key) {
       return std::ranges::any_of(*entries, [&](const config::Entry& entry) {
         return entry.key == key && entry.value == "true";
       });
     };
     if (!is_on("authenticationEnabled") || is_on("anonymousAllowed")) return true;
-    serves = false;
   }
-  return serves;
+  return all_known ? std::optional(false) : std::nullopt;
 }
 
 Condition anonymous_access(const std::vector<SetReport>& sets) {
@@ -94,7 +95,7 @@ Condition anonymous_access(const std::vector<SetReport>& sets) {
   std::string open, silent;
   for (const SetReport& report : sets) {
     if (!report.serves_anonymous) {
-      add_problem(silent, report.set.name + " has not reported its settings");
+      add_problem(silent, "a member of " + report.set.name + " has not reported its settings");
     } else if (*report.serves_anonymous) {
       add_problem(open, report.set.name + " serves clients without credentials");
     }

@@ -24,7 +24,7 @@ struct SetReport {
   double disk_used = 0;               // of the volume with the log, from 0 to 1
   std::optional<std::int64_t> lag{};  // messages that groups have not consumed
   std::optional<membership_client::SetState> members{};
-  std::optional<bool> serves_anonymous{};  // any member does; empty: no member has said
+  std::optional<bool> serves_anonymous{};  // any member does; empty: not known for all
 };
 
 SetReport ask(const BrokerSet& set, client::Connections& connections);

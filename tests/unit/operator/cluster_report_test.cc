@@ -6,6 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tests/unit/operator/fake_leader.h"
+
 namespace gantry::ops {
 namespace {
 
@@ -72,6 +74,25 @@ TEST(ClusterReport, OneOpenSetMeansAnonymousAccess) {
   EXPECT_EQ(status(), Truth::kNo);
   sets[1].serves_anonymous = true;
   EXPECT_EQ(status(), Truth::kYes);
+}
+
+TEST(ClusterReport, AMemberThatDoesNotRespondIsNotTakenForSecure) {
+  test::FakeLeader leader;
+  leader.on(protocol::RequestCode::kGetBrokerRuntimeInfo,
+            gantry::test::with_body(R"({"table":{}})"));
+  const auto serves = [&](const char* settings, std::vector<std::string> members) {
+    leader.on(protocol::RequestCode::kGetBrokerConfig, gantry::test::with_body(settings));
+    client::Connections connections{{}};
+    return ask({.name = "broker-0", .leader = leader.address(), .members = std::move(members)},
+               connections)
+        .serves_anonymous;
+  };
+  EXPECT_EQ(serves("authenticationEnabled=true\n", {leader.address()}), false);
+  EXPECT_EQ(serves("authenticationEnabled=true\n", {leader.address(), "127.0.0.1:1"}),
+            std::nullopt);
+  EXPECT_EQ(serves("authenticationEnabled=true\nanonymousAllowed=true\n",
+                   {"127.0.0.1:1", leader.address()}),
+            true);
 }
 
 TEST(ClusterReport, LagIsThatOfAllSetsOrNotKnown) {
