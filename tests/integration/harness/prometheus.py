@@ -1,29 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Debian's Prometheus on loopback. The program is unpacked from its package, whose installation would start a server."""
+"""Debian's Prometheus on loopback."""
 
 import json
-import os
 import subprocess
-import tempfile
 import urllib.parse
 import urllib.request
-from pathlib import Path
 
+from debian_program import unpacked
 from harness.broker import free_port
 from harness.wait import until
 
-PROGRAM = Path(__file__).resolve().parents[3] / "build/tools/prometheus"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-
-
-def program():
-    if not PROGRAM.exists():
-        PROGRAM.parent.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=PROGRAM.parent) as folder:
-            subprocess.run(["apt-get", "download", "-q", "prometheus"], cwd=folder, capture_output=True, check=True)
-            subprocess.run(["dpkg-deb", "-x", next(Path(folder).glob("*.deb")), folder], check=True)
-            os.replace(Path(folder) / "usr/bin/prometheus", PROGRAM)
-    return PROGRAM
 
 
 class Prometheus:
@@ -40,7 +27,7 @@ class Prometheus:
         with open(context.work / "prometheus.out", "ab") as log:
             self.process = subprocess.Popen(
                 [
-                    program(),
+                    unpacked("prometheus", "prometheus"),
                     f"--config.file={config}",
                     f"--storage.tsdb.path={context.work / 'tsdb'}",
                     f"--web.listen-address={self.address}",
