@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Servers on IPv6 and on both address families."""
 
+import http.client
 import json
 import socket
 import urllib.request
@@ -66,3 +67,17 @@ def both_families(context):
             ) as node:
                 assert json.load(node)["brokerId"] == 0
         broker.stop()
+
+
+@test("ipv6.ipv4-clients-of-the-default-address-keep-their-address")
+def ipv4_clients(context):
+    need_ipv6()
+    token = "0123456789abcdef"
+    (context.work / "token").write_text(token)
+    broker = context.broker("httpAddress=0.0.0.0", f"httpTokenFile={context.work / 'token'}")
+    broker.start()
+    connection = http.client.HTTPConnection("127.0.0.1", broker.http_port, timeout=20)
+    connection.request("POST", "/v1/raft/transfer", "{}", {"Authorization": f"Bearer {token}"})
+    status = connection.getresponse().status
+    connection.close()
+    until("the audit line", lambda: f"POST /v1/raft/transfer status={status} from=127.0.0.1" in broker.log.read_text())
