@@ -95,7 +95,7 @@ export const deleteTopic = topic => confirmByName(topic, {
     try {
       await tell('delete_topic', { topic, confirm });
     } catch (error) {
-      // Brokers delete it first. NameServers with access control then reject everyone but their initial user.
+      // Brokers delete it first. A NameServer may then be unreachable, or refuse.
       if (error instanceof NotFound || !await isGone(topic)) throw error;
       return { notice: `Deleted topic ${topic} from the brokers, but its route remains at the NameServers: ${error.message}`, failed: true };
     }
