@@ -88,7 +88,7 @@ void TopData::ask_leader(SetRow& set) {
     set.error = silent->second.error;
     return;
   }
-  const auto info = context_.broker(set.leader).runtime_info();
+  const auto info = context_.broker(set.leader).leader_runtime_info();
   if (!info) {
     set.error = info.error().message;
     silent_[set.leader] = {now_us(), set.error};

@@ -70,6 +70,15 @@ Result<std::map<std::string, std::string, std::less<>>> Broker::runtime_info() {
   return std::move(table->table);
 }
 
+Result<std::map<std::string, std::string, std::less<>>> Broker::leader_runtime_info() {
+  auto info = runtime_info();
+  if (!info) return info;
+  const auto leading = info->find("gantryLeading");
+  if (leading == info->end() || leading->second != "false") return info;
+  connections_.close(address_);
+  return runtime_info();
+}
+
 Result<std::string> Broker::configuration() {
   auto answer = ask(Command::request(protocol::to_int(RequestCode::kGetBrokerConfig)));
   if (!answer) return std::unexpected(std::move(answer).error());

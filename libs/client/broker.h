@@ -146,6 +146,9 @@ class Broker {
 
   // The broker itself.
   Result<std::map<std::string, std::string, std::less<>>> runtime_info();
+  // The same, at an address that follows the leader, such as a Service. An open connection stays
+  // with the member that led when it was made, so this reconnects if a follower responds.
+  Result<std::map<std::string, std::string, std::less<>>> leader_runtime_info();
   // Every key with its value, as Java's properties.
   Result<std::string> configuration();
   // Gantry only: an HTTP request that the broker passes on to a member of its set.

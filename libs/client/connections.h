@@ -37,6 +37,9 @@ class Connections {
   Result<protocol::Command> call(const std::string& address, protocol::Command request,
                                  std::optional<std::chrono::milliseconds> timeout = {});
 
+  // The next call connects again.
+  void close(const std::string& address);
+
   const Options& options() const { return options_; }
 
  private:

@@ -115,7 +115,7 @@ Condition anonymous_access(const std::vector<SetReport>& sets) {
 SetReport ask(const BrokerSet& set, client::Connections& connections) {
   SetReport report{.set = set};
   if (set.leader.empty()) return report;
-  const auto info = client::Broker(connections, set.leader).runtime_info();
+  const auto info = client::Broker(connections, set.leader).leader_runtime_info();
   if (!info) {
     report.set.leader.clear();
     report.set.problem =

@@ -23,7 +23,7 @@ std::int64_t number(std::string_view text) {
 }
 
 Result<void> add_undecided(client::Broker& leader, std::vector<std::string>& left) {
-  const auto info = leader.runtime_info();
+  const auto info = leader.leader_runtime_info();
   if (!info) return std::unexpected(info.error());
   std::int64_t delayed = 0;
   for (const auto& [key, value] : *info) {

@@ -93,11 +93,17 @@ def sets():
         crowded = leader_of("broker-0")["node"]
         (beside,) = [pod["metadata"]["name"] for pod in managed.broker_pods("broker-1") if pod["spec"]["nodeName"] == crowded]
         address = f"{beside}.{PREFIX}-broker-1.{release.NAMESPACE}.svc.cluster.local:10912"
-        gantry("cluster", "transfer", "--broker", "broker-1", "--to", address, check=False)  # it may lead already
+
+        def crowd():  # the transfer is refused while the member catches up, or if it leads already
+            done = gantry("cluster", "transfer", "--broker", "broker-1", "--to", address, check=False)
+            return done.returncode == 0 or leader_of("broker-1").get("node") == crowded or managed.events(PREFIX, "LeaderMoved")
+
+        until("both leaders on one node", crowd, detail=mq.status, interval=1)
         gantry("topic", "create", "leaving", "--broker", "broker-1")
         gantry("produce", "leaving", text_in="one\ntwo\n")
-        until("a leader to move", lambda: managed.events(PREFIX, "LeaderMoved"), interval=1)
+        until("a leader to move", lambda: managed.events(PREFIX, "LeaderMoved"), detail=mq.status, interval=1)
         until("leaders on two nodes", lambda: leader_of("broker-0")["node"] != leader_of("broker-1")["node"], interval=1)
+        until("the status of the new leaders", lambda: mq.status()["members"] == "6/6", detail=mq.status, interval=1)
 
         mq.edit({"broker": {"sets": 1}})
         mq.wait("Draining")

@@ -122,6 +122,7 @@ protocol::KVTable runtime_info(BrokerContext& context, LogLookup& lookup) {
   t["gantryVersion"] = GANTRY_VERSION;
   t["brokerActive"] = "true";
   t["gantryHttpAddress"] = context.http_address;  // for tools that administer the broker set
+  t["gantryLeading"] = context.storage.replica().core().leading() ? "true" : "false";
   t["gantryOpenTransactions"] = std::to_string(context.storage.state().transactions().all().size());
   t["bootTimestamp"] = std::to_string(context.started_ms);
   t["runtime"] = fmt::format("[ {} days, {} hours, {} minutes, {} seconds ]", up_s / kDay,

@@ -95,6 +95,17 @@ TEST(ClusterReport, AMemberThatDoesNotRespondIsNotTakenForSecure) {
             true);
 }
 
+TEST(ClusterReport, AFormerLeaderBehindTheLeadersAddressIsNotReported) {
+  gantry::test::ScriptedServer service;
+  service.on(protocol::RequestCode::kGetBrokerRuntimeInfo, [&](const protocol::Command&) {
+    return gantry::test::with_body(service.connections() == 1
+                                       ? R"({"table":{"gantryLeading":"false","putTps":"0 0 0"}})"
+                                       : R"({"table":{"gantryLeading":"true","putTps":"7 7 7"}})");
+  });
+  client::Connections connections{{}};
+  EXPECT_EQ(ask({.name = "broker-0", .leader = service.address()}, connections).in_per_second, 7);
+}
+
 TEST(ClusterReport, LagIsThatOfAllSetsOrNotKnown) {
   std::vector<SetReport> sets{set_of(3, 3), set_of(3, 3)};
   sets[0].lag = 7;
