@@ -8,6 +8,7 @@
 #include <set>
 
 #include "access/acl_info.h"
+#include "base/text_file.h"
 #include "cli/acl/plain_acl.h"
 #include "cli/acl/rocksdb_values.h"
 #include "cli/acl/stored_acl.h"
@@ -124,7 +125,9 @@ Result<ImportedUsers> read_plain_acl(const std::string& file) {
   if (in.bad()) return make_error(ErrorCode::kIo, "it cannot be read");
   if (!in.eof()) return make_error(ErrorCode::kInvalidArgument, "it is larger than 16 MiB");
   yaml.resize(static_cast<std::size_t>(in.gcount()));
-  return parse_plain_acl(yaml);
+  const auto text = decode_text(std::move(yaml));
+  if (!text) return std::unexpected(text.error());
+  return parse_plain_acl(*text);
 }
 
 // `directory` is a store, or the authConfigPath of one.

@@ -174,7 +174,7 @@ Result<PlainAclAccount> read_account(const YAML::Node& node) {
 
 // SnakeYAML also ends a line, and so a comment, at CR, NEL, LS and PS. yaml-cpp does not.
 std::string with_line_feeds(std::string_view yaml) {
-  if (yaml.contains('\0')) return std::string(yaml);  // UTF-16, which RocketMQ cannot have read
+  if (yaml.contains('\0')) return std::string(yaml);  // UTF-16 without a byte order mark
   constexpr std::array<std::string_view, 5> kBreaks = {"\r\n", "\r", "\xC2\x85", "\xE2\x80\xA8",
                                                        "\xE2\x80\xA9"};
   std::string text;

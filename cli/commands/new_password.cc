@@ -6,20 +6,19 @@
 #include <fstream>
 #include <istream>
 
+#include "base/text_file.h"
 #include "secrets/secret_text.h"
 
 namespace gantry::cli {
 
 std::expected<std::string, Failure> new_password(Context& context, const std::string& file) {
   if (file.empty()) return secrets::random_secret();
+  std::ifstream in;
+  if (file != "-") in.open(file);
+  if (!in) return bad_usage(fmt::format("{} cannot be read", file));
   std::string password;
-  if (file == "-") {
-    std::getline(context.env.in, password);
-  } else {
-    std::ifstream in(file);
-    if (!in) return bad_usage(fmt::format("{} cannot be read", file));
-    std::getline(in, password);
-  }
+  const auto read = LineReader(file == "-" ? context.env.in : in).next(password);
+  if (!read) return bad_usage(fmt::format("{}: {}", file, read.error().message));
   if (password.empty()) {
     return bad_usage(fmt::format("{}: expected a password on the first line", file));
   }

@@ -8,6 +8,7 @@
 #include <sstream>
 #include <utility>
 
+#include "base/text_file.h"
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"
@@ -57,7 +58,7 @@ class Bodies {
       body = std::move(all).str();
       return true;
     }
-    if (options_.bodies.empty()) return static_cast<bool>(std::getline(context_.env.in, body));
+    if (options_.bodies.empty()) return next_line(body);
     const auto count = static_cast<std::int64_t>(options_.bodies.size());
     if (taken_ >= count * options_.repeat) return false;
     body = options_.bodies[static_cast<std::size_t>(taken_ % count)];
@@ -70,9 +71,32 @@ class Bodies {
     return static_cast<std::int64_t>(options_.bodies.size()) * options_.repeat;
   }
 
+  const Outcome& outcome() const { return outcome_; }
+
  private:
+  // Editors leave empty lines at the end, so an empty line counts only if another one follows.
+  bool next_line(std::string& body) {
+    while (read_ahead_.empty()) {
+      const auto read = lines_.next(read_ahead_);
+      if (!read) outcome_ = bad_usage("stdin: " + read.error().message);
+      if (!read || !*read) return false;
+      if (read_ahead_.empty()) ++empty_lines_;
+    }
+    if (empty_lines_ == 0) {
+      body = std::exchange(read_ahead_, {});
+    } else {
+      --empty_lines_;
+      body.clear();
+    }
+    return true;
+  }
+
   Context& context_;
   const ProduceOptions& options_;
+  LineReader lines_{context_.env.in};
+  std::string read_ahead_;
+  std::int64_t empty_lines_ = 0;  // before `read_ahead_`
+  Outcome outcome_;
   std::int64_t taken_ = 0;
 };
 
@@ -228,7 +252,10 @@ Outcome produce(Context& context, const ProduceOptions& options) {
         break;
       }
     }
-    if (!options.key_separator.empty()) split_key(options.key_separator, *message);
+    if (!options.key_separator.empty()) {
+      message->keys = options.keys;
+      split_key(options.key_separator, *message);
+    }
     const auto sent = send_patiently(context, producer, *message, options.retry_seconds);
     if (!sent) {
       outcome = fail(Error{sent.error().code, fmt::format("message {}: {}", reporter.count() + 1,
@@ -239,7 +266,7 @@ Outcome produce(Context& context, const ProduceOptions& options) {
     reporter.progress(bodies.total());
   }
   reporter.finish();
-  return outcome;
+  return outcome ? bodies.outcome() : outcome;
 }
 
 }  // namespace

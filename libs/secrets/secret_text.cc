@@ -6,7 +6,10 @@
 #include <cstdlib>
 #include <fstream>
 #include <random>
+#include <sstream>
 #include <string_view>
+
+#include "base/text_file.h"
 
 namespace gantry::secrets {
 
@@ -14,11 +17,12 @@ Result<std::vector<std::string>> read_lines(const std::string& path) {
   forbid_core_files();
   std::ifstream in(path);
   if (!in) return make_error(ErrorCode::kNotFound, path + " cannot be read");
-  std::vector<std::string> lines;
-  for (std::string line; std::getline(in, line);) {
-    if (line.ends_with('\r')) line.pop_back();
-    if (!line.empty()) lines.push_back(line);
-  }
+  std::ostringstream bytes;
+  bytes << in.rdbuf();
+  const auto text = decode_text(std::move(bytes).str());
+  if (!text) return make_error(text.error().code, path + ": " + text.error().message);
+  std::vector<std::string> lines = split_lines(*text);
+  std::erase(lines, "");
   if (lines.empty()) return make_error(ErrorCode::kInvalidArgument, path + " is empty");
   return lines;
 }
