@@ -14,7 +14,15 @@ int main(int argc, char** argv) {
   gantry::process::Server server(
       "gantry-broker", "Gantry broker: RocketMQ-compatible messages, queues and consumers",
       "broker.conf");
-  if (const auto exit_code = server.parse(argc, argv)) return *exit_code;
+  bool enables_proxy = false;
+  server.command_line().add_flag("--enable-proxy", enables_proxy,
+                                 "As for mqbroker: serve gRPC on port 8081 whatever listenPort is");
+  if (const auto exit_code = server.parse(argc, argv, gantry::process::RocketmqScript::kBroker)) {
+    return *exit_code;
+  }
+  if (enables_proxy && !gantry::config::is_given(server.inputs(), "grpcServerPort")) {
+    server.inputs().overrides.emplace_back("grpcServerPort=8081");
+  }
   // Only once: a store that cannot be renamed would make it start again and again.
   std::function<void()> start_again = gantry::process::ask_to_start_again;
   return server.run(

@@ -19,7 +19,7 @@ using gantry::config::NamesrvConfig;
 
 bool has_secrets(const std::string& file) {
   const auto text = gantry::io::read_file(gantry::io::posix_file_system(), file);
-  const auto entries = gantry::config::parse_properties(text.value_or(""));
+  const auto entries = gantry::config::parse_entries(file, text.value_or(""));
   return entries && std::ranges::any_of(gantry::config::namesrv_options(), [&](const auto& option) {
            return option.secret &&
                   std::ranges::count(*entries, option.key, &gantry::config::Entry::key) > 0;
@@ -45,7 +45,9 @@ int main(int argc, char** argv) {
   gantry::process::Server server("gantry-namesrv",
                                  "Gantry NameServer: route table of a RocketMQ-compatible cluster",
                                  "namesrv.conf");
-  if (const auto exit_code = server.parse(argc, argv)) return *exit_code;
+  if (const auto exit_code = server.parse(argc, argv, gantry::process::RocketmqScript::kNamesrv)) {
+    return *exit_code;
+  }
   const auto load = [&] {
     auto loaded = gantry::config::load_namesrv_config(server.inputs());
     if (!loaded) return loaded;

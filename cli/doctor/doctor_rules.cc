@@ -9,6 +9,7 @@
 #include "base/ascii.h"
 #include "cli/common/runtime_info.h"
 #include "cli/common/text.h"
+#include "config/unsupported_settings.h"
 #include "protocol/group_topics.h"
 #include "protocol/version.h"
 
@@ -23,12 +24,33 @@ constexpr std::int64_t kSkewMessagesMin = 1000;  // fewer are uneven by chance
 constexpr std::int64_t kSkewFactor = 4;
 constexpr std::int32_t kOldestTestedJava = 393;  // V4_9_0
 
+// The doctor also examines Apache RocketMQ, which has no such key.
+bool is_gantry(const BrokerFacts& broker) { return broker.settings.contains("raftListenPort"); }
+
+void check_attributes(const TopicFacts& topic, Findings& out) {
+  for (const auto& [key, value] : topic.attributes) {
+    if (const auto consequence = config::consequence_of_attribute(key, value)) {
+      out.push_back({kWarning, "unsupported-setting", "topic " + topic.name,
+                     fmt::format("{}={} is not supported. {}.", key, value, *consequence),
+                     "Remove the attribute, once nothing relies on it."});
+    }
+  }
+}
+
 void check_broker(const BrokerFacts& broker, Findings& out) {
   const std::string subject = "broker " + broker.node.address;
   if (!broker.error.empty()) {
     return out.push_back({kProblem, "no-answer", subject,
                           fmt::format("The broker does not report its status: {}.", broker.error),
                           "Check its log, and that clients can reach this address."});
+  }
+  for (const auto& [key, value] : broker.settings) {
+    if (const auto consequence = config::consequence_of(key, value);
+        consequence && is_gantry(broker)) {
+      out.push_back({kWarning, "unsupported-setting", subject,
+                     fmt::format("{}={} is not supported. {}.", key, value, *consequence),
+                     "Remove the key, once nothing relies on it."});
+    }
   }
   const auto reaches = [&](std::string_view key) {
     const double limit = number_of(broker.settings, key);
@@ -189,6 +211,9 @@ std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
   check_sets(survey.brokers, out);
   check_clocks(survey.brokers, out);
   for (const TopicFacts& topic : survey.topics) check_topic(topic, out);
+  if (std::ranges::any_of(survey.brokers, is_gantry)) {
+    for (const TopicFacts& topic : survey.topics) check_attributes(topic, out);
+  }
   for (const GroupFacts& group : survey.groups) check_group(group, patience_ms, out);
   for (const auto& [subject, why] : survey.gaps) {
     out.push_back(

@@ -88,6 +88,7 @@ class Surveyor {
 
   TopicFacts topic(const std::string& name, const ListedTopic& listed) {
     TopicFacts facts{.name = name, .uneven_by_design = listed.config.message_type() == "PRIORITY"};
+    facts.attributes = listed.config.attributes;
     for (const auto& [set, config] : listed.brokers) {
       facts.unreadable_queues += std::max(0, config.write_queue_nums - config.read_queue_nums);
       const BrokerNode& leader = *std::ranges::find(leaders_, set, &BrokerNode::name);

@@ -30,6 +30,7 @@ struct TopicFacts {
   std::vector<std::int64_t> messages{};  // stored, for each queue
   std::int32_t unreadable_queues = 0;    // producers write to them all the same
   bool uneven_by_design = false;
+  std::map<std::string, std::string, std::less<>> attributes{};
 };
 
 struct GroupFacts {

@@ -27,7 +27,7 @@ const Program<BrokerConfig>& broker_program() {
   using enum KeyOwner;
   static const Program<BrokerConfig> instance{
       .options = broker_bindings(),
-      .accepted = owners_of({kBroker, kStore, kServer, kClient, kAuth, kTiered, kOlder}),
+      .accepted = owners_of({kBroker, kStore, kServer, kClient, kAuth, kTiered, kOtherRelease}),
       .shown = owners_of({kBroker, kStore, kServer, kClient, kAuth}),
       .refused = kRefused,
       .fixed = broker_fixed_keys(),
@@ -51,6 +51,9 @@ void limit_values(BrokerConfig& config, std::vector<std::string>& warnings) {
   limit("diskSpaceWarningLevelRatio", config.disk_space_warning_level_ratio, 35, 90, warnings);
   limit<std::int64_t>("registerNameServerPeriod", config.register_name_server_period_ms, 10'000,
                       60'000, warnings);
+  for (std::string& hour : config.delete_when) {
+    if (hour.size() == 1) hour.insert(0, 1, '0');
+  }
   constexpr std::int64_t kQueueUnit = 20;
   std::int64_t& size = config.mapped_file_size_consume_queue;
   size = (size + kQueueUnit - 1) / kQueueUnit * kQueueUnit;
@@ -169,6 +172,21 @@ void check_access(const BrokerConfig& config, std::vector<std::string>& errors) 
   check("authorizationWhitelist", config.authorization_whitelist);
 }
 
+void check_features(const BrokerConfig& config, std::vector<std::string>& warnings) {
+  if (config.enable_multi_dispatch && !config.enable_lmq) {
+    warnings.emplace_back("enableMultiDispatch has no effect without enableLmq");
+  }
+  if (config.metrics_exporter == MetricsExporter::kGrpcOtlp && config.metrics_otlp_target.empty()) {
+    warnings.emplace_back("no metrics are pushed, because metricsGrpcExporterTarget is empty");
+  }
+  const auto check_pairs = [&](std::string_view key, const std::string& text) {
+    if (split_pairs(text).size() == split_list(text, ',').size()) return;
+    warnings.push_back(std::string(key) + " has items that are ignored: expected name:value");
+  };
+  check_pairs("metricsLabel", config.metrics_label);
+  check_pairs("metricsGrpcExporterHeader", config.metrics_otlp_header);
+}
+
 void check_broker(BrokerConfig& config, std::vector<std::string>& errors,
                   std::vector<std::string>& warnings) {
   limit_values(config, warnings);
@@ -176,6 +194,7 @@ void check_broker(BrokerConfig& config, std::vector<std::string>& errors,
   check_ports(config, errors);
   check_role(config, errors, warnings);
   check_access(config, errors);
+  check_features(config, warnings);
 }
 
 void fill_defaults(BrokerConfig& config, const HostFacts& host) {
@@ -235,7 +254,24 @@ std::vector<NamedPort> ports_of(const BrokerConfig& config) {
       {"grpcServerPort", address, std::max(config.grpc_server_port, 0)},
       {"grpcAdminServerPort", address,
        config.grpc_admin_server_enable ? config.grpc_admin_server_port : 0},
-      {"httpPort", config.http_address, config.http_port}};
+      {"httpPort", config.http_address, config.http_port},
+      {"metricsPromExporterPort",
+       config.metrics_prom_host.empty() ? config.http_address : config.metrics_prom_host,
+       has_separate_metrics_port(config) ? config.metrics_prom_port : 0}};
+}
+
+bool has_separate_metrics_port(const BrokerConfig& config) {
+  return config.metrics_exporter == MetricsExporter::kProm &&
+         config.metrics_prom_port != config.http_port;
+}
+
+std::vector<std::pair<std::string, std::string>> split_pairs(std::string_view text) {
+  std::vector<std::pair<std::string, std::string>> pairs;
+  for (const std::string& item : split_list(text, ',')) {
+    std::vector<std::string> parts = split_list(item, ':');
+    if (parts.size() == 2) pairs.emplace_back(std::move(parts[0]), std::move(parts[1]));
+  }
+  return pairs;
 }
 
 std::string to_properties_text(const BrokerConfig& config) {

@@ -12,6 +12,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -27,6 +28,7 @@ enum class FlushDiskType { kAsyncFlush, kSyncFlush };
 enum class BrokerRole { kAsyncMaster, kSyncMaster, kSlave };
 
 enum class MessageRequestMode { kPull, kPop };
+enum class MetricsExporter { kDisable, kGrpcOtlp, kProm, kLog };
 
 struct BrokerConfig {
   // Identity and network.
@@ -86,6 +88,14 @@ struct BrokerConfig {
   int http_port = 5557;  // 0: any free port
   std::string http_token_file;
   int metrics_series_max = 50000;
+  MetricsExporter metrics_exporter = MetricsExporter::kDisable;
+  std::string metrics_label;  // see split_pairs()
+  std::string metrics_prom_host;
+  int metrics_prom_port = 5557;
+  std::string metrics_otlp_target;
+  std::string metrics_otlp_header;  // see split_pairs()
+  std::int64_t metrics_otlp_interval_ms = 60'000;
+  std::int64_t metrics_otlp_timeout_ms = 3000;
 
   // Process.
   int shards = 0;                     // event loops; 0: from the CPUs that the process may use
@@ -128,6 +138,8 @@ struct BrokerConfig {
   std::int64_t start_accept_send_request_time_stamp = 0;  // Unix ms; sends before it are refused
   bool recall_message_enable = false;
   bool store_reply_message_enable = true;
+  bool enable_lmq = false;
+  bool enable_multi_dispatch = false;
 
   // Pull and query limits.
   std::int64_t max_transfer_bytes_on_message_in_memory = 262'144;
@@ -153,6 +165,7 @@ struct BrokerConfig {
   MessageRequestMode default_message_request_mode = MessageRequestMode::kPull;
   int default_pop_share_queue_num = -1;
   bool init_pop_offset_by_check_msg_in_mem = true;
+  bool priority_order_asc = true;
   int pop_inflight_message_threshold = 10'000;
   int max_lite_subscription_count = 1'000'000;
   std::int64_t lite_subscription_check_timeout_ms = 180'000;
@@ -172,6 +185,10 @@ struct BrokerConfig {
   std::int64_t broker_heartbeat_interval_ms = 1000;
   bool enable_single_topic_register = false;
   std::int64_t register_broker_timeout_ms = 24'000;
+  bool fetch_namesrv_addr_by_address_server = false;
+  std::int64_t fetch_namesrv_addr_interval_ms = 10'000;
+  std::string address_server_domain = "jmenv.tbsite.net";
+  std::string address_server_sub_group = "nsaddr";
 
   // Trace.
   bool trace_on = true;
@@ -197,6 +214,12 @@ std::string to_properties_text(const BrokerConfig& config);
 
 // Changes one key at run time. A bad value is an error and changes nothing.
 Result<Updated> update(BrokerConfig& config, std::string_view key, std::string_view value);
+
+// Whether the broker serves /metrics on metricsPromExporterPort, beside its HTTP port.
+bool has_separate_metrics_port(const BrokerConfig& config);
+
+// The items of "name:value,name:value". Items of another form are left out.
+std::vector<std::pair<std::string, std::string>> split_pairs(std::string_view text);
 
 // The delays of messageDelayLevel in milliseconds; level 1 is the first.
 Result<std::vector<std::int64_t>> parse_delay_levels(std::string_view text);

@@ -3,8 +3,12 @@
 // BrokerConfig.
 #include "config/broker_options.h"
 
+#include <algorithm>
 #include <array>
+#include <iterator>
+#include <vector>
 
+#include "config/broker_metrics_options.h"
 #include "config/log_choices.h"
 
 namespace gantry::config {
@@ -169,6 +173,25 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                            .description = "NameServer addresses (`host:port`).",
                            .change = Change::kLive,
                            .default_note = "the environment variable NAMESRV_ADDR"}),
+    row<&B::fetch_namesrv_addr_by_address_server>(
+        {.key = "fetchNamesrvAddrByAddressServer",
+         .type = OptionType::kBool,
+         .description = "Without namesrvAddr, fetch it from `http://DOMAIN/rocketmq/SUBGROUP`."}),
+    row<&B::address_server_domain>(
+        {.key = "rmqAddressServerDomain",
+         .type = OptionType::kString,
+         .description = "Host of the address server, with `:port` unless that is 8080.",
+         .gantry_only = true}),
+    row<&B::address_server_sub_group>({.key = "rmqAddressServerSubGroup",
+                                       .type = OptionType::kString,
+                                       .description = "Last part of the address server's path.",
+                                       .gantry_only = true}),
+    row<&B::fetch_namesrv_addr_interval_ms>(
+        {.key = "fetchNamesrvAddrInterval",
+         .type = OptionType::kDuration,
+         .description = "Interval between requests to the address server.",
+         .unit = TimeUnit::kMillis,
+         .min = 1}),
     row<&B::server_channel_max_idle_time_seconds>({.key = "serverChannelMaxIdleTimeSeconds",
                                                    .type = OptionType::kDuration,
                                                    .description = "Idle timeout of a connection.",
@@ -293,12 +316,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                         "state must [present this token](access.md#the-http-port).",
          .default_note = "none: no token required",
          .gantry_only = true}),
-    row<&B::metrics_series_max>(
-        {.key = "metricsOtelCardinalityLimit",
-         .type = OptionType::kInt,
-         .description = "Maximum number of group and topic series in each of `/metrics` and "
-                        "`/metrics/exporter`. The rest are [omitted](metrics.md#too-many-series).",
-         .min = 1}),
     // Process.
     row<&B::shards>(
         {.key = "shards",
@@ -503,6 +520,14 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .type = OptionType::kBool,
          .description = "Allow a timer message to be recalled before its delivery time.",
          .change = Change::kLive}),
+    row<&B::enable_lmq>({.key = "enableLmq",
+                         .type = OptionType::kBool,
+                         .description = "Serve [light message queues](../guide/light-queues.md)."}),
+    row<&B::enable_multi_dispatch>(
+        {.key = "enableMultiDispatch",
+         .type = OptionType::kBool,
+         .description =
+             "With enableLmq, add messages to the light message queues that they name."}),
     row<&B::store_reply_message_enable>(
         {.key = "storeReplyMessageEnable",
          .type = OptionType::kBool,
@@ -625,6 +650,12 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .type = OptionType::kBool,
          .description = "Start a new POP group at a queue's first message instead of its last, if "
                         "the first is still in memory.",
+         .change = Change::kLive}),
+    row<&B::priority_order_asc>(
+        {.key = "priorityOrderAsc",
+         .type = OptionType::kBool,
+         .description =
+             "A higher priority is more urgent. With `false`, priority 0 is the most urgent.",
          .change = Change::kLive}),
     row<&B::pop_inflight_message_threshold>(
         {.key = "popInflightMessageThreshold",
@@ -769,7 +800,14 @@ constexpr auto kFixedKeys = std::to_array<FixedKey>({
 
 }  // namespace
 
-std::span<const Binding<BrokerConfig>> broker_bindings() { return kRows; }
+std::span<const Binding<BrokerConfig>> broker_bindings() {
+  static const auto all = [] {
+    std::vector<Binding<BrokerConfig>> rows(kRows.begin(), kRows.end());
+    std::ranges::copy(broker_metrics_bindings(), std::back_inserter(rows));
+    return rows;
+  }();
+  return all;
+}
 
 std::span<const FixedKey> broker_fixed_keys() { return kFixedKeys; }
 

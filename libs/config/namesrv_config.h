@@ -55,6 +55,7 @@ struct NamesrvConfig {
   bool delete_topic_with_broker_registration = false;
   bool need_wait_for_service = false;
   std::int64_t wait_seconds_for_service = 45;
+  std::int64_t wait_for_first_broker_ms = 0;
   bool cluster_test = false;
   std::string product_env_name = "center";
 

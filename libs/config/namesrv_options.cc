@@ -168,6 +168,14 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
                                        .description = "Start-up delay with `needWaitForService`.",
                                        .unit = TimeUnit::kSeconds,
                                        .min = 0}),
+    row<&N::wait_for_first_broker_ms>(
+        {.key = "waitForFirstBrokerMillis",
+         .type = OptionType::kDuration,
+         .description = "After start-up, `/readyz` fails until a leader has registered, but at "
+                        "most this long.",
+         .unit = TimeUnit::kMillis,
+         .min = 0,
+         .gantry_only = true}),
     row<&N::cluster_test>({.key = "clusterTest",
                            .type = OptionType::kBool,
                            .description = "Ignored, with a warning if set: Gantry does not look up "

@@ -23,6 +23,13 @@ std::string join_list(const std::vector<std::string>& items) {
   return text;
 }
 
+bool may_be_shown(const RocketmqKey& key) {
+  if (key.owner != KeyOwner::kAuth) {
+    return !key.key.ends_with("SecretKey") && !key.key.ends_with("AccessKey");
+  }
+  return std::ranges::count(unsupported_settings(), key.key, &UnsupportedSetting::key) > 0;
+}
+
 std::vector<Entry> parse_overrides(const std::vector<std::string>& overrides,
                                    std::vector<std::string>& errors) {
   std::vector<Entry> entries;

@@ -17,10 +17,12 @@
 
 #include "base/result.h"
 #include "config/changes.h"
+#include "config/java_leniency.h"
 #include "config/load.h"
 #include "config/option.h"
 #include "config/rocketmq_keys.h"
 #include "config/source.h"
+#include "config/unsupported_settings.h"
 
 namespace gantry::config {
 
@@ -138,7 +140,7 @@ struct Program {
 };
 
 // Credentials must not leave through code 26, which anybody may ask.
-inline bool may_be_shown(const RocketmqKey& key) { return key.owner != KeyOwner::kAuth; }
+bool may_be_shown(const RocketmqKey& key);
 
 // Puts entries into a Config and collects what is wrong with them; all mistakes are reported, not
 // only the first.
@@ -147,7 +149,9 @@ class Loader {
  public:
   Loader(const Program<Config>& program, Config& config) : program_(program), config_(config) {}
 
-  void apply(const std::string& origin, const std::vector<Entry>& entries) {
+  // `is_lenient`: see java_leniency.h.
+  void apply(const std::string& origin, const std::vector<Entry>& entries, bool is_lenient) {
+    is_lenient_ = is_lenient;
     std::vector<std::string> ignored;
     for (const Entry& entry : entries) apply_one(origin, entry, ignored);
     if (!ignored.empty()) {
@@ -168,41 +172,62 @@ class Loader {
 
   void apply_one(const std::string& origin, const Entry& entry, std::vector<std::string>& ignored) {
     const std::string where = place(origin, entry) + ": ";
-    if (const auto* option = program_.find(entry.key)) {
-      auto value = parse_option(option->spec, entry.value);
-      if (!value) {
-        errors.push_back(where + "key \"" + entry.key + "\" has the value \"" + entry.value +
-                         "\": " + value.error().message);
-        return;
-      }
-      option->set(config_, option->spec, std::move(*value));
-      return;
-    }
-    const RocketmqKey* known = find_rocketmq_key(entry.key, program_.accepted);
-    if (known == nullptr) {
-      report_unknown(where, entry.key);
-      return;
-    }
+    const auto* const option = program_.find(entry.key);
+    if (option != nullptr) return set(where, *option, entry);
+    // One file may serve both a broker and a NameServer.
+    const RocketmqKey* known =
+        find_rocketmq_key(entry.key, is_lenient_ ? ~KeyOwners{0} : program_.accepted);
+    if (known == nullptr) return report_unknown(where, entry.key);
     if (const auto why = refusal_of(program_.refused, entry)) {
       errors.push_back(where + "key \"" + entry.key + "\" has the value \"" + entry.value +
                        "\": " + *why);
       return;
     }
     if (may_be_shown(*known)) config_.kept.insert_or_assign(entry.key, entry.value);
+    if (report_unsupported(where, entry)) return;
     ignored.push_back(entry.line > 0 ? entry.key + " (line " + std::to_string(entry.line) + ")"
                                      : entry.key);
+  }
+
+  void set(const std::string& where, const Binding<Config>& option, const Entry& entry) {
+    auto value = parse_option(option.spec, entry.value);
+    if (value) {
+      report_unsupported(where, entry);
+      return option.set(config_, option.spec, std::move(*value));
+    }
+    const std::string problem = where + "key \"" + entry.key + "\" has the value \"" + entry.value +
+                                "\": " + value.error().message;
+    if (!is_lenient_ || !tolerates_invalid_value(option.spec, entry.value)) {
+      return errors.push_back(problem);
+    }
+    if (auto substitute = substitute_for(option.spec, entry.value)) {
+      option.set(config_, option.spec, *std::move(substitute));
+    } else {
+      option.copy(config_, Config{});
+    }
+    warnings.push_back(problem + "; using " + option.get(config_, option.spec));
+  }
+
+  bool report_unsupported(const std::string& where, const Entry& entry) {
+    const auto consequence = consequence_of(entry.key, entry.value);
+    if (!consequence) return false;
+    warnings.push_back(where + entry.key + "=" + entry.value + " is not supported. " +
+                       std::string(*consequence) + ".");
+    return true;
   }
 
   void report_unknown(const std::string& where, const std::string& key) {
     const auto keys = program_.all_keys();
     const std::string_view near = nearest_key(key, keys);
-    std::string message = where + "unknown key \"" + key + "\"";
+    const bool is_warning = is_lenient_ && !is_security_key(near);
+    std::string message = where + "unknown key \"" + key + "\"" + (is_warning ? " is ignored" : "");
     if (!near.empty()) message += "; did you mean \"" + std::string(near) + "\"?";
-    errors.push_back(std::move(message));
+    (is_warning ? warnings : errors).push_back(std::move(message));
   }
 
   const Program<Config>& program_;
   Config& config_;
+  bool is_lenient_ = false;
 };
 
 // `key=value` texts of the command line as entries; a text without `=` is reported to `errors`.
@@ -228,9 +253,10 @@ Result<Loaded<Config>> load_with(const Program<Config>& program, const Inputs& i
   Loader<Config> loader(program, loaded.config);
   if (!inputs.file.empty()) {
     if (!entries) return std::unexpected(entries.error());
-    loader.apply(inputs.file, *entries);
+    const bool is_of_rocketmq = program.accepted != 0 && syntax_of(inputs.file) != Syntax::kYaml;
+    loader.apply(inputs.file, *entries, is_of_rocketmq);
   }
-  loader.apply("command line", parse_overrides(inputs.overrides, loader.errors));
+  loader.apply("command line", parse_overrides(inputs.overrides, loader.errors), false);
   if (loader.errors.empty()) check(loaded.config, loader.errors, loader.warnings);
   if (!loader.errors.empty()) {
     return make_error(ErrorCode::kInvalidArgument, join_lines(loader.errors));
@@ -242,17 +268,17 @@ Result<Loaded<Config>> load_with(const Program<Config>& program, const Inputs& i
 template <class Config>
 std::string properties_text_of(const Program<Config>& program, const Config& config) {
   std::map<std::string, std::string, std::less<>> all;
-  for (const RocketmqKey& known : rocketmq_keys()) {
-    if (contains(program.shown, known.owner) && known.default_text != nullptr) {
-      all.emplace(known.key, known.default_text);
-    }
-  }
   for (const auto& option : program.options) {
     all.insert_or_assign(std::string(option.spec.key), option.get(config, option.spec));
   }
   for (const auto& [key, value] : config.kept) all.insert_or_assign(key, value);
   for (const auto& option : program.options) {
     if (option.spec.secret) all.erase(std::string(option.spec.key));
+  }
+  for (const RocketmqKey& known : rocketmq_keys()) {
+    if (contains(program.shown, known.owner) && known.default_text != nullptr) {
+      all.emplace(known.key, known.default_text);
+    }
   }
   std::string out;
   for (const auto& [key, value] : all) append_property(out, key, value);

@@ -40,6 +40,21 @@ std::string table(std::span<const Binding<Config>> options, std::span<const Fixe
 }  // namespace
 
 std::string broker_options_markdown() { return table(broker_bindings(), broker_fixed_keys()); }
+std::string unsupported_settings_markdown() {
+  std::vector<std::string_view> consequences;  // in the order of their first key
+  std::map<std::string_view, std::string> keys;
+  for (const UnsupportedSetting& setting : unsupported_settings()) {
+    std::string& list = keys[setting.consequence];
+    if (list.empty()) consequences.push_back(setting.consequence);
+    list += (list.empty() ? "" : ", ") + code(setting.key);
+  }
+  std::string out = "| Key | Consequence |\n|---|---|\n";
+  for (const std::string_view consequence : consequences) {
+    out += "| " + keys[consequence] + " | " + std::string(consequence) + ". |\n";
+  }
+  return out;
+}
+
 std::string namesrv_options_markdown() { return table(namesrv_bindings(), namesrv_fixed_keys()); }
 std::string sidecar_options_markdown() { return table(sidecar_bindings()); }
 std::string operator_options_markdown() { return table(operator_bindings()); }

@@ -8,6 +8,7 @@
 namespace gantry::config {
 
 std::string broker_options_markdown();
+std::string unsupported_settings_markdown();
 std::string namesrv_options_markdown();
 std::string sidecar_options_markdown();
 std::string operator_options_markdown();

@@ -13,15 +13,15 @@ namespace gantry::config {
 
 // The class of RocketMQ that has the field.
 enum class KeyOwner : std::uint8_t {
-  kBroker,      // BrokerConfig
-  kStore,       // MessageStoreConfig
-  kServer,      // NettyServerConfig
-  kClient,      // NettyClientConfig
-  kAuth,        // AuthConfig
-  kNamesrv,     // NamesrvConfig
-  kController,  // ControllerConfig
-  kTiered,      // MessageStoreConfig of the tiered store
-  kOlder,       // found in configuration files for RocketMQ 4, unknown to 5.5.0
+  kBroker,        // BrokerConfig
+  kStore,         // MessageStoreConfig
+  kServer,        // NettyServerConfig
+  kClient,        // NettyClientConfig
+  kAuth,          // AuthConfig
+  kNamesrv,       // NamesrvConfig
+  kController,    // ControllerConfig
+  kTiered,        // MessageStoreConfig of the tiered store
+  kOtherRelease,  // unknown to 5.5.0
 };
 
 // A set of owners, one bit each.

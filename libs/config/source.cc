@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/source.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
+
+#include "base/ascii.h"
+#include "base/text_file.h"
 
 namespace gantry::config {
 namespace {
@@ -34,7 +38,9 @@ Result<std::string> read_text(const std::string& path) {
 }  // namespace
 
 Syntax syntax_of(std::string_view path) {
-  const bool yaml = path.ends_with(".yaml") || path.ends_with(".yml");
+  const std::string_view extension = path.substr(std::min(path.rfind('.'), path.size()));
+  const bool yaml =
+      equal_ignoring_case(extension, ".yaml") || equal_ignoring_case(extension, ".yml");
   return yaml ? Syntax::kYaml : Syntax::kProperties;
 }
 
@@ -45,7 +51,9 @@ Result<std::vector<Entry>> load_entries(const std::string& path) {
 }
 
 Result<std::vector<Entry>> parse_entries(const std::string& path, std::string_view text) {
-  auto entries = syntax_of(path) == Syntax::kYaml ? parse_yaml(text) : parse_properties(text);
+  const auto utf8 = decode_text(std::string(text));
+  if (!utf8) return make_error(utf8.error().code, path + ": " + utf8.error().message);
+  auto entries = syntax_of(path) == Syntax::kYaml ? parse_yaml(*utf8) : parse_properties(*utf8);
   // The parsers' messages begin with the line.
   if (!entries) return make_error(entries.error().code, path + ":" + entries.error().message);
   return entries;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <yaml-cpp/yaml.h>
 
+#include <algorithm>
 #include <exception>
 #include <set>
 #include <string>
@@ -62,7 +63,9 @@ Result<std::vector<Entry>> flatten(const YAML::Node& root) {
 
 Result<std::vector<Entry>> parse_yaml(std::string_view text) {
   try {
-    const std::vector<YAML::Node> documents = load_yaml_documents(std::string(text));
+    std::string with_line_feeds(text);  // yaml-cpp does not know CR as a line ending
+    if (!text.contains('\n')) std::ranges::replace(with_line_feeds, '\r', '\n');
+    const std::vector<YAML::Node> documents = load_yaml_documents(with_line_feeds);
     if (documents.empty()) return std::vector<Entry>{};
     if (documents.size() > 1) {
       return yaml_error(documents[1].Mark(), "expected one YAML document");

@@ -36,12 +36,30 @@ std::optional<int> Server::parse(int argc, char** argv) {
   return std::nullopt;
 }
 
+std::optional<int> Server::parse(int argc, char** argv, RocketmqScript script) {
+  command_line_.footer(rocketmq_flags_help(script));
+  auto translated = translate_rocketmq_flags(script, {argv + 1, argv + argc});
+  if (!translated) {
+    fail(Cause::kBadConfiguration, translated.error().message);
+    return kUsageError;
+  }
+  flag_warnings_ = std::move(translated->warnings);
+  std::vector<char*> words = {argv[0]};
+  for (std::string& word : translated->arguments) words.push_back(word.data());
+  return parse(static_cast<int>(words.size()), words.data());
+}
+
 int Server::fail(Cause cause, std::string message) const {
   std::fprintf(stderr, "%s: %s\n", name_.c_str(), numbered(cause, std::move(message)).c_str());
   return kFailed;
 }
 
-int Server::print(const std::string& text) const {
+int Server::print(const std::string& text, const std::vector<std::string>& warnings) const {
+  for (const auto* list : {&flag_warnings_, &warnings}) {
+    for (const std::string& warning : *list) {
+      std::fprintf(stderr, "%s: warning: %s\n", name_.c_str(), warning.c_str());
+    }
+  }
   std::fputs(text.c_str(), stdout);
   return 0;
 }

@@ -18,6 +18,7 @@
 #include "config/changes.h"
 #include "config/load.h"
 #include "errors/cause.h"
+#include "process/rocketmq_flags.h"
 #include "process/signals.h"
 #include "process/threads.h"
 
@@ -34,6 +35,9 @@ class Server {
   CLI::App& command_line() { return command_line_; }
   // An exit code when there is nothing more to do: --help, --version, wrong usage.
   std::optional<int> parse(int argc, char** argv);
+  // The same, and accepts the flags of that script.
+  std::optional<int> parse(int argc, char** argv, RocketmqScript script);
+  config::Inputs& inputs() { return inputs_; }
   const config::Inputs& inputs() const { return inputs_; }
 
   // Says on stderr why the process ends.
@@ -48,8 +52,9 @@ class Server {
   int run(Load load, std::string Config::* address, MakeApp make_app, Port port) const {
     Result<config::Loaded<Config>> loaded = load();
     if (!loaded) return fail(Cause::kBadConfiguration, loaded.error().message);
-    if (print_config_) return print(to_properties_text(loaded->config));
+    if (print_config_) return print(to_properties_text(loaded->config), loaded->warnings);
     const sigset_t signals = begin(loaded->config.log_level, loaded->config.log_format);
+    tell(flag_warnings_);
     tell(loaded->warnings);
     const std::string host = loaded->config.*address;
     for (bool is_first = true;; is_first = false) {
@@ -103,7 +108,7 @@ class Server {
     }
   }
 
-  int print(const std::string& text) const;
+  int print(const std::string& text, const std::vector<std::string>& warnings) const;
   // Signals are blocked before any thread exists.
   sigset_t begin(const std::string& log_level, const std::string& log_format) const;
   void tell(const std::vector<std::string>& warnings) const;
@@ -118,6 +123,7 @@ class Server {
   const std::string name_;
   CLI::App command_line_;
   config::Inputs inputs_;
+  std::vector<std::string> flag_warnings_;
   bool print_config_ = false;
 };
 

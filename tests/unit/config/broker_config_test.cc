@@ -28,8 +28,9 @@ Result<Loaded<BrokerConfig>> load(std::string_view text,
 }
 
 // The error with the file's (random) name shortened to "FILE".
-std::string mistake(std::string_view text, const std::vector<std::string>& overrides = {}) {
-  const TemporaryFile file(".conf", text);
+std::string mistake(std::string_view text, const std::vector<std::string>& overrides = {},
+                    const char* extension = ".conf") {
+  const TemporaryFile file(extension, text);
   const auto loaded = load_broker_config({.file = file.path(), .overrides = overrides}, kHost);
   if (loaded) return "accepted";
   std::string message = loaded.error().message;
@@ -101,6 +102,13 @@ TEST(BrokerConfig, reads_a_broker_conf_of_rocketmq) {
   EXPECT_THAT(loaded->warnings[0], HasSubstr("ignored: sendMessageThreadPoolNums (line 9)"));
 }
 
+TEST(BrokerConfig, yaml_however_it_was_saved) {
+  const TemporaryFile file(".YAML", "brokerName: a\rnamesrvAddr:\r  - n1:9876\r");
+  const auto loaded = load_broker_config({.file = file.path(), .overrides = {}}, kHost);
+  ASSERT_TRUE(loaded) << loaded.error().message;
+  EXPECT_EQ(loaded->config.namesrv_addr, std::vector<std::string>{"n1:9876"});
+}
+
 TEST(BrokerConfig, reads_yaml) {
   const TemporaryFile file(".yaml", "brokerName: a\nnamesrvAddr: [n1:9876, n2:9876]\n");
   const auto loaded = load_broker_config({.file = file.path(), .overrides = {}}, kHost);
@@ -126,7 +134,8 @@ TEST(BrokerConfig, the_environment_names_the_name_servers_if_nothing_else_does) 
 }
 
 TEST(BrokerConfig, all_mistakes_are_reported_with_line_and_nearest_key) {
-  EXPECT_EQ(mistake("# c\nbrokerNmae=a\n\nlistenPort=ten\nqwertz=1\n", {"flushDiskType=SOMETIMES"}),
+  EXPECT_EQ(mistake("# c\nbrokerNmae: a\n\nlistenPort: ten\nqwertz: 1\n",
+                    {"flushDiskType=SOMETIMES"}, ".yaml"),
             "FILE:2: unknown key \"brokerNmae\"; did you mean \"brokerName\"?\n"
             "FILE:4: key \"listenPort\" has the value \"ten\": expected a whole number from 0 to "
             "65535\n"
@@ -136,8 +145,28 @@ TEST(BrokerConfig, all_mistakes_are_reported_with_line_and_nearest_key) {
   EXPECT_EQ(mistake("", {"listenPort"}),
             "command line: \"listenPort\" is not of the form key=value");
   // A key of RocketMQ can be the nearest one, too.
-  EXPECT_THAT(mistake("sendMesageThreadPoolNums=1\n"),
+  EXPECT_THAT(mistake("", {"sendMesageThreadPoolNums=1"}),
               HasSubstr("did you mean \"sendMessageThreadPoolNums\"?"));
+}
+
+TEST(BrokerConfig, a_properties_file_that_rocketmq_starts_with_gives_warnings) {
+  const auto loaded =
+      load("brokerNmae=a\nlistenPort=ten\nautoCreateTopicEnable=true # for tests\ndeleteWhen=4\n");
+  ASSERT_TRUE(loaded) << loaded.error().message;
+  ASSERT_EQ(loaded->warnings.size(), 3U);
+  EXPECT_THAT(loaded->warnings[0], HasSubstr(":1: unknown key \"brokerNmae\""));
+  EXPECT_THAT(loaded->warnings[0], HasSubstr("\"brokerName\""));
+  EXPECT_THAT(loaded->warnings[1], HasSubstr(":2: key \"listenPort\""));
+  EXPECT_EQ(loaded->config.listen_port, 10911);
+  EXPECT_FALSE(loaded->config.auto_create_topic_enable);
+}
+
+TEST(BrokerConfig, mistakes_about_security_prevent_the_start) {
+  for (const char* line :
+       {"authenticationEnable=true", "AuthorizationEnabled=true", "aclenable=true",
+        "authenticationEnabled=true # on", "tlsServerMode=enforce"}) {
+    EXPECT_THAT(mistake(line), HasSubstr("FILE:1: ")) << line;
+  }
 }
 
 TEST(BrokerConfig, values_that_must_not_be_ignored_are_refused) {
@@ -185,7 +214,7 @@ TEST(BrokerConfig, the_role_of_old_files_is_mapped_and_said) {
             "brokerRole=SLAVE is ignored: the members elect who leads");
   EXPECT_THAT(warning("brokerRole=SYNC_MASTER\n" + members), HasSubstr("when a majority has it"));
   EXPECT_THAT(warning("brokerRole=SYNC_MASTER\n"), HasSubstr("nothing is replicated"));
-  EXPECT_THAT(mistake("brokerRole=MASTER\n"), HasSubstr("ASYNC_MASTER, SYNC_MASTER, SLAVE"));
+  EXPECT_THAT(warning("brokerRole=MASTER\n"), HasSubstr("ASYNC_MASTER, SYNC_MASTER, SLAVE"));
 }
 
 TEST(BrokerConfig, values_are_checked_beyond_their_type) {
@@ -197,7 +226,7 @@ TEST(BrokerConfig, values_are_checked_beyond_their_type) {
   EXPECT_THAT(mistake("brokerName=a b"), HasSubstr("expected a name without blanks"));
   EXPECT_THAT(mistake("brokerClusterName=a/b"), HasSubstr("expected a name without blanks"));
   EXPECT_THAT(mistake("deleteWhen=04;24"), HasSubstr("has the value \"24\": expected hours"));
-  EXPECT_THAT(mistake("deleteWhen=4"), HasSubstr("expected hours from 00 to 23"));
+  EXPECT_THAT(mistake("deleteWhen=004"), HasSubstr("expected hours from 00 to 23"));
   EXPECT_THAT(mistake("messageDelayLevel=1s 5x"), HasSubstr("delay \"5x\" is not"));
   EXPECT_THAT(mistake("messageDelayLevel="), HasSubstr("at least one delay"));
   EXPECT_THAT(mistake("storePathCommitLog=/a,/b"), HasSubstr("expected one directory"));

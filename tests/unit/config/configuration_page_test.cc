@@ -46,6 +46,10 @@ TEST(ConfigurationPage, lists_the_options_of_the_broker) {
   check("broker", broker_options_markdown());
 }
 
+TEST(ConfigurationPage, lists_the_unsupported_settings) {
+  check("unsupported", unsupported_settings_markdown());
+}
+
 TEST(ConfigurationPage, lists_the_options_of_the_namesrv) {
   check("namesrv", namesrv_options_markdown());
 }

@@ -59,7 +59,7 @@ TEST(NamesrvConfig, file_mistakes_and_ignored_keys) {
   EXPECT_THAT(loaded->warnings[0], HasSubstr("ignored: defaultThreadPoolNums (line 2)"));
 
   // A key of the broker is a mistake here.
-  const TemporaryFile bad(".conf", "brokerName=a\n");
+  const TemporaryFile bad(".yaml", "brokerName: a\n");
   const auto refused = load_namesrv_config({.file = bad.path(), .overrides = {}}, kNamesrvHost);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr(":1: unknown key \"brokerName\""));

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/java_leniency.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+
+namespace gantry::config {
+namespace {
+
+// A number that Java reads, although it is above the key's range.
+bool is_above_range(const OptionSpec& spec, std::string_view text) {
+  const auto number = parse_option({.key = spec.key, .type = OptionType::kLong}, text);
+  return number && static_cast<double>(std::get<std::int64_t>(*number)) > spec.max;
+}
+
+}  // namespace
+
+bool is_security_key(std::string_view key) {
+  constexpr auto kPrefixes = std::to_array<std::string_view>(
+      {"aclEnable", "anonymousAllowed", "authenticationEnabled", "authenticationWhitelist",
+       "authorizationEnabled", "authorizationWhitelist", "bindAddress", "configBlackList",
+       "grpcAdminServerAuthEnable", "httpAddress", "httpTokenFile", "initAuthenticationUser",
+       "innerClientAuthenticationCredentials", "raftSecretFile", "raftTls", "tls",
+       "unsignedBrokerHosts"});
+  return std::ranges::any_of(kPrefixes, [&](std::string_view one) { return key.starts_with(one); });
+}
+
+bool tolerates_invalid_value(const OptionSpec& spec, std::string_view text) {
+  // RocketMQ cannot open such a port either.
+  if (spec.key.ends_with("Port") && is_above_range(spec, text)) return false;
+  return !spec.gantry_only && !is_security_key(spec.key);
+}
+
+std::optional<OptionValue> substitute_for(const OptionSpec& spec, std::string_view text) {
+  if (spec.type == OptionType::kBool) return false;  // Boolean.parseBoolean
+  if (is_above_range(spec, text)) return static_cast<std::int64_t>(spec.max);
+  return std::nullopt;
+}
+
+}  // namespace gantry::config

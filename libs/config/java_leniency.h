@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Apache RocketMQ starts despite unknown keys and invalid values in a properties file. These rules
+// let Gantry start with the same file, unless the mistake concerns security. Private to
+// libs/config.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "config/option.h"
+
+namespace gantry::config {
+
+bool is_security_key(std::string_view key);
+
+// Whether an invalid value of this key is only a warning.
+bool tolerates_invalid_value(const OptionSpec& spec, std::string_view text);
+
+// The value that takes the place of an invalid one; nullopt: the default.
+std::optional<OptionValue> substitute_for(const OptionSpec& spec, std::string_view text);
+
+}  // namespace gantry::config

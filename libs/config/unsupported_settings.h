@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Settings of Apache RocketMQ that Gantry does not implement, although they change what clients
+// see, where messages go, or what is monitored. Servers name them at the start, and so do the
+// tools.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string_view>
+
+namespace gantry::config {
+
+struct UnsupportedSetting {
+  std::string_view key;
+  std::string_view consequence;  // one sentence, without its full stop
+  // Values with which Gantry behaves as RocketMQ does, besides its default; ';' separates them.
+  std::string_view supported = {};
+};
+
+std::span<const UnsupportedSetting> unsupported_settings();
+
+// nullopt: Gantry supports that value, or it makes no difference.
+std::optional<std::string_view> consequence_of(std::string_view key, std::string_view value);
+
+// The same for an attribute of a topic.
+std::optional<std::string_view> consequence_of_attribute(std::string_view key,
+                                                         std::string_view value);
+
+}  // namespace gantry::config
