@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "namesrv/app.h"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <optional>
@@ -190,6 +191,7 @@ class NamesrvApp::Impl {
   Security security_;
   metrics::Registry registry_;
   NodeState state_;
+  bool has_had_routes_ = false;  // of the shard
   http::HealthChecks health_;
   std::unique_ptr<http::HttpServer> http_;
   runtime::Shard* borrowed_shard_;
@@ -362,8 +364,10 @@ void NamesrvApp::Impl::tick() {
   auto& s = *on_shard_;
   const auto& config = s.settings.config();
   state_.last_tick_ms = s.services.now_ms();
+  has_had_routes_ = has_had_routes_ || s.routes.stats().topics > 0;
   const std::int64_t wait_ms =
-      config.need_wait_for_service ? config.wait_seconds_for_service * 1000 : 0;
+      std::max(config.need_wait_for_service ? config.wait_seconds_for_service * 1000 : 0,
+               has_had_routes_ ? 0 : config.wait_for_first_broker_ms);
   state_.ready_at_ms = s.services.started_ms + wait_ms;
   s.traffic.publish(s.server->stats());
   s.unsigned_brokers.tick();

@@ -20,11 +20,12 @@ struct NodeState {
   std::atomic<bool> listening = false;
   std::atomic<bool> stopping = false;
   std::atomic<std::int64_t> last_tick_ms = 0;  // steady; 0 before the loop runs
-  std::atomic<std::int64_t> ready_at_ms = 0;   // steady; needWaitForService
+  std::atomic<std::int64_t> ready_at_ms = 0;   // steady; it waits for brokers until then
 };
 
 // livez: the event loop turns. startupz: it listens. readyz: it listens, is not stopping, and has
-// waited for brokers as long as waitSecondsForService says (with needWaitForService).
+// waited for brokers as long as waitSecondsForService says (with needWaitForService), and
+// waitForFirstBrokerMillis.
 // `state` and `clock` must outlive `health`.
 void add_health_checks(http::HealthChecks& health, const NodeState& state, const Clock& clock);
 

@@ -25,6 +25,7 @@ namesrv:
     digest: ""
   config:
     logFormat: json
+    waitForFirstBrokerMillis: 40000
   persistence:
     enabled: false
     size: 64Mi

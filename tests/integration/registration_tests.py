@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Routes follow what a broker has, even if it has more topics than fit into one frame."""
+import contextlib
+import http.client
 import json
 import signal
 import socket
@@ -143,3 +145,21 @@ def bad_remark(context):
             header = struct.pack(">hbhiii", 1, 0, 493, opaque, 1, len(remark)) + remark + bytes(4)
             connection.sendall(struct.pack(">ii", 4 + len(header), 1 << 24 | len(header)) + header)
             until("the remark to be shown", lambda: "not today" in str(broker.request("GET", "/v1/node")[1]))
+
+
+@test("registration.a-new-nameserver-is-ready-once-it-has-routes")
+def first_broker(context):
+    names = NameServer(context, settings=("waitForFirstBrokerMillis=1h",))
+
+    def is_ready():
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", names.http_port, timeout=20)) as connection:
+            connection.request("GET", "/readyz")
+            return connection.getresponse().status == 200
+
+    assert not is_ready()
+    broker = context.broker(f"namesrvAddr={names.address}")
+    broker.start()
+    until("readiness", is_ready)
+    broker.stop()
+    until("the route to go", lambda: not names.master("TBW102"))
+    assert is_ready()

@@ -3,6 +3,11 @@
 {
  "managedBy": "",
  "allowedNamespaces": [],
+ "namesrv": {
+  "config": {
+   "waitForFirstBrokerMillis": 40000
+  }
+ },
  "broker": {
   "dropSets": [],
   "memberSecret": {
