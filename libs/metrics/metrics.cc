@@ -76,6 +76,16 @@ class Collection final : public Sink {
     return std::move(out).str();
   }
 
+  void copy_to(Sink& sink) const {
+    for (const auto& [name, family] : families_) {
+      for (const auto& [labels, value] : family.series) {
+        family.spec->type == MetricType::kHistogram
+            ? sink.histogram(*family.spec, labels, value.histogram)
+            : sink.sample(*family.spec, labels, value.value);
+      }
+    }
+  }
+
  private:
   struct Value {
     double value = 0;
@@ -180,6 +190,12 @@ struct Registry::State {
     return cell;
   }
 
+  void collect_all(Collection& collection) {
+    const std::lock_guard lock(scrape_mutex);
+    collect_cells(collection);
+    for (const auto& [id, collector] : collectors) collector(collection);
+  }
+
   // Puts every living cell into `collection`; forgets the others.
   void collect_cells(Collection& collection) {
     const std::lock_guard lock(cells_mutex);
@@ -248,11 +264,15 @@ std::shared_ptr<void> Registry::add_collector(Collector collector) {
 }
 
 std::string Registry::scrape() {
-  const std::lock_guard lock(state_->scrape_mutex);
   Collection collection(state_->common);
-  state_->collect_cells(collection);
-  for (const auto& [id, collector] : state_->collectors) collector(collection);
+  state_->collect_all(collection);
   return collection.text();
+}
+
+void Registry::collect(Sink& sink) {
+  Collection collection(state_->common);
+  state_->collect_all(collection);
+  collection.copy_to(sink);
 }
 
 }  // namespace gantry::metrics

@@ -114,6 +114,8 @@ class Registry {
 
   // The exposition in Prometheus text format 0.0.4, families sorted by name.
   std::string scrape();
+  // The same series with their common labels, each once, family by family.
+  void collect(Sink& sink);
 
  private:
   struct State;

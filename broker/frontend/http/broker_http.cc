@@ -17,6 +17,7 @@
 #include "broker/frontend/http/group_status.h"
 #include "broker/frontend/http/lag_http.h"
 #include "broker/frontend/http/leadership_http.h"
+#include "broker/frontend/http/metric_exporters.h"
 #include "broker/frontend/http/metrics_path.h"
 #include "broker/frontend/http/node_status.h"
 #include "http/health.h"
@@ -42,11 +43,8 @@ class BrokerHttp::Impl {
       : config_(config),
         shard_(shard),
         phase_(phase),
-        metrics_("/metrics", kBrokerMetrics,
-                 {{"cluster", config.broker_cluster_name},
-                  {"node_type", "broker"},
-                  {"node_id", config.broker_name}},
-                 series_max(config), shard, sources_),
+        metrics_("/metrics", kBrokerMetrics, common_labels(config), series_max(config), shard,
+                 sources_),
         exporter_("/metrics/exporter", kExporterMetrics, {}, series_max(config), shard, sources_),
         server_({.threads = kHttpThreads + LeadershipHttp::kWaitingMax,
                  .tokens = security.http_tokens,
@@ -138,6 +136,7 @@ class BrokerHttp::Impl {
   LeadershipHttp leadership_{shard_, server_};
   ExternalAddressHttp external_address_{shard_, server_};
   LagHttp lag_{shard_, server_, sources_};
+  MetricExporters further_exporters_;
   std::uint16_t port_ = 0;
 };
 
@@ -154,7 +153,7 @@ Result<void> BrokerHttp::listen() {
   const auto port = impl_->server_.listen(impl_->config_.http_address, impl_->config_.http_port);
   if (!port) return std::unexpected(port.error());
   impl_->port_ = static_cast<std::uint16_t>(*port);
-  return {};
+  return impl_->further_exporters_.start(impl_->config_, impl_->metrics_.registry());
 }
 
 std::uint16_t BrokerHttp::port() const { return impl_->port_; }

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// The further ways to a broker's metrics that metricsExporterType selects.
+#pragma once
+
+#include <memory>
+
+#include "base/result.h"
+#include "config/broker_config.h"
+#include "http/http_server.h"
+#include "metrics/metrics.h"
+#include "otlp/exporter.h"
+
+namespace gantry::broker {
+
+// The labels of every series, with those of metricsLabel.
+metrics::Labels common_labels(const config::BrokerConfig& config);
+
+class MetricExporters {
+ public:
+  // `registry` must outlive it.
+  Result<void> start(const config::BrokerConfig& config, metrics::Registry& registry);
+
+ private:
+  std::unique_ptr<http::HttpServer> prometheus_;
+  std::unique_ptr<otlp::Exporter> otlp_;
+};
+
+}  // namespace gantry::broker
