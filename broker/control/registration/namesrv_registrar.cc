@@ -34,7 +34,8 @@ constexpr std::array kTroubles{reason::kNameServerUnresolvable, reason::kNameSer
 NamesrvRegistrar::NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard)
     : TurnHook(Phase::kCommit),
       context_(context),
-      client_(shard, nullptr, context.member_security) {
+      client_(shard, nullptr, context.member_security),
+      address_server_(context.config, shard, [this](const auto& found) { set_addresses(found); }) {
   for (const std::string& address : context.config.namesrv_addr) namesrvs_[address] = {};
   context_.storage.state().add_listener(this);
   client_.on_lost([this](const std::string& address) { on_lost(address); });
@@ -49,6 +50,7 @@ NamesrvRegistrar::~NamesrvRegistrar() {
 void NamesrvRegistrar::start() {
   running_ = true;
   register_all();
+  address_server_.start();
   const std::int64_t period =
       std::clamp<std::int64_t>(context_.config.register_name_server_period_ms, 10000, 60000);
   timer_ = context_.loop.every(std::chrono::milliseconds(period), [this] { register_all(); });
@@ -140,10 +142,14 @@ void NamesrvRegistrar::on_turn_end() {
   const bool deleted = std::ranges::find(topics, nullptr) != topics.end();
   const bool all = std::exchange(all_changed_, false) || deleted;
   if (!broker_id()) return;
+  // Code 217 carries no mapping.
+  const bool one_by_one =
+      context_.config.enable_single_topic_register && !all &&
+      std::ranges::none_of(topics, [](const auto* topic) { return bool(topic->mapping); });
   for (auto& [address, namesrv] : namesrvs_) {
     if (all || !namesrv.registered) {
       send_registration(address);
-    } else if (context_.config.enable_single_topic_register) {
+    } else if (one_by_one) {
       for (const protocol::TopicConfig* topic : topics) send_topic(address, *topic);
     } else {
       namesrv.untold.want(changed);
@@ -215,6 +221,8 @@ protocol::Command NamesrvRegistrar::registration(
     protocol::TopicConfig& shown =
         body.topic_configs.topics.emplace(topic->topic_name, *topic).first->second;
     shown.perm = visible_perm(*topic);
+    if (topic->mapping)
+      body.topic_configs.mapping_infos.emplace(topic->topic_name, *topic->mapping);
   }
   auto request = protocol::make_register_broker_request(header, body, false);
   if (!request) {
@@ -395,12 +403,16 @@ void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
 }
 
 void NamesrvRegistrar::ask(protocol::Command request, Answer done) {
-  std::vector<std::string> addresses;
-  for (const auto& [address, namesrv] : namesrvs_) addresses.push_back(address);
-  if (addresses.empty()) {
+  if (namesrvs_.empty()) {
     return done(make_error(ErrorCode::kUnavailable, "namesrvAddr lists no NameServer"));
   }
-  ask_next(std::move(addresses), std::move(request), std::move(done));
+  ask_next(addresses(), std::move(request), std::move(done));
+}
+
+std::vector<std::string> NamesrvRegistrar::addresses() const {
+  std::vector<std::string> all;
+  for (const auto& [address, namesrv] : namesrvs_) all.push_back(address);
+  return all;
 }
 
 void NamesrvRegistrar::ask_next(std::vector<std::string> addresses, protocol::Command request,
@@ -432,7 +444,8 @@ std::string_view NamesrvRegistrar::trouble_with(const std::string& address,
 }
 
 std::optional<NotReady> NamesrvRegistrar::obstacle() const {
-  if (namesrvs_.empty() || !broker_id()) return {};
+  if (!broker_id()) return {};
+  if (namesrvs_.empty()) return address_server_.obstacle();
   std::string tried;
   std::size_t worst = kTroubles.size() - 1;
   for (const auto& [address, namesrv] : namesrvs_) {

@@ -22,6 +22,7 @@
 #include "base/lifetime.h"
 #include "base/not_ready.h"
 #include "broker/control/context.h"
+#include "broker/control/registration/address_server.h"
 #include "broker/control/registration/registration_parts.h"
 #include "net/remoting_client.h"
 
@@ -44,6 +45,11 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   // namesrvAddr changed: registers at the new ones; those that are left out forget us by
   // themselves.
   void set_addresses(const std::vector<std::string>& addresses);
+
+  // From namesrvAddr, or from the address server.
+  std::vector<std::string> addresses() const;
+  // The broker runs without NameServers on purpose.
+  bool is_standalone() const { return namesrvs_.empty() && !address_server_.is_in_use(); }
 
   // Runs `done` when the registrations that are on their way now have been answered. A NameServer
   // that is silent delays it by a second.
@@ -124,6 +130,7 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
 
   BrokerContext& context_;
   net::RemotingClient client_;
+  AddressServer address_server_;
   std::map<std::string, Namesrv> namesrvs_;
   std::list<Waiter> waiters_;
   std::set<std::string> changed_;
