@@ -26,9 +26,10 @@ bool grow(std::string& out, std::size_t used, std::size_t bytes_max) {
   return used < out.size();
 }
 
+constexpr std::string_view kTooLarge = "the body decompresses to more than";
+
 std::unexpected<Error> too_large(std::size_t bytes_max) {
-  return make_error(ErrorCode::kCorrupt,
-                    fmt::format("the body decompresses to more than {} bytes", bytes_max));
+  return make_error(ErrorCode::kCorrupt, fmt::format("{} {} bytes", kTooLarge, bytes_max));
 }
 
 std::unexpected<Error> broken(std::string_view method, std::string_view why) {
@@ -128,6 +129,8 @@ Result<Compression> compression_of(std::int32_t sys_flag) {
                         fmt::format("sysFlag {:#x} names an unknown compression", sys_flag));
   }
 }
+
+bool is_too_large_to_decompress(const Error& error) { return error.message.starts_with(kTooLarge); }
 
 Result<std::string> decompress(Compression method, std::string_view bytes, std::size_t bytes_max) {
   switch (method) {

@@ -16,6 +16,9 @@ enum class Compression : std::uint8_t { kZlib, kLz4, kZstd };
 // The method that bits 8 to 10 of a record's sysFlag name. kUnsupported for values without meaning.
 Result<Compression> compression_of(std::int32_t sys_flag);
 
+// Whether decompress() failed only because of `bytes_max`.
+bool is_too_large_to_decompress(const Error& error);
+
 // kCorrupt: not a complete stream of that kind, or larger than `bytes_max` once unpacked.
 Result<std::string> decompress(Compression method, std::string_view bytes, std::size_t bytes_max);
 

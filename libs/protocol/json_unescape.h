@@ -37,10 +37,12 @@ inline JsonEscape scan_json_unicode_escape(const char* p, const char* end) {
   const auto point = static_cast<unsigned>(unit);
   if (point < 0xD800 || point >= 0xE000) [[likely]]
     return {.point = point, .size = 6, .what = {}};
-  if (point >= 0xDC00) return {.what = "low surrogate without a high one"};
+  // Applications cut texts in the middle of a pair. Java stores such a half as a question mark.
+  constexpr JsonEscape kHalf{.point = '?', .size = 6, .what = {}};
+  if (point >= 0xDC00) return kHalf;
   const bool escape = end - p >= 12 && p[6] == '\\' && p[7] == 'u';
   const int low = escape ? parse_hex4(p + 8) : -1;
-  if (low < 0xDC00 || low >= 0xE000) return {.what = "high surrogate without a low one"};
+  if (low < 0xDC00 || low >= 0xE000) return kHalf;
   const unsigned high_bits = (point - 0xD800) << 10U;
   return {
       .point = 0x10000 + high_bits + (static_cast<unsigned>(low) - 0xDC00), .size = 12, .what = {}};

@@ -44,6 +44,8 @@ inline constexpr std::string_view kTimerRecalledKey = "TIMER_DEL_UNIQKEY";
 inline constexpr std::string_view kLiteTopic = "__LITE_TOPIC";
 inline constexpr std::string_view kLiteQueue = "INNER_MULTI_DISPATCH";
 inline constexpr std::string_view kLiteOffset = "INNER_MULTI_QUEUE_OFFSET";
+inline constexpr std::string_view kLightQueueLinks = "__GANTRY_PREVIOUS";  // see light_queue.h
+inline constexpr std::string_view kTransactionId = "__transactionId__";
 // Messages with the same key stay in order. gRPC clients call it the message group.
 inline constexpr std::string_view kShardingKey = "__SHARDINGKEY";
 inline constexpr std::string_view kPriority = "_SYS_MSG_PRIORITY_";

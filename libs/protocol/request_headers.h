@@ -310,9 +310,13 @@ struct NotificationHeader {  // 200054
   std::string_view expression_type, expression;
   bool in_order = false;
   std::string_view attempt;
+  std::optional<bool> is_lite_consumer;  // from 5.5.1 on
+  std::optional<std::string_view> client_id;
 
   static void fields(auto& f, auto& t) {
     GroupQueueHeader::fields(f, t.of);
+    f.may("isLiteConsumer", t.is_lite_consumer);
+    f.may("clientId", t.client_id);
     f.must("pollTime", t.poll_ms);
     f.must("bornTime", t.born_ms);
     f.may("expType", t.expression_type);

@@ -38,6 +38,7 @@ struct TopicConfig {
   std::int32_t topic_sys_flag = 0;
   bool order = false;
   std::map<std::string, std::string, std::less<>> attributes;  // keys without the leading '+'
+  SharedQueueMapping mapping{};  // of a static topic; no part of the JSON form
 
   bool operator==(const TopicConfig&) const = default;
 
@@ -53,7 +54,7 @@ struct TopicConfig {
 };
 
 // Java: TopicConfigAndMappingSerializeWrapper. The detail map of static topics is always written
-// as {} and ignored on read: Gantry has no static topics and no reader of ours needs it.
+// as {} and ignored on read: only RocketMQ's slaves need it.
 struct TopicConfigTable {
   std::map<std::string, TopicConfig, std::less<>> topics;
   DataVersion data_version;

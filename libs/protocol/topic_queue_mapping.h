@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// TopicQueueMappingInfo: which broker owns which logical queue of a static topic. Gantry has no
-// static topics; the type exists so that a NameServer passes on what Java brokers register.
+// TopicQueueMappingInfo: which broker owns which logical queue of a static topic. Plain values.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/result.h"
 
@@ -25,6 +26,24 @@ struct TopicQueueMappingInfo {
 
   std::string to_json() const;
   static Result<TopicQueueMappingInfo> from_json(std::string_view body);
+};
+
+// An optional mapping that costs an ordinary topic only a pointer.
+class SharedQueueMapping {
+ public:
+  SharedQueueMapping() = default;
+  explicit SharedQueueMapping(TopicQueueMappingInfo info)
+      : info_(std::make_shared<const TopicQueueMappingInfo>(std::move(info))) {}
+
+  explicit operator bool() const { return info_ != nullptr; }
+  const TopicQueueMappingInfo& operator*() const { return *info_; }
+  const TopicQueueMappingInfo* operator->() const { return info_.get(); }
+  bool operator==(const SharedQueueMapping& other) const {
+    return info_ && other.info_ ? *info_ == *other.info_ : info_ == other.info_;
+  }
+
+ private:
+  std::shared_ptr<const TopicQueueMappingInfo> info_;
 };
 
 }  // namespace gantry::protocol

@@ -8,6 +8,8 @@
 #include <optional>
 #include <utility>
 
+#include "protocol/static_topic.h"
+
 namespace gantry::state {
 namespace {
 
@@ -17,6 +19,7 @@ constexpr std::string_view kOffsetsFile = "consumerOffset.json";
 constexpr std::string_view kLmqOffsetsFile = "lmqConsumerOffset.json";  // with enableLmq=true
 constexpr std::string_view kDelayFile = "delayOffset.json";
 constexpr std::string_view kRequestModeFile = "messageRequestMode.json";
+constexpr std::string_view kMappingFile = "topicQueueMapping.json";
 constexpr std::string_view kBackupSuffix = ".bak";
 
 using Parse = Result<void> (*)(std::string_view text, ImportedState& out);
@@ -104,6 +107,30 @@ Result<void> read_offsets(io::FileSystem& fs, const std::string& directory, Apac
   return {};
 }
 
+Result<void> read_mappings(io::FileSystem& fs, const std::string& path, ImportedState& out) {
+  const auto text = io::read_file(fs, path);
+  if (!text && text.error().code != ErrorCode::kNotFound) return std::unexpected(text.error());
+  if (!text || text->empty()) return {};
+  const auto file = protocol::TopicQueueMappingFile::from_json(*text);
+  if (!file) return make_error(ErrorCode::kCorrupt, path + ": " + file.error().message);
+  for (protocol::TopicConfig& topic : out.topics) {
+    const auto detail = file->topics.find(topic.topic_name);
+    if (detail == file->topics.end()) continue;
+    auto fixed = detail->second.fixed_mapping();
+    if (!fixed) return make_error(fixed.error().code, path + ": " + fixed.error().message);
+    topic.mapping = protocol::SharedQueueMapping(*std::move(fixed));
+  }
+  return {};
+}
+
+Result<void> write_mappings(io::FileSystem& fs, const std::string& path, const std::string& text) {
+  if (!text.empty()) return write_with_backup(fs, path, text);
+  const auto had_some = fs.exists(path);
+  if (!had_some) return std::unexpected(had_some.error());
+  if (!*had_some) return {};
+  return write_with_backup(fs, path, protocol::TopicQueueMappingFile().to_json());
+}
+
 }  // namespace
 
 Result<ApacheConfig> read_apache_config(io::FileSystem& fs, const std::string& config_directory) {
@@ -111,6 +138,7 @@ Result<ApacheConfig> read_apache_config(io::FileSystem& fs, const std::string& c
   GANTRY_TRY(read_with_backup(fs, in(config_directory, kTopicsFile), parse_topics_json, out));
   GANTRY_TRY(
       read_with_backup(fs, in(config_directory, kGroupsFile), parse_subscription_group_json, out));
+  GANTRY_TRY(read_mappings(fs, in(config_directory, kMappingFile), out.state));
   GANTRY_TRY(read_offsets(fs, config_directory, out));
   GANTRY_TRY(read_with_backup(fs, in(config_directory, kDelayFile), parse_delay_offset_json, out));
   const std::string modes = in(config_directory, kRequestModeFile);
@@ -131,6 +159,7 @@ Result<void> write_apache_config(io::FileSystem& fs, const ApacheConfigFiles& fi
   const auto has_lmq = fs.exists(lmq);
   if (!has_lmq) return std::unexpected(has_lmq.error());
   if (*has_lmq) GANTRY_TRY(write_with_backup(fs, lmq, files.consumer_offset));
+  GANTRY_TRY(write_mappings(fs, in(config_directory, kMappingFile), files.topic_queue_mapping));
   GANTRY_TRY(write_with_backup(fs, in(config_directory, kDelayFile), files.delay_offset));
   return write_with_backup(fs, in(config_directory, kRequestModeFile), files.message_request_mode);
 }

@@ -29,7 +29,8 @@ struct ApacheConfig {
 // messageRequestMode.json from `config_directory`, each falling back to its .bak as Apache does. A
 // file that is missing together with its .bak counts as empty (noted; the last one is there only if
 // somebody has set a mode). Errors: kCorrupt naming the file when a file and its .bak
-// are both unusable, kIo.
+// are both unusable, kIo. Static topics come from topicQueueMapping.json; a remapped one is
+// kUnsupported.
 Result<ApacheConfig> read_apache_config(io::FileSystem& fs, const std::string& config_directory);
 
 // Parsers of one file each; they add to `out`.
@@ -51,7 +52,8 @@ struct ApacheConfigFiles {
   std::string subscription_group;
   std::string consumer_offset;
   std::string delay_offset;
-  std::string message_request_mode;  // code 402's answer as well
+  std::string message_request_mode;   // code 402's answer as well
+  std::string topic_queue_mapping{};  // empty: there is no static topic
 };
 // All of them at once, to be written by another thread.
 ApacheConfigFiles render_apache_config(const StateMachine& machine);

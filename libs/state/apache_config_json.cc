@@ -11,6 +11,7 @@
 
 #include "protocol/json_lenient.h"
 #include "protocol/json_writer.h"
+#include "protocol/static_topic.h"
 #include "state/apache_config.h"
 
 namespace gantry::state {
@@ -235,8 +236,18 @@ std::string delay_offset_json(const StateMachine& machine) {
 }
 
 ApacheConfigFiles render_apache_config(const StateMachine& machine) {
-  return {topics_json(machine), subscription_group_json(machine), consumer_offset_json(machine),
-          delay_offset_json(machine), machine.request_modes().to_json()};
+  protocol::TopicQueueMappingFile mappings;
+  for (const protocol::TopicConfig* topic : machine.topics().all()) {
+    if (!topic->mapping) continue;
+    mappings.topics.emplace(topic->topic_name,
+                            protocol::TopicQueueMappingDetail::of(*topic->mapping));
+  }
+  return {topics_json(machine),
+          subscription_group_json(machine),
+          consumer_offset_json(machine),
+          delay_offset_json(machine),
+          machine.request_modes().to_json(),
+          mappings.topics.empty() ? std::string() : mappings.to_json()};
 }
 
 }  // namespace gantry::state

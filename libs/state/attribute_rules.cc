@@ -177,6 +177,23 @@ std::string attribute_text(const Attributes& changes) {
   return text;
 }
 
+std::string outstanding_changes(const Attributes& current, std::string_view text) {
+  std::string outstanding;
+  while (!text.empty()) {
+    const std::string_view item = text.substr(0, text.find(','));
+    text.remove_prefix(std::min(text.size(), item.size() + 1));
+    if (const auto change = parse_change(item)) {
+      const auto known = current.find(change->key);
+      if (change->add ? known != current.end() && known->second == change->value
+                      : known == current.end()) {
+        continue;
+      }
+    }
+    outstanding.append(outstanding.empty() ? "" : ",").append(item);
+  }
+  return outstanding;
+}
+
 Result<Attributes> alter_topic_attributes(const Attributes* current, std::string_view text) {
   return alter(kTopicRules, current, text);
 }

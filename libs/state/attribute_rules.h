@@ -24,4 +24,7 @@ Result<Attributes> alter_group_attributes(const Attributes* current, const Attri
 // The text of changes that came as a table: {"+message.type": "FIFO", "-reserve.time": ""}.
 std::string attribute_text(const Attributes& changes);
 
+// The changes of `text` that `current` does not show yet.
+std::string outstanding_changes(const Attributes& current, std::string_view text);
+
 }  // namespace gantry::state

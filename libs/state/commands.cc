@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "state/commands.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -94,6 +95,8 @@ class ImportPacker {
 
  private:
   static std::int32_t level_of(const proto::ImportState& part) {
+    if (std::ranges::any_of(part.topics(), &proto::TopicConfig::has_mapping))
+      return kStaticTopicsLevel;
     if (part.replaced_timers_size() > 0) return kReplacedTimersLevel;
     if (part.request_modes_size() > 0 || part.pop_windows_size() > 0) return kPopLevel;
     if (part.has_timers()) return kTimersLevel;
@@ -111,7 +114,9 @@ EncodedCommand put_topics_command(const CommandStamp& stamp,
   proto::Command command;
   command.mutable_put_topics();
   for (const auto& topic : topics) to_proto(topic, *command.mutable_put_topics()->add_topics());
-  return seal(command, stamp);
+  const bool has_static =
+      std::ranges::any_of(command.put_topics().topics(), &proto::TopicConfig::has_mapping);
+  return seal(command, stamp, has_static ? kStaticTopicsLevel : kBaseFeatureLevel);
 }
 
 EncodedCommand delete_topics_command(const CommandStamp& stamp,

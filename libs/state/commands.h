@@ -32,7 +32,7 @@ namespace gantry::state {
 // The replicated feature level every group starts with.
 inline constexpr std::int32_t kBaseFeatureLevel = 1;
 // The highest feature level whose commands this build understands.
-inline constexpr std::int32_t kSupportedFeatureLevel = 11;
+inline constexpr std::int32_t kSupportedFeatureLevel = 12;
 // From here on members compare their state (compare_state_command).
 inline constexpr std::int32_t kCompareStateLevel = 2;
 // From here on the subscriptions of consumer groups are replicated (put_subscriptions_command).
@@ -59,6 +59,12 @@ inline constexpr std::int32_t kReplacedTimersLevel = 9;
 inline constexpr std::int32_t kPostponedTimersLevel = 10;
 // From here on it is replicated where new consumer groups start (GroupSubscriptions::starts).
 inline constexpr std::int32_t kGroupStartsLevel = 11;
+// From here on messages are added to light message queues (LiteTable::kLightQueues).
+inline constexpr std::int32_t kLightQueuesLevel = 12;
+// From here on a topic may have a queue mapping.
+inline constexpr std::int32_t kStaticTopicsLevel = 12;
+// From here on all members read gRPC receipt handles that have an expiry time.
+inline constexpr std::int32_t kExpiringReceiptsLevel = 12;
 
 // What the leader's clock and term were when it decided: they become the data version's.
 struct CommandStamp {

@@ -32,8 +32,13 @@ std::size_t footprint(const protocol::TopicConfig& topic) {
   const std::size_t name = text_bytes(topic.topic_name);
   const auto queues =
       static_cast<std::size_t>(std::max({topic.read_queue_nums, topic.write_queue_nums, 0}));
-  return key_bytes(topic.topic_name) + sizeof(topic) + kBesideTopicBytes + kTopicNameCopies * name +
-         attribute_bytes(topic.attributes) + queues * (kQueueBytes + name);
+  const std::size_t mapping =
+      topic.mapping ? sizeof(*topic.mapping) + name + text_bytes(topic.mapping->scope) +
+                          (topic.mapping->curr_id_map.size() + 1) * memory::kNodeBytes
+                    : 0;
+  return mapping + key_bytes(topic.topic_name) + sizeof(topic) + kBesideTopicBytes +
+         kTopicNameCopies * name + attribute_bytes(topic.attributes) +
+         queues * (kQueueBytes + name);
 }
 
 std::size_t footprint(const protocol::SubscriptionGroupConfig& group) {

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "protocol/lite.h"
+#include "protocol/light_queue.h"
 
 namespace gantry::state {
 
@@ -27,8 +27,9 @@ const LiteTopic* LiteTable::find(std::string_view topic, std::string_view lite) 
 }
 
 const LiteTopic* LiteTable::find_queue(std::string_view queue) const {
+  if (protocol::has_light_prefix(queue)) return find(kLightQueues, queue);
   const auto name = protocol::split_lite_queue(queue);
-  return name ? find(name->topic, name->lite) : nullptr;
+  return name && !name->topic.empty() ? find(name->topic, name->lite) : nullptr;
 }
 
 void LiteTable::add(const LiteMessage& message) {
@@ -81,7 +82,7 @@ std::vector<std::string> LiteTable::trim(LogPosition position) {
     for (auto it = lites.begin(); it != lites.end();) {
       LiteTopic& lite = it->second;
       if (lite.last_ < position) {
-        gone.push_back(protocol::lite_queue(topic, it->first));
+        gone.push_back(topic == kLightQueues ? it->first : protocol::lite_queue(topic, it->first));
         it = lites.erase(it);
         --size_;
         continue;

@@ -59,9 +59,11 @@ class LiteTopic {
 class LiteTable {
  public:
   using Topics = std::map<std::string, LiteTopic, std::less<>>;
+  // Light message queues are kept by their full names, as the lite topics of this topic.
+  static constexpr std::string_view kLightQueues{};
 
   const LiteTopic* find(std::string_view topic, std::string_view lite) const;
-  // By the name of its queue, see protocol::lite_queue().
+  // By the name of a lite topic's queue (protocol::lite_queue()), or of a light message queue.
   const LiteTopic* find_queue(std::string_view queue) const;
   // Those of one topic; null: it has none.
   const Topics* of(std::string_view topic) const;

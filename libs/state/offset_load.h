@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// What consumer offsets take in memory. Those of lite topics are counted instead, because the limit
-// of lite topics leaves room for them.
+// What consumer offsets take in memory. Those of lite topics and light message queues are counted
+// instead, because the limit of these queues leaves room for them.
 #pragma once
 
 #include <cstddef>
 #include <string_view>
 
 #include "memory/estimates.h"
-#include "protocol/lite.h"
+#include "protocol/light_queue.h"
 
 namespace gantry::state {
 
@@ -33,7 +33,7 @@ struct OffsetLoad {
 inline OffsetLoad load_of(std::string_view group, std::string_view topic, std::size_t queues) {
   constexpr std::size_t kPerTopicBytes = 384, kPerQueueBytes = 256;
   if (queues == 0) return {};
-  if (protocol::is_lite_queue(topic)) return {.of_lites = queues};
+  if (topic.starts_with(protocol::kLightPrefix)) return {.of_lites = queues};
   const std::size_t names = memory::text_bytes(group) + memory::text_bytes(topic);
   return {.bytes = kPerTopicBytes + names + queues * (kPerQueueBytes + 2 * names)};
 }

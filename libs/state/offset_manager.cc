@@ -129,6 +129,7 @@ std::optional<QueueOffset> OffsetManager::query_pull_offset(std::string_view gro
 
 void OffsetManager::commit_pull_offset(std::string_view group, std::string_view topic,
                                        std::int32_t queue_id, QueueOffset offset) {
+  if (protocol::has_light_prefix(topic)) return;  // any such name can be pulled
   if (QueueOffset* known = pull_offsets_.find(group, topic, queue_id)) {
     *known = offset;
   } else if (pull_ceiling_.has_room(share_.bytes_max(), pull_offsets_.load().bytes)) {

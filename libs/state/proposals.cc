@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/string_hash.h"
+#include "protocol/light_queue.h"
 #include "state/completion.h"
 
 namespace gantry::state {
@@ -155,7 +156,9 @@ Result<void> Proposals::room_for(std::span<const protocol::TopicConfig> topics, 
 
 Result<void> Proposals::room_for(std::span<const protocol::SubscriptionGroupConfig> groups) {
   std::size_t more = 0;
-  for (const auto& group : groups) more += growth_of(find_group(group.group_name), group);
+  for (const auto& group : groups) {
+    more += growth_of(find(machine_.groups(), overlays_->groups, group.group_name), group);
+  }
   return group_share_.admit(machine_.groups().bytes() + overlays_->groups.bytes, more);
 }
 
@@ -164,7 +167,13 @@ const protocol::TopicConfig* Proposals::find_topic(std::string_view name) const 
 }
 
 const protocol::SubscriptionGroupConfig* Proposals::find_group(std::string_view name) const {
-  return find(machine_.groups(), overlays_->groups, name);
+  if (const auto* const stored = find(machine_.groups(), overlays_->groups, name)) return stored;
+  if (!has_light_groups_ || !protocol::is_valid_light_queue_name(name) ||
+      feature_level() < kLightQueuesLevel) {
+    return nullptr;
+  }
+  light_group_.group_name = name;
+  return &light_group_;
 }
 
 const GroupSubscriptions* Proposals::find_subscriptions(std::string_view group) const {

@@ -47,6 +47,8 @@ class Proposals {
 
   // What the tables may take. Without it, there is no limit.
   void limit(TableShares shares);
+  // Groups named %LMQ%… then exist with default settings, unless they have been created.
+  void enable_light_groups() { has_light_groups_ = true; }
   enum class For : std::uint8_t {
     kClient,
     kReturnedMessage,  // its topic may use the reserve of the share
@@ -129,6 +131,8 @@ class Proposals {
   std::function<std::size_t()> stored_queues_ = TableShares().stored_queues;
   Term term_;
   bool leading_ = false;
+  bool has_light_groups_ = false;
+  mutable protocol::SubscriptionGroupConfig light_group_;  // the last one that was found
   std::uint64_t next_id_ = 1;
   std::shared_ptr<Overlays> overlays_;  // replaced at every term: late callbacks find nothing
 };

@@ -125,6 +125,16 @@ void to_proto(const protocol::TopicConfig& in, proto::TopicConfig& out) {
   out.set_topic_sys_flag(in.topic_sys_flag);
   out.set_order(in.order);
   attributes_to_proto(in.attributes, out);
+  if (!in.mapping) return;
+  proto::QueueMapping& mapping = *out.mutable_mapping();
+  mapping.set_scope(in.mapping->scope);
+  mapping.set_broker_name(in.mapping->broker_name);
+  mapping.set_total_queues(in.mapping->total_queues);
+  mapping.set_epoch(in.mapping->epoch);
+  for (const auto& [logical, physical] : in.mapping->curr_id_map) {
+    mapping.add_logical_ids(logical);
+    mapping.add_physical_ids(physical);
+  }
 }
 
 Result<protocol::TopicConfig> from_proto(const proto::TopicConfig& in) {
@@ -142,6 +152,23 @@ Result<protocol::TopicConfig> from_proto(const proto::TopicConfig& in) {
   out.topic_sys_flag = in.topic_sys_flag();
   out.order = in.order();
   out.attributes = attributes_from_proto(in);
+  if (!in.has_mapping()) return out;
+  const proto::QueueMapping& mapping = in.mapping();
+  if (mapping.logical_ids_size() != mapping.physical_ids_size()) {
+    return make_error(
+        ErrorCode::kCorrupt,
+        fmt::format("topic {}: the lists of its mapping differ in length", in.name()));
+  }
+  protocol::TopicQueueMappingInfo info;
+  info.topic = in.name();
+  info.scope = mapping.scope();
+  info.broker_name = mapping.broker_name();
+  info.total_queues = mapping.total_queues();
+  info.epoch = mapping.epoch();
+  for (int i = 0; i < mapping.logical_ids_size(); ++i) {
+    info.curr_id_map.emplace(mapping.logical_ids(i), mapping.physical_ids(i));
+  }
+  out.mapping = protocol::SharedQueueMapping(std::move(info));
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocol/light_queue.h"
 #include "protocol/lite.h"
 #include "state.pb.h"
 #include "state/proto_codec.h"
@@ -288,7 +289,11 @@ bool StateMachine::load_lites(const proto::LiteTopics& page) {
     if ((comma == std::string_view::npos) != (i == count - 1)) return false;
     const std::string_view name = names.substr(0, comma);
     names.remove_prefix(std::min(names.size(), name.size() + 1));
-    if (!protocol::is_valid_lite_name(name)) return false;
+    const bool is_light = page.topic() == LiteTable::kLightQueues;
+    if (is_light ? !protocol::is_valid_light_queue_name(name)
+                 : !protocol::is_valid_lite_name(name)) {
+      return false;
+    }
     const int place_count = page.place_counts(i);
     if (place_count < 0 || place_count > page.place_offsets_size() - next_place) return false;
     const int places_end = next_place + place_count;

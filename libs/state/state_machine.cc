@@ -8,7 +8,7 @@
 #include <limits>
 #include <utility>
 
-#include "protocol/lite.h"
+#include "protocol/light_queue.h"
 #include "state.pb.h"
 #include "state/proto_codec.h"
 
@@ -352,7 +352,8 @@ Result<void> StateMachine::apply_pop(const proto::Command& command) {
   }
   for (const PopStep& step : steps) {
     const auto& [group, topic, queue_id] = step.of;
-    if (groups_.find(group) == nullptr || !has_queues_of(topic)) continue;
+    const bool is_light = feature_level_ >= kLightQueuesLevel && protocol::has_light_prefix(group);
+    if ((groups_.find(group) == nullptr && !is_light) || !has_queues_of(topic)) continue;
     const auto committed = offsets_.committed(group, topic, queue_id);
     const auto begin = pops_.apply(step, committed);
     if (!begin) continue;
@@ -380,11 +381,17 @@ bool StateMachine::has_queues_of(std::string_view topic) const {
 
 void StateMachine::apply_lite(LogPosition record_end, const LiteMessage& message) {
   applied_ = std::max(applied_, record_end);
+  constexpr QueueOffset kOffsetMax(std::int64_t{1} << 56);  // only a forged record has more
+  if (message.offset >= kOffsetMax) return;
+  if (message.topic == LiteTable::kLightQueues) {
+    if (feature_level_ >= kLightQueuesLevel && protocol::is_valid_light_queue_name(message.lite)) {
+      lites_.add(message);
+    }
+    return;
+  }
   const protocol::TopicConfig* const topic = topics_.find(message.topic);
   if (feature_level_ < kLiteLevel || topic == nullptr || !topic->has_lites()) return;
-  constexpr QueueOffset kOffsetMax(std::int64_t{1} << 56);  // only a forged record has more
-  if (protocol::is_valid_lite_name(message.lite) && message.offset < kOffsetMax)
-    lites_.add(message);
+  if (protocol::is_valid_lite_name(message.lite)) lites_.add(message);
 }
 
 void StateMachine::apply_change_lite_subscriptions(const proto::Command& command) {

@@ -101,7 +101,7 @@ class StateMachine {
 
   // A committed message of a lite topic, behind any of the steps above that the same record does:
   // the caller knows that the record is new. Without effect below kLiteLevel, and for a topic that
-  // is not of the type LITE.
+  // is not of the type LITE. Also for each light message queue of a record.
   void apply_lite(LogPosition record_end, const LiteMessage& message);
 
   // A committed half message. Without effect (kDuplicate) below kTransactionsLevel: what Apache

@@ -57,7 +57,11 @@ std::optional<LogPosition> TopicTable::begin(std::string_view name) const {
 bool TopicTable::put(protocol::TopicConfig config, LogPosition made_at) {
   bool added = false;
   const std::string name = config.topic_name;
-  if (const auto* before = find(name)) bytes_ -= footprint(*before);
+  if (const auto* before = find(name)) {
+    bytes_ -= footprint(*before);
+    if (before->mapping) --static_topics_;
+  }
+  if (config.mapping) ++static_topics_;
   bytes_ += footprint(config);
   const bool changed = put_config(topics_, name, std::move(config), added);
   if (added) {
@@ -95,6 +99,7 @@ bool TopicTable::erase(std::string_view name) {
   const protocol::TopicConfig* const before = find(name);
   if (before == nullptr) return false;
   bytes_ -= footprint(*before);
+  if (before->mapping) --static_topics_;
   last_found_.forget();
   order_.erase(before);
   erase_config(begins_, name);

@@ -19,9 +19,8 @@ std::unexpected<Error> refuse_topic(std::string remark) {
 
 Result<protocol::TopicConfig> inherit_topic(const protocol::TopicConfig& topic_template,
                                             std::string_view topic, const InheritOptions& options) {
-  const bool template_off =
-      topic_template.topic_name == kAutoCreateTopic && !options.auto_create_topic_enable;
-  if ((topic_template.perm & protocol::kPermInherit) == 0 || template_off) {
+  // RocketMQ applies the switch only to TBW102, so any client can get around it.
+  if ((topic_template.perm & protocol::kPermInherit) == 0 || !options.auto_create_topic_enable) {
     return refuse_topic(
         fmt::format("topic {} may not be created from {}", topic, topic_template.topic_name));
   }

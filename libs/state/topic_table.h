@@ -30,6 +30,7 @@ class TopicTable {
   using QueueEnds = std::map<std::int32_t, QueueOffset>;
   const QueueEnds& queue_ends(std::string_view name) const;
   const StringMap<QueueEnds>& all_queue_ends() const { return queue_ends_; }
+  bool has_static_topics() const { return static_topics_ > 0; }
   std::size_t size() const { return topics_.size(); }
   std::size_t bytes() const { return bytes_; }  // see footprint.h
   const protocol::DataVersion& data_version() const { return version_; }
@@ -57,6 +58,7 @@ class TopicTable {
   StringMap<LogPosition> begins_;
   StringMap<QueueEnds> queue_ends_;
   std::size_t bytes_ = 0;
+  std::size_t static_topics_ = 0;
   protocol::DataVersion version_;
   Order order_;
   mutable LastFound<const protocol::TopicConfig> last_found_;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "logging/log.h"
+#include "protocol/light_queue.h"
 #include "protocol/tags.h"
 #include "replog/internal_topic.h"
 #include "storage/record_facts.h"
@@ -134,6 +135,22 @@ void Applier::apply_lite(const protocol::RecordView& record, const RecordFacts& 
   parts_.state.apply_lite(end, message);
 }
 
+void Applier::apply_light(const protocol::RecordView& record, std::int64_t tags_code,
+                          LogPosition end) {
+  for (const protocol::LightQueueEntry& entry : protocol::light_queue_entries(record.properties)) {
+    parts_.state.apply_lite(end, {.topic = state::LiteTable::kLightQueues,
+                                  .lite = entry.queue,
+                                  .offset = entry.offset,
+                                  .position = record.position,
+                                  .previous = entry.previous,
+                                  .store_ms = record.store_timestamp_ms});
+    if (replaying_) continue;
+    for (CommitObserver* observer : parts_.commit_observers) {
+      observer->on_light_message(entry.queue, entry.offset, record, tags_code);
+    }
+  }
+}
+
 // In system topics, when the message is due takes the place of its tags.
 std::int64_t Applier::tags_code_of(const protocol::RecordView& record,
                                    const RecordFacts& facts) const {
@@ -155,8 +172,10 @@ void Applier::apply_message(const protocol::RecordView& record, LogPosition end)
   const std::int32_t type = record.transaction_type();
   if (type == protocol::sys_flag::kTransactionRollback) return;
   const bool queued = belongs && (type == 0 || type == protocol::sys_flag::kTransactionCommit);
-  if (is_new && queued && facts.lite_offset >= 0) apply_lite(record, facts, end);
   const std::int64_t tags_code = queued ? tags_code_of(record, facts) : 0;
+  if (is_new && queued && facts.lite_offset >= 0) {
+    facts.has_light_queues ? apply_light(record, tags_code, end) : apply_lite(record, facts, end);
+  }
   if (queued && end > queued_) {
     const index::QueueEntry entry{record.position, static_cast<std::int32_t>(record.total_size),
                                   tags_code};

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "base/types.h"
 #include "protocol/record.h"
@@ -15,6 +16,10 @@ class CommitObserver {
   virtual ~CommitObserver() = default;
   // A message became visible in (topic, queue_id) at `offset`.
   virtual void on_message(const protocol::RecordView& /*record*/, std::int64_t /*tags_code*/) {}
+  // The same message became visible in a light message queue.
+  virtual void on_light_message(std::string_view /*queue*/, QueueOffset /*offset*/,
+                                const protocol::RecordView& /*record*/,
+                                std::int64_t /*tags_code*/) {}
   // Everything below is committed, applied and visible.
   virtual void on_committed(LogPosition /*position*/) {}
 };

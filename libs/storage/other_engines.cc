@@ -6,6 +6,7 @@
 
 #include <array>
 #include <string_view>
+#include <utility>
 
 namespace gantry::storage {
 namespace {
@@ -51,18 +52,36 @@ Result<std::string> find(io::FileSystem& files, const std::string& directory,
 
 }  // namespace
 
-Result<void> refuse_other_engines(io::FileSystem& files, const std::string& root) {
+Result<std::vector<ForeignPart>> find_other_engines(io::FileSystem& files,
+                                                    const std::string& root) {
+  std::vector<ForeignPart> parts;
   for (const Sign& sign : kSigns) {
-    const auto found = find(files, root, sign.pattern);
+    auto found = find(files, root, sign.pattern);
     if (!found) return std::unexpected(found.error());
-    if (found->empty()) continue;
-    return make_error(
-        ErrorCode::kUnsupported,
-        fmt::format("{} shows that this store has {}, which Gantry does not read; give "
-                    "storePathRootDir an empty directory, and copy the topics with `gantry mirror`",
-                    *found, sign.part));
+    if (!found->empty()) parts.push_back({*std::move(found), sign.part, &sign == kSigns.data()});
   }
-  return {};
+  return parts;
+}
+
+Result<void> refuse_other_engines(io::FileSystem& files, const std::string& root) {
+  const auto marker = find(files, root, kConversionMarker);
+  if (!marker) return std::unexpected(marker.error());
+  if (!marker->empty()) {
+    return make_error(ErrorCode::kUnsupported,
+                      fmt::format("{} shows that the conversion of this store is not complete; run "
+                                  "`gantry store convert` again",
+                                  *marker));
+  }
+  const auto parts = find_other_engines(files, root);
+  if (!parts) return std::unexpected(parts.error());
+  if (parts->empty()) return {};
+  const ForeignPart& first = parts->front();
+  return make_error(
+      ErrorCode::kUnsupported,
+      fmt::format("{} shows that this store has {}, which Gantry does not read; {}give "
+                  "storePathRootDir an empty directory, and copy the topics with `gantry mirror`",
+                  first.path, first.part,
+                  first.is_dledger ? "convert it with `gantry store convert`, or " : ""));
 }
 
 }  // namespace gantry::storage

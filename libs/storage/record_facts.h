@@ -20,6 +20,7 @@ struct RecordFacts {
   std::string_view recalled_key;  // TIMER_DEL_UNIQKEY: of the timer that is not to be delivered
   std::string_view lite;          // its lite topic
   std::int64_t lite_offset = -1;  // in the queue of that; -1: it is in none
+  bool has_light_queues = false;
 
   static RecordFacts of(std::string_view properties) {
     RecordFacts facts;
@@ -48,6 +49,7 @@ struct RecordFacts {
           break;
         case 17:
           if (name == protocol::property::kTimerRecalledKey) facts.recalled_key = value;
+          if (name == protocol::property::kLightQueueLinks) facts.has_light_queues = true;
           break;
         case 23:
           if (name == protocol::property::kTimerPostponedMs) {

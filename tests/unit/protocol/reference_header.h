@@ -156,12 +156,30 @@ class ReferenceReader : public nlohmann::json_sax<nlohmann::json> {
   std::string ext_key_;
 };
 
+// nlohmann rejects half a surrogate pair, which the decoder reads as a question mark.
+inline std::string without_lone_surrogates(std::string text) {
+  const auto is_unit = [&](std::size_t at, std::string_view second_digits) {
+    return at + 6 <= text.size() && text.compare(at, 2, "\\u") == 0 &&
+           (text[at + 2] == 'd' || text[at + 2] == 'D') && second_digits.contains(text[at + 3]) &&
+           text.substr(at + 4, 2).find_first_not_of("0123456789abcdefABCDEF") == std::string::npos;
+  };
+  constexpr std::string_view kHigh = "89abAB", kLow = "cdefCDEF";
+  for (std::size_t at = text.find('\\'); at != std::string::npos; at = text.find('\\', at + 2)) {
+    if (is_unit(at, kHigh) && is_unit(at + 6, kLow)) {
+      at += 6;
+    } else if (is_unit(at, kHigh) || is_unit(at, kLow)) {
+      text.replace(at + 2, 4, "003f");
+    }
+  }
+  return text;
+}
+
 // "" when decoder and reference agree about `header`, else the difference.
 inline std::string compare_with_reference(const std::string& header) {
   // nlohmann takes a NUL byte for the end of the input.
   if (header.find('\0') != std::string::npos) return "";
   ReferenceReader reference;
-  const bool expected = nlohmann::json::sax_parse(header, &reference);
+  const bool expected = nlohmann::json::sax_parse(without_lone_surrogates(header), &reference);
   std::string frame(4, '\0');
   frame[1] = static_cast<char>(header.size() >> 16U);
   frame[2] = static_cast<char>(header.size() >> 8U);

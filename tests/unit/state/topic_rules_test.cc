@@ -39,7 +39,8 @@ TEST(TopicRulesTest, NotEveryTopicIsATemplate) {
   EXPECT_FALSE(inherit_topic(tbw102(), "t", {.auto_create_topic_enable = false}));
   protocol::TopicConfig other = tbw102();
   other.topic_name = "broker-a";
-  EXPECT_TRUE(inherit_topic(other, "t", {.auto_create_topic_enable = false}));
+  EXPECT_TRUE(inherit_topic(other, "t", {.auto_create_topic_enable = true}));
+  EXPECT_FALSE(inherit_topic(other, "t", {.auto_create_topic_enable = false}));
 }
 
 TEST(TopicRulesTest, RetryAndDeadLetterTopics) {
