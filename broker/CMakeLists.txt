@@ -24,6 +24,7 @@ gantry_library(NAME broker_app
     control/admin/runtime_info.cc
     control/admin/topic_admin.cc
     control/admin/user_admin.cc
+    control/registration/address_server.cc
     control/registration/namesrv_registrar.cc
     control/registration/registration_parts.cc
     control/registration/store_host.cc
@@ -76,6 +77,7 @@ gantry_library(NAME broker_app
     frontend/http/lag_http.cc
     frontend/http/leadership_board.cc
     frontend/http/leadership_http.cc
+    frontend/http/metric_exporters.cc
     frontend/http/metrics_path.cc
     frontend/http/node_status.cc
     frontend/http/scrape.cc
@@ -113,6 +115,7 @@ gantry_library(NAME broker_app
     messaging/client/consumer_reports.cc
     messaging/client/groups.cc
     messaging/client/subscription_keeper.cc
+    messaging/lite/light_queues.cc
     messaging/lite/lite_expiry.cc
     messaging/lite/lite_info.cc
     messaging/lite/lite_lags.cc
@@ -167,7 +170,7 @@ gantry_library(NAME broker_app
     messaging/transaction/resume.cc
     messaging/transaction/transaction_ender.cc
     messaging/transaction/transactions.cc
-  DEPS access base errors client logging json metrics config io runtime filter protocol net remoting http grpc_server raft_transport raft replog memory index state storage secrets tls
+  DEPS access base errors client logging json metrics config io runtime filter protocol net remoting http grpc_server otlp raft_transport raft replog memory index state storage secrets tls
   LINK gantry_wire_proto)
 target_include_directories(gantry_broker_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_broker_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

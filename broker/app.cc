@@ -13,6 +13,7 @@
 #include "broker/control/admin/backup_source.h"
 #include "broker/control/admin/config_admin.h"
 #include "broker/control/admin/config_file.h"
+#include "broker/control/admin/topic_admin.h"
 #include "broker/control/registration/namesrv_registrar.h"
 #include "broker/control/registration/store_host.h"
 #include "broker/control/replication/feature_level.h"
@@ -319,6 +320,7 @@ Result<void> Serving::begin() {
   GANTRY_TRY(storage_->start(store_host_.value(), peers_.transport()));
   GANTRY_TRY(peers_.start());
   messaging_.start();
+  for (const auto* topic : storage_->state().topics().all()) warn_of_unsupported_attributes(*topic);
   store_host_.look_up();
   registrar_.start();
   ground_.http.attach({context_, *server_, *context_.pulls, *context_.clients, reports_, peers_,

@@ -34,6 +34,15 @@ std::optional<std::int64_t> LogLookup::store_time_ms(LogPosition position) {
   return time_ms;
 }
 
+std::optional<LogPosition> LogLookup::link(LogPosition position, std::string_view queue,
+                                           ReadLink read) {
+  if (const auto known = links_.find(position); known != links_.end()) return known->second;
+  std::optional<replog::Log::Missing> missing;
+  const auto found = log_.find_record(position, &missing);
+  if (missing && note(*missing)) return std::nullopt;
+  return links_[position] = found ? read(queue, *found) : std::nullopt;
+}
+
 Result<std::string> LogLookup::record(LogPosition position) {
   if (const auto known = records_.find(position); known != records_.end()) return known->second;
   std::optional<replog::Log::Missing> missing;

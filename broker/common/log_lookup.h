@@ -36,6 +36,11 @@ class LogLookup {
   // The record's bytes, verified. kNotFound, kCorrupt, or kBusy if not complete(). Commands are
   // never found: clients choose positions, and some commands contain passwords.
   Result<std::string> record(LogPosition position);
+  // The position that `read` finds in the record there, without a copy of the record. nullopt: as
+  // for store_time_ms(). A lookup follows the links of only one queue.
+  using ReadLink = std::optional<LogPosition> (*)(std::string_view queue,
+                                                  const protocol::RecordView&);
+  std::optional<LogPosition> link(LogPosition position, std::string_view queue, ReadLink read);
 
  private:
   friend void look_up(replog::Log& log, std::move_only_function<void(LogLookup&)> pass);
@@ -46,6 +51,7 @@ class LogLookup {
 
   replog::Log& log_;
   std::map<LogPosition, std::optional<std::int64_t>> times_;
+  std::map<LogPosition, std::optional<LogPosition>> links_;
   std::map<LogPosition, Result<std::string>> records_;
   std::map<replog::Log::Missing, int> fetched_;  // how often
   std::set<replog::Log::Missing> missing_;

@@ -15,7 +15,10 @@ inline std::size_t json_bytes(const protocol::TopicConfig& topic) {
   for (const auto& [key, value] : topic.attributes) {
     bytes += kAttributeBytes + key.size() + value.size();
   }
-  return bytes;
+  if (!topic.mapping) return bytes;
+  constexpr std::size_t kMappedQueueBytes = 16;
+  return 2 * bytes + topic.mapping->scope.size() + topic.mapping->broker_name.size() +
+         kMappedQueueBytes * topic.mapping->curr_id_map.size();
 }
 
 // Takes time in proportion to `bytes_max`, however many topics there are.

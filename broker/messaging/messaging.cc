@@ -3,6 +3,7 @@
 
 #include "broker/common/memory_shares.h"
 #include "broker/common/stats.h"
+#include "protocol/light_queue.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -51,7 +52,7 @@ void Messaging::forget_deleted() {
   storage::Storage& storage = context_.storage;
   const auto topic_exists = [&](std::string_view topic) {
     return storage.proposals().find_topic(topic) != nullptr ||
-           storage.system_topics().is_system_topic(topic);
+           storage.system_topics().is_system_topic(topic) || topic == protocol::kLightPrefix;
   };
   context_.stats.keep_only(topic_exists, [&](std::string_view group) {
     return storage.proposals().find_group(group) != nullptr;

@@ -7,6 +7,7 @@
 #include "broker/control/registration/namesrv_registrar.h"
 #include "broker/control/registration/store_host.h"
 #include "config/source.h"
+#include "config/unsupported_settings.h"
 #include "logging/log.h"
 
 namespace gantry::broker {
@@ -19,6 +20,7 @@ constexpr Logger kLog("admin");
 struct Outcome {
   std::vector<config::Entry> accepted;  // to be stored
   std::string at_restart, unknown;      // keys, for people
+  std::string unsupported;              // keys with their consequences
 };
 
 void append_key(std::string& list, const std::string& key) {
@@ -62,6 +64,9 @@ std::expected<Outcome, Refusal> change(const BrokerContext& context, config::Bro
       case config::Updated::kIgnored:
         break;
     }
+    if (const auto consequence = config::consequence_of(entry.key, entry.value)) {
+      append_key(outcome.unsupported, fmt::format("{} ({})", entry.key, *consequence));
+    }
     outcome.accepted.push_back(entry);
   }
   return outcome;
@@ -90,6 +95,7 @@ std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
   };
   if (!outcome.at_restart.empty()) add("takes effect at the next start: " + outcome.at_restart);
   if (!outcome.unknown.empty()) add("unknown and ignored: " + outcome.unknown);
+  if (!outcome.unsupported.empty()) add("not supported: " + outcome.unsupported);
   if (!stored) add("not stored, lost at the next start: " + stored.error().message);
   return remark;
 }
@@ -108,8 +114,12 @@ std::expected<std::string, Refusal> finish_update(BrokerContext& context,
   const auto outcome = change(context, changed, entries);
   if (!outcome) return std::unexpected(outcome.error());
   take_effect(context, std::move(changed));
-  for (const config::Entry& entry : outcome->accepted)
-    kLog.info("configuration changed {}={}", entry.key, entry.value);
+  for (const config::Entry& entry : outcome->accepted) {
+    const bool is_secret = std::ranges::any_of(config::broker_options(), [&](const auto& option) {
+      return option.secret && option.key == entry.key;
+    });
+    kLog.info("configuration changed {}={}", entry.key, is_secret ? "(secret)" : entry.value);
+  }
   if (!stored)
     kLog.warn("the changed configuration could not be saved: {}", stored.error().message);
   if (!outcome->at_restart.empty()) {
@@ -136,6 +146,22 @@ config::Reread take_over_config(BrokerContext& context, const config::BrokerConf
   config::Reread reread = config::take_over(changed, read);
   take_effect(context, std::move(changed));
   return reread;
+}
+
+config::BrokerConfig config_with_role(const BrokerContext& context) {
+  config::BrokerConfig shown = context.config;
+  const raft::Core& core = context.storage.replica().core();
+  const raft::Member* const self = core.membership().find(core.self());
+  if (core.membership().members.size() < 2 || self == nullptr) return shown;
+  shown.kept.erase("brokerId");
+  shown.kept.erase("brokerRole");
+  shown.broker_id = core.leading() ? 0 : self->number;
+  if (!core.leading()) {
+    shown.broker_role = config::BrokerRole::kSlave;
+  } else if (shown.broker_role == config::BrokerRole::kSlave) {
+    shown.broker_role = config::BrokerRole::kAsyncMaster;
+  }
+  return shown;
 }
 
 Result<void> set_external_address(BrokerContext& context, const std::string& address) {

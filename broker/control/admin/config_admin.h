@@ -24,4 +24,7 @@ config::Reread take_over_config(BrokerContext& context, const config::BrokerConf
 // again, has the last word. The error says what is wrong with the address.
 Result<void> set_external_address(BrokerContext& context, const std::string& address);
 
+// The configuration for tools, in which brokerId and brokerRole say whether this member leads.
+config::BrokerConfig config_with_role(const BrokerContext& context);
+
 }  // namespace gantry::broker

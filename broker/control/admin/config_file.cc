@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/text_file.h"
 #include "config/changes.h"
 #include "net/free_port.h"
 
@@ -61,6 +62,8 @@ Result<void> edit(io::FileSystem& files, const config::Inputs& inputs,
   const std::string& path = inputs.file;
   const std::string target = without_links(path);
   auto text = io::read_file(files, target, kFileBytesMax);
+  if (!text) return std::unexpected(text.error());
+  if (text->contains('\0')) text = decode_text(*std::move(text));  // UTF-16 is saved as UTF-8
   if (!text) return std::unexpected(text.error());
   const std::string before = *text;
   for (const config::Entry& entry : entries) {

@@ -3,7 +3,9 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <initializer_list>
+#include <memory>
 #include <utility>
 
 #include "broker/common/stats.h"
@@ -49,16 +51,22 @@ std::optional<Refusal> refuse_names(const BrokerContext& context,
 }  // namespace
 
 void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupConfig> groups,
-                WhenDone done) {
+                Arrival arrival, WhenDone done) {
   for (auto& group : groups) {
     if (auto refusal = refuse_group(group)) return done(std::move(refusal));
     const auto* const current = context.storage.proposals().find_group(group.group_name);
+    if (current != nullptr && arrival == Arrival::kForwarded) {
+      std::erase_if(group.attributes, [&](const auto& change) {
+        return change.first.starts_with('-') &&
+               !current->attributes.contains(change.first.substr(1));
+      });
+    }
     auto attributes = state::alter_group_attributes(
         current == nullptr ? nullptr : &current->attributes, group.attributes);
     if (!attributes) {
       return done(
           Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
-                  fmt::format("group {}: {}", group.group_name, attributes.error().message)});
+                  fmt::format("{} (group {})", attributes.error().message, group.group_name)});
     }
     group.attributes = *std::move(attributes);
   }
@@ -78,6 +86,26 @@ void delete_group(BrokerContext& context, std::string_view group, state::CleanOf
     context.clients->begin_anew(group);
   }
   context.storage.proposals().delete_group(group, clean, when_applied(std::move(done)));
+}
+
+void delete_groups(BrokerContext& context, const std::vector<std::string>& groups,
+                   state::CleanOffsets clean, WhenDone done) {
+  if (std::ranges::count(groups, "") > 0) {
+    return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
+                        "The specified group name is blank."});
+  }
+  struct Batch {
+    std::size_t left;
+    WhenDone done;
+    std::optional<Refusal> refusal{};
+  };
+  const auto batch = std::make_shared<Batch>(Batch{groups.size(), std::move(done)});
+  for (const std::string& group : groups) {
+    delete_group(context, group, clean, [batch](std::optional<Refusal> refusal) {
+      if (refusal) batch->refusal = std::move(refusal);
+      if (--batch->left == 0) batch->done(std::move(batch->refusal));
+    });
+  }
 }
 
 void clone_offsets(BrokerContext& context, std::string_view from, std::string_view to,

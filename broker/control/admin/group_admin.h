@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/common/refusal.h"
+#include "broker/control/admin/arrival.h"
 #include "broker/control/context.h"
 #include "protocol/subscription_group_config.h"
 
@@ -14,7 +15,9 @@ namespace gantry::broker {
 
 // All of them or none.
 void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupConfig> groups,
-                WhenDone done);
+                Arrival arrival, WhenDone done);
+void delete_groups(BrokerContext& context, const std::vector<std::string>& groups,
+                   state::CleanOffsets clean, WhenDone done);
 void delete_group(BrokerContext& context, std::string_view group, state::CleanOffsets clean,
                   WhenDone done);
 

@@ -44,7 +44,7 @@ std::expected<std::vector<Target>, Refusal> targets_of(BrokerContext& context, L
   const auto* topic = context.storage.proposals().find_topic(move.topic);
   if (topic == nullptr) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
-                  fmt::format("Topic {} not exist!", move.topic));
+                  fmt::format("Topic {} does not exist", move.topic));
   }
   if (find_or_create_group(context, move.group) == nullptr) {
     return std::unexpected(
@@ -126,7 +126,7 @@ std::map<std::int32_t, std::int64_t> lowest_offsets(const BrokerContext& context
   std::ranges::sort(ignored);
   std::map<std::int32_t, std::int64_t> lowest;
   for (const std::string& group : offsets.groups_of(topic)) {
-    if (group == compare || std::ranges::binary_search(ignored, group)) continue;
+    if (std::ranges::binary_search(ignored, group)) continue;
     for (const auto& [id, offset] : offsets.queues(group, topic)) {
       const auto [it, first] = lowest.emplace(id, offset.v);
       if (!first) it->second = std::min(it->second, offset.v);

@@ -11,6 +11,10 @@
 #include "broker/control/registration/namesrv_registrar.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
+#include "config/unsupported_settings.h"
+#include "logging/log.h"
+#include "protocol/group_topics.h"
 #include "state/attribute_rules.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
@@ -23,7 +27,10 @@ using protocol::ResponseCode;
 
 // Whether administrators may create, change and delete it.
 std::optional<Refusal> refuse_name(const BrokerContext& context, std::string_view topic) {
-  if (const auto valid = state::validate_topic_name(topic); !valid) {
+  std::string checked(topic);
+  if (protocol::is_retry_topic(topic))
+    std::ranges::replace(checked, '+', '_');  // %RETRY%group+topic
+  if (const auto valid = state::validate_topic_name(checked); !valid) {
     return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
   }
   if (context.storage.system_topics().is_system_topic(topic)) {
@@ -33,11 +40,24 @@ std::optional<Refusal> refuse_name(const BrokerContext& context, std::string_vie
   return std::nullopt;
 }
 
-Result<protocol::TopicConfig> complete(BrokerContext& context, TopicChange change) {
+Result<protocol::TopicConfig> complete(BrokerContext& context, TopicChange change,
+                                       Arrival arrival) {
   protocol::TopicConfig& config = change.config;
   GANTRY_TRY(state::validate_queue_nums(config.read_queue_nums));
   GANTRY_TRY(state::validate_queue_nums(config.write_queue_nums));
   const protocol::TopicConfig* current = context.storage.proposals().find_topic(config.topic_name);
+  if (current != nullptr && arrival == Arrival::kForwarded) {
+    change.attributes = state::outstanding_changes(current->attributes, change.attributes);
+  }
+  if (current != nullptr && !config.mapping) config.mapping = current->mapping;
+  if (config.mapping) {
+    for (const auto& [logical, physical] : config.mapping->curr_id_map) {
+      if (physical < config.read_queue_nums) continue;
+      return make_error(
+          ErrorCode::kInvalidArgument,
+          fmt::format("the static topic needs at least {} queues here", physical + 1));
+    }
+  }
   auto attributes = state::alter_topic_attributes(
       current != nullptr ? &current->attributes : nullptr, change.attributes);
   if (!attributes) return std::unexpected(std::move(attributes).error());
@@ -45,42 +65,119 @@ Result<protocol::TopicConfig> complete(BrokerContext& context, TopicChange chang
   return std::move(config);
 }
 
-}  // namespace
-
-void put_topics(BrokerContext& context, std::vector<TopicChange> changes, WhenDone done) {
-  std::vector<protocol::TopicConfig> topics;
-  for (TopicChange& change : changes) {
-    const std::string name = change.config.topic_name;
-    if (auto refusal = refuse_name(context, name)) return done(std::move(refusal));
-    auto topic = complete(context, std::move(change));
-    if (!topic) {
-      return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
-                          fmt::format("topic {}: {}", name, topic.error().message)});
-    }
-    topics.push_back(*std::move(topic));
+// Logical queues may only be added.
+Result<void> check_successor(const protocol::TopicQueueMappingInfo& known,
+                             const protocol::TopicQueueMappingInfo& next) {
+  const auto wrong = [](std::string why) {
+    return make_error(ErrorCode::kConflict, std::move(why));
+  };
+  if (next.epoch < known.epoch) {
+    return wrong(
+        fmt::format("Can't accept data with small epoch {} < {}", next.epoch, known.epoch));
   }
-  context.storage.proposals().put_topics(std::move(topics), when_applied(std::move(done)));
+  if (next.scope != known.scope) {
+    return wrong(
+        fmt::format("Can't accept data with unmatched scope {} != {}", next.scope, known.scope));
+  }
+  if (std::ranges::includes(next.curr_id_map, known.curr_id_map)) return {};
+  return wrong("remapping is not supported: the queues of a static topic stay where they are");
 }
 
-void delete_topic(BrokerContext& context, const std::string& topic, WhenDone done) {
-  if (topic.empty()) {
-    return done(
-        Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, "The specified topic is blank."});
+Result<protocol::SharedQueueMapping> mapping_of(const BrokerContext& context,
+                                                const std::string& topic,
+                                                const protocol::TopicQueueMappingDetail& detail) {
+  constexpr std::size_t kScopeBytesMax = 127;
+  const protocol::TopicQueueMappingInfo& info = detail.info;
+  if (info.topic != topic || info.broker_name != context.config.broker_name ||
+      info.scope.size() > kScopeBytesMax) {
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        fmt::format("expected a mapping of topic {} for broker {}, with a scope of at "
+                    "most {} bytes",
+                    topic, context.config.broker_name, kScopeBytesMax));
   }
-  if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
-  std::vector<std::string> names = {topic};
+  GANTRY_TRY(state::validate_queue_nums(info.total_queues));
+  auto fixed = detail.fixed_mapping();
+  if (!fixed) return std::unexpected(std::move(fixed).error());
+  const auto* const current = context.storage.proposals().find_topic(topic);
+  if (current != nullptr && current->mapping)
+    GANTRY_TRY(check_successor(*current->mapping, *fixed));
+  return protocol::SharedQueueMapping(*std::move(fixed));
+}
+
+// The topic's POP retry topics, which are deleted with it.
+void add_retry_topics(BrokerContext& context, const std::string& topic,
+                      std::vector<std::string>& names) {
+  const state::Proposals& tables = context.storage.proposals();
   for (const std::string& group : context.storage.offsets().groups_of(topic)) {
-    const state::Proposals& tables = context.storage.proposals();
     for (std::string retry :
          {state::pop_retry_topic(group, topic), state::pop_retry_topic_v2(group, topic)}) {
       const bool is_shared = !retry.contains('+') && is_pop_retry_name_shared(tables, group, topic);
       if (!is_shared && tables.find_topic(retry) != nullptr) names.push_back(std::move(retry));
     }
   }
-  context.stats.dropped_with_topic += context.storage.state().pops().leases_of({}, topic);
-  // A command holds a limited number of names. The topic itself goes last, so a tool can try again.
+}
+
+}  // namespace
+
+void warn_of_unsupported_attributes(const protocol::TopicConfig& topic) {
+  static constexpr Logger kAttributeLog("topics");
+  static RateLimit limit(10'000);
+  for (const auto& [key, value] : topic.attributes) {
+    if (const auto consequence = config::consequence_of_attribute(key, value)) {
+      kAttributeLog.warn(limit, "the attribute {}={} of topic {} is not supported. {}.", key, value,
+                         topic.topic_name, *consequence);
+    }
+  }
+}
+
+void put_static_topic(BrokerContext& context, protocol::TopicConfig config,
+                      const protocol::TopicQueueMappingDetail& detail, WhenDone done) {
+  auto mapping = mapping_of(context, config.topic_name, detail);
+  if (!mapping) {
+    return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings, mapping.error().message});
+  }
+  config.mapping = *std::move(mapping);
+  put_topics(context, {{std::move(config), {}}}, Arrival::kDirect, std::move(done));
+}
+
+void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arrival arrival,
+                WhenDone done) {
+  std::vector<protocol::TopicConfig> topics;
+  for (TopicChange& change : changes) {
+    const std::string name = change.config.topic_name;
+    if (auto refusal = refuse_name(context, name)) return done(std::move(refusal));
+    if (is_light_queue(context, name)) continue;  // it exists already
+    auto topic = complete(context, std::move(change), arrival);
+    if (!topic) {
+      return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
+                          fmt::format("{} (topic {})", topic.error().message, name)});
+    }
+    warn_of_unsupported_attributes(*topic);
+    topics.push_back(*std::move(topic));
+  }
+  context.storage.proposals().put_topics(std::move(topics), when_applied(std::move(done)));
+}
+
+void delete_topics(BrokerContext& context, std::vector<std::string> topics, WhenDone done) {
+  for (const std::string& topic : topics) {
+    if (topic.empty()) {
+      return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
+                          "The specified topic is blank."});
+    }
+    if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
+  }
+  std::ranges::sort(topics);
+  topics.erase(std::ranges::unique(topics).begin(), topics.end());
+  std::vector<std::string> names = topics;
+  for (const std::string& topic : topics) {
+    add_retry_topics(context, topic, names);
+    context.stats.dropped_with_topic += context.storage.state().pops().leases_of({}, topic);
+  }
+  // A command holds a limited number of names. The topics themselves go last, so a tool can try
+  // again.
   constexpr std::ptrdiff_t kPerCommand = 200;
-  while (std::ssize(names) > kPerCommand) {
+  while (std::ssize(names) >= kPerCommand + std::ssize(topics)) {
     context.storage.proposals().delete_topics({names.end() - kPerCommand, names.end()}, {});
     names.erase(names.end() - kPerCommand, names.end());
   }
@@ -98,7 +195,7 @@ void delete_topic(BrokerContext& context, const std::string& topic, WhenDone don
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& context,
                                                               LogLookup& lookup,
                                                               const std::string& topic) {
-  const auto* config = context.storage.proposals().find_topic(topic);
+  const auto* config = find_topic_or_light_queue(context, topic);
   if (config == nullptr) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("topic[{}] not exist", topic));
@@ -107,13 +204,13 @@ std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& con
   const std::int32_t queues = std::max(config->read_queue_nums, config->write_queue_nums);
   for (std::int32_t id = 0; id < queues; ++id) {
     auto& entry = stats.offset_table[{topic, context.config.broker_name, id}];
-    const auto* queue = context.storage.queues().find(topic, id);
-    if (queue == nullptr) continue;
-    entry.min_offset = queue->min().v;
-    entry.max_offset = queue->max().v;
-    if (queue->max().v == 0) continue;
+    const auto queue = queue_bounds(context, topic, id);
+    if (!queue) continue;
+    entry.min_offset = queue->min.v;
+    entry.max_offset = queue->max.v;
+    if (queue->max.v == 0) continue;
     entry.last_update_timestamp_ms =
-        store_time_at(context, lookup, topic, id, queue->max() - 1).value_or(0);
+        store_time_at(context, lookup, topic, id, queue->max - 1).value_or(0);
   }
   stats.topic_put_tps = context.stats.item(StatName::kTopicPutNums, topic).minute().tps;
   return stats;

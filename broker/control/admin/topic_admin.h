@@ -9,7 +9,9 @@
 
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
+#include "broker/control/admin/arrival.h"
 #include "broker/control/context.h"
+#include "protocol/static_topic.h"
 #include "protocol/topic_config.h"
 #include "protocol/topic_stats_table.h"
 
@@ -22,9 +24,15 @@ struct TopicChange {
 };
 
 // All of them or none.
-void put_topics(BrokerContext& context, std::vector<TopicChange> changes, WhenDone done);
+void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arrival arrival,
+                WhenDone done);
 // With the topics in which groups keep its retries.
-void delete_topic(BrokerContext& context, const std::string& topic, WhenDone done);
+void delete_topics(BrokerContext& context, std::vector<std::string> topics, WhenDone done);
+// Creates a static topic, or adds queues to one.
+void put_static_topic(BrokerContext& context, protocol::TopicConfig config,
+                      const protocol::TopicQueueMappingDetail& detail, WhenDone done);
+// Logs the attributes that have no effect.
+void warn_of_unsupported_attributes(const protocol::TopicConfig& topic);
 
 // What its queues hold. A pass of look_up().
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& context,

@@ -56,8 +56,10 @@ const access::User* find(const BrokerContext& context, std::string_view name) {
   return context.storage.state().users().find(name);
 }
 
-Refusal no_such_user(std::string_view name) {
-  return not_permitted(fmt::format("there is no user {}", name));
+// `wording` is RocketMQ's, which tools match.
+Refusal no_such_user(std::string_view name,
+                     std::string_view wording = "The subject is not exist.") {
+  return not_permitted(fmt::format("{} (there is no user {})", wording, name));
 }
 
 constexpr std::string_view kOnlySupers =
@@ -66,15 +68,20 @@ constexpr std::string_view kOnlySupers =
 }  // namespace
 
 void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
-                 WhenDone done) {
+                 Arrival arrival, WhenDone done) {
   auto change = change_of(user);
   if (!change) return done(std::move(change).error());
   if (change->is_super.value_or(false) && !by_super) {
     return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
   }
   if (!change->password) return done(not_permitted("the user has no password"));
-  if (find(context, change->name) != nullptr) {
-    return done(not_permitted(fmt::format("user {} already exists", change->name)));
+  if (const access::User* const known = find(context, change->name)) {
+    const bool is_equal = known->is_super == change->is_super.value_or(false) &&
+                          known->enabled == change->enabled.value_or(true) &&
+                          known->password == *change->password;
+    if (is_equal && arrival == Arrival::kForwarded) return done(std::nullopt);
+    return done(
+        not_permitted(fmt::format("The user is existed: user {} already exists", change->name)));
   }
   change->is_new = true;
   context.storage.proposals().change_user(*change, when_applied(std::move(done)));
@@ -88,13 +95,14 @@ void update_user(BrokerContext& context, const protocol::UserInfo& user, bool by
     return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
   }
   const access::User* const known = find(context, change->name);
-  if (known == nullptr) return done(no_such_user(change->name));
+  if (known == nullptr) return done(no_such_user(change->name, "The user is not exist"));
   if (known->is_super && !by_super)
     return done(not_permitted(std::string(kOnlySupers), Cause::kNotAllowed));
   context.storage.proposals().change_user(*change, when_applied(std::move(done)));
 }
 
 void delete_user(BrokerContext& context, std::string_view name, bool by_super, WhenDone done) {
+  if (name.empty()) return done(not_permitted("username can not be blank"));
   const access::User* const known = find(context, name);
   if (known == nullptr) return done(std::nullopt);
   if (known->is_super && !by_super)
@@ -119,7 +127,8 @@ std::vector<protocol::UserInfo> users(const BrokerContext& context, std::string_
 
 void put_rules(BrokerContext& context, const protocol::AclInfo& acl, WhenDone done) {
   const std::string_view user = access::user_of_subject(acl.subject);
-  if (find(context, user) == nullptr) return done(no_such_user(user));
+  if (find(context, user) == nullptr)
+    return done(no_such_user(user, fmt::format("The subject of User:{} is not exist.", user)));
   auto rules = access::rules_of(acl);
   if (!rules) return done(not_permitted(std::move(rules).error().message));
   context.storage.proposals().change_rules({.user = std::string(user), .put = *std::move(rules)},
@@ -127,11 +136,14 @@ void put_rules(BrokerContext& context, const protocol::AclInfo& acl, WhenDone do
 }
 
 void delete_rules(BrokerContext& context, std::string_view subject, std::string_view policy,
-                  std::string_view resource, WhenDone done) {
+                  std::string_view resource, Arrival arrival, WhenDone done) {
   const std::string_view name = access::user_of_subject(subject);
   const access::User* const user = find(context, name);
   if (user == nullptr) return done(no_such_user(name));
-  if (user->rules.empty()) return done(not_permitted(fmt::format("user {} has no rules", name)));
+  if (user->rules.empty()) {
+    if (arrival == Arrival::kForwarded) return done(std::nullopt);
+    return done(not_permitted(fmt::format("The acl is not exist. (user {} has no rules)", name)));
+  }
   state::RulesChange change{.user = std::string(name)};
   if (resource.empty()) {
     change.remove_all = true;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/common/refusal.h"
+#include "broker/control/admin/arrival.h"
 #include "broker/control/context.h"
 #include "protocol/access_bodies.h"
 
@@ -15,7 +16,7 @@ namespace gantry::broker {
 
 // `by_super`: only super users make, change and delete super users, and are told passwords.
 void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
-                 WhenDone done);
+                 Arrival arrival, WhenDone done);
 // What is not given stays as it is.
 void update_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
                  WhenDone done);
@@ -29,7 +30,7 @@ std::vector<protocol::UserInfo> users(const BrokerContext& context, std::string_
 void put_rules(BrokerContext& context, const protocol::AclInfo& acl, WhenDone done);
 // `resource` empty: all rules. `policy`: Custom or Default; empty: Custom.
 void delete_rules(BrokerContext& context, std::string_view subject, std::string_view policy,
-                  std::string_view resource, WhenDone done);
+                  std::string_view resource, Arrival arrival, WhenDone done);
 // Of users whose subject contains the first filter; rules whose resource contains the second.
 std::vector<protocol::AclInfo> rules(const BrokerContext& context, std::string_view subject_filter,
                                      std::string_view resource_filter);

@@ -22,6 +22,14 @@ Problem outdated() {
           "acknowledged or dead-lettered"};
 }
 
+Problem expired() { return {wire::INVALID_RECEIPT_HANDLE, "receipt handle is expired"}; }
+
+// Leader only.
+bool has_expired(const Service& service, const Receipt& receipt) {
+  return receipt.expires_ms != 0 &&
+         receipt.expires_ms <= service.context.storage.store_time().passed_ms();
+}
+
 // A delivery as the leader of its set sees it.
 struct Held {
   Receipt receipt;
@@ -71,7 +79,7 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
   const std::string &group = request.group().name(), &topic = request.topic().name();
   std::string its_set;
   wire::AckResponse response;
-  std::vector<PopService::Finished> all;  // one for each result without a status
+  std::vector<std::pair<int, Receipt>> receipts;  // by the index of the result
   for (const wire::Ack& ack : request.acks()) {
     wire::AckResult& result = *response.add_results();
     result.set_message_id(ack.message_id());
@@ -84,27 +92,39 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
           {wire::BAD_REQUEST, "the messages of a request must come from the same broker"});
     } else {
       its_set = receipt->set;
-      all.push_back({receipt->queue(group, topic), {receipt->delivery}});
+      receipts.emplace_back(response.results_size() - 1, *receipt);
       service.leases.forget(*call, group, ack.receipt());
     }
   }
-  if (!all.empty() && !service.relay.stays_here(call, topic, its_set)) return;
-  PopService& pops = *service.context.pops;
-  pops.finish(all, service.guard([&service, &pops, call, all, response = std::move(response)](
-                                     const std::optional<Refusal>& refusal) mutable {
-    if (refusal) return service.fail(call, *refusal);
-    auto one = all.begin();
-    for (wire::AckResult& result : *response.mutable_results()) {
-      if (result.has_status()) continue;
-      const bool is_finished =
-          pops.standing(one->of, one->deliveries.front()) == Standing::kFinished;
-      is_finished ? result.mutable_status()->set_code(wire::OK)
-                  : set(*result.mutable_status(), outdated());
-      ++one;
+  if (!receipts.empty() && !service.relay.stays_here(call, topic, its_set)) return;
+  std::vector<PopService::Finished> all;
+  std::vector<std::pair<int, PopService::Finished>> to_verify;
+  for (const auto& [index, receipt] : receipts) {
+    wire::Status& status = *response.mutable_results(index)->mutable_status();
+    if (has_expired(service, receipt)) {
+      set(status, expired());
+      continue;
     }
-    sum_up(response);
-    call->answer(response);
-  }));
+    // Until it expires, a handle that has been replaced is accepted without effect, as by Apache's
+    // proxy.
+    set_ok(status);
+    all.push_back({receipt.queue(group, topic), {receipt.delivery}});
+    if (receipt.expires_ms == 0) to_verify.emplace_back(index, all.back());
+  }
+  PopService& pops = *service.context.pops;
+  pops.finish(std::move(all),
+              service.guard(
+                  [&service, &pops, call, to_verify = std::move(to_verify),
+                   response = std::move(response)](const std::optional<Refusal>& refusal) mutable {
+                    if (refusal) return service.fail(call, *refusal);
+                    for (const auto& [index, one] : to_verify) {
+                      if (pops.standing(one.of, one.deliveries.front()) == Standing::kFinished)
+                        continue;
+                      set(*response.mutable_results(index)->mutable_status(), outdated());
+                    }
+                    sum_up(response);
+                    call->answer(response);
+                  }));
 }
 
 void on_hide(Service& service, const CallPtr& call, wire::HideRequest& request) {
@@ -112,12 +132,16 @@ void on_hide(Service& service, const CallPtr& call, wire::HideRequest& request) 
   if (const auto problem = check_invisible(invisible_ms, 0)) return call->refuse(*problem);
   const auto held = find(service, call, request);
   if (!held) return;
+  if (has_expired(service, held->receipt)) return call->refuse(expired());
   if (held->standing != Standing::kHeld) return call->refuse(outdated());
+  const std::int64_t hidden_ms = meant_ms(service, *call, *held, invisible_ms);
+  Receipt next = held->receipt;
+  if (next.expires_ms != 0)
+    next.expires_ms = service.context.storage.store_time().passed_ms() + hidden_ms;
   PopService& pops = *service.context.pops;
-  pops.hide(held->of, held->receipt.delivery, meant_ms(service, *call, *held, invisible_ms),
-            request.suspend(),
+  pops.hide(held->of, held->receipt.delivery, hidden_ms, request.suspend(),
             service.guard([&service, &pops, call, of = held->of,
-                           receipt = held->receipt](const auto& popped_ms) mutable {
+                           receipt = next](const auto& popped_ms) mutable {
               if (!popped_ms) return service.fail(call, popped_ms.error());
               receipt.delivery.popped_ms = *popped_ms;
               if (pops.standing(of, receipt.delivery) != Standing::kHeld)
@@ -149,7 +173,7 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
   // If a step fails, the next renewal comes in time, or the message comes back by itself.
   const auto ignore = [](const auto&) {};
   wire::KeepResponse response;
-  response.mutable_status()->set_code(wire::OK);
+  set_ok(*response.mutable_status());
   // Behind a proxy a client's calls reach any broker, but all announce it to the leader.
   constexpr std::int64_t kSilentMaxMs = 86'400'000;
   const std::int64_t heard_us =

@@ -56,7 +56,7 @@ void Call::answer(wire::Code code, std::string frames) {
 
 void Call::succeed(std::string_view text) {
   wire::Answer response;
-  response.mutable_status()->set_code(wire::OK);
+  set_ok(*response.mutable_status());
   response.set_text(as_utf8(text));
   answer(response);
 }

@@ -65,7 +65,7 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
           service.clients.set_settings(session, with_topics_of(*session, settings)))
     return call->refuse(*problem);
   service.clients.announce(session);
-  request.mutable_status()->set_code(wire::OK);
+  set_ok(*request.mutable_status());
   if (settings.has_publishing()) {
     complete_for_producer(settings, service.context.config);
     return call->answer(request);

@@ -37,17 +37,20 @@ state::QueueKey Receipt::queue(const std::string& group, const std::string& aske
 }
 
 std::string Receipt::text() const {
-  return fmt::format("r1 {} {} {} {} {} {} {}", static_cast<int>(topic), queue_id,
-                     delivery.offset.v, delivery.popped_ms, position.v, lite, set);
+  return fmt::format("{} {} {} {} {} {} {} {}",
+                     expires_ms == 0 ? "r1" : fmt::format("r2 {}", expires_ms),
+                     static_cast<int>(topic), queue_id, delivery.offset.v, delivery.popped_ms,
+                     position.v, lite, set);
 }
 
 std::optional<Receipt> Receipt::parse(std::string_view text) {
   Receipt receipt;
   int topic = 0;
-  if (take_word(text) != "r1" || !take(text, topic) ||
-      topic > static_cast<int>(PopTopic::kRetryV2) || !take(text, receipt.queue_id) ||
-      !take(text, receipt.delivery.offset.v) || !take(text, receipt.delivery.popped_ms) ||
-      !take(text, receipt.position.v)) {
+  const std::string_view version = take_word(text);
+  const bool is_known = version == "r1" || (version == "r2" && take(text, receipt.expires_ms));
+  if (!is_known || !take(text, topic) || topic > static_cast<int>(PopTopic::kRetryV2) ||
+      !take(text, receipt.queue_id) || !take(text, receipt.delivery.offset.v) ||
+      !take(text, receipt.delivery.popped_ms) || !take(text, receipt.position.v)) {
     return std::nullopt;
   }
   receipt.topic = static_cast<PopTopic>(topic);

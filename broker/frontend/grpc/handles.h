@@ -19,6 +19,7 @@ struct Receipt {
   std::int32_t queue_id = 0;
   state::PopFinish::Delivery delivery;
   LogPosition position;
+  std::int64_t expires_ms = 0;  // by StoreTime::passed_ms(); 0: the broker renews it
 
   state::QueueKey queue(const std::string& group, const std::string& asked_topic) const;
   std::string text() const;

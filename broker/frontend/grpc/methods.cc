@@ -83,9 +83,10 @@ class Names {
     if (call.method.kind == Method::Kind::kInternal) return problem_;
     const Caller& caller = call.caller;
     if (caller.client_id.empty() || caller.client_id.size() > kClientIdBytesMax) {
-      return Problem{
-          wire::CLIENT_ID_REQUIRED,
-          fmt::format("the header x-mq-client-id must have 1 to {} bytes", kClientIdBytesMax)};
+      return Problem{wire::CLIENT_ID_REQUIRED,
+                     fmt::format("{}the header x-mq-client-id must have 1 to {} bytes",
+                                 caller.client_id.empty() ? "client id cannot be empty: " : "",
+                                 kClientIdBytesMax)};
     }
     auto denial = deny(context_, call.method.name, caller, needs_);
     return denial ? Problem{wire::UNAUTHORIZED, std::move(denial->why),

@@ -33,10 +33,11 @@ struct Asked {
   std::string expression;  // of tags
   std::int64_t invisible_ms = 0;
   std::int32_t retries_max = 0;
+  bool receipts_expire = false;
   std::set<std::string, std::less<>> tags{};  // of the expression, but not while it waits
 };
 
-Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "there is no new message"}; }
+Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "no new message"}; }
 
 // Counts the messages that are taken out of an answer. If all are, the call looks for others, but
 // only after these are finished: the same attempt would get them again. If finishing one fails, so
@@ -93,9 +94,13 @@ std::size_t append_messages(BrokerContext& context, const Asked& asked, const Po
       const protocol::RecordView record =
           protocol::decode_record(records).value();  // as the core did
       records.remove_prefix(popped.bytes);
-      const Receipt receipt{context.config.broker_name,          queue.topic,
-                            std::string(lite ? lite->lite : ""), queue.of.queue_id,
-                            {popped.offset, batch.popped_ms},    record.position};
+      const Receipt receipt{context.config.broker_name,
+                            queue.topic,
+                            std::string(lite ? lite->lite : ""),
+                            queue.of.queue_id,
+                            {popped.offset, batch.popped_ms},
+                            record.position,
+                            asked.receipts_expire ? queue.take.visible_ms : 0};
       if (!is_for_consumer(*context.pops, asked, queue.of, receipt, record, left_out)) continue;
       if (is_full) {
         context.pops->hide(queue.of, receipt.delivery, 0, true, [](const auto&) {});
@@ -120,12 +125,15 @@ std::size_t append_messages(BrokerContext& context, const Asked& asked, const Po
 }
 
 void answer(Service& service, const CallPtr& call, Asked asked, const PopAnswer& popped) {
+  if (popped.code == ResponseCode::kPollingTimeout && popped.remark == "NO_MESSAGE_IN_QUEUE") {
+    return service.fail(call, {popped.code, Cause::kUnavailable, nothing_there().why});
+  }
   if (popped.code != ResponseCode::kSuccess)
     return service.fail(call, {popped.code, Cause::kUnavailable, popped.remark});
   if (auto data = protocol::build_subscription(asked.topic, asked.expression, {}))
     asked.tags = std::move(data->tags_set);
   wire::ReceiveResponse response;
-  response.mutable_status()->set_code(wire::OK);
+  set_ok(*response.mutable_status());
   std::string frames = frame_of(response);
   LeftOut left_out;
   if (append_messages(service.context, asked, *popped.batch, frames, left_out) == 0) {
@@ -187,6 +195,8 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   const wire::Filter& filter = of_lites ? wire::Filter::default_instance() : request.filter();
   Asked asked{
       topic, request.queue().topic().name_space(), {}, invisible_ms, retries_max_of(*group)};
+  asked.receipts_expire = !request.auto_renew() && context.storage.proposals().feature_level() >=
+                                                       state::kExpiringReceiptsLevel;
   if (filter.type() != wire::SQL) asked.expression = filter.expression();
   auto take = service.guard([&service, call, asked = std::move(asked)](const PopAnswer& popped) {
     answer(service, call, asked, popped);

@@ -77,7 +77,7 @@ void on_route(Service& service, const CallPtr& call, wire::RouteRequest& request
   if (response.queues().empty())
     return call->refuse(
         {wire::FORBIDDEN, "the topic is neither readable nor writable", Cause::kNotReadable});
-  response.mutable_status()->set_code(wire::OK);
+  set_ok(*response.mutable_status());
   call->answer(response);
 }
 
@@ -103,7 +103,7 @@ void on_assignment(Service& service, const CallPtr& call, wire::AssignmentReques
   }
   if (response.assignments().empty())
     return call->refuse({wire::FORBIDDEN, "the topic has no readable queue", Cause::kNotReadable});
-  response.mutable_status()->set_code(wire::OK);
+  set_ok(*response.mutable_status());
   call->answer(response);
 }
 

@@ -107,7 +107,7 @@ void Routes::take(const std::string& topic, const Result<protocol::Command>& ans
   Entry& entry = topics_.at(topic);
   const std::int64_t now_us = context_.clock.steady_us();
   entry.good_until_us = now_us + (entry.route && answer ? kGoodForUs : kDoubtedForUs);
-  if (auto route = context_.config.namesrv_addr.empty() ? Route() : route_of(answer)) {
+  if (auto route = context_.registrar->is_standalone() ? Route() : route_of(answer)) {
     if (entry.route) keep_missing_sets(*entry.route, *route, now_us);
     std::ranges::sort(route->sets, {}, &Route::Set::name);
     entry.route = *std::move(route);

@@ -99,7 +99,8 @@ std::optional<Problem> check_all(const config::BrokerConfig& config,
   return std::nullopt;
 }
 
-// What only the leader checks. Bodies are unpacked, because remoting clients cannot read gzip.
+// What only the leader checks. Bodies are unpacked as far as maxMessageSize allows, because
+// remoting clients cannot read gzip.
 std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& request) {
   const config::BrokerConfig& config = context.config;
   const std::string& name = request.messages(0).topic().name();
@@ -113,8 +114,11 @@ std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& 
         std::ranges::count(types_taken_by(*topic), type) == 0) {
       return Problem{
           wire::MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-          fmt::format("the message has the type {}, which the message.type of {} does not allow",
-                      wire::MessageType_Name(type), name)};
+          fmt::format(
+              "TopicMessageType validate failed, the expected type is {0}, but actual type is {1} "
+              "(the message has the type {1}, which the message.type of {2} does not allow)",
+              topic->message_type().empty() ? "UNSPECIFIED" : topic->message_type(),
+              wire::MessageType_Name(type), name)};
     }
     if (system.has_due() &&
         (to_ms(system.due()) - context.clock.wall_ms()) / 1000 > config.timer_max_delay_sec) {
@@ -124,8 +128,13 @@ std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& 
     }
     if (system.encoding() != wire::GZIP) continue;
     auto plain = protocol::decompress(protocol::Compression::kZlib, message.body(), room);
+    if (!plain && protocol::is_too_large_to_decompress(plain.error())) {
+      room = 0;  // it is stored as it is, and so are those behind it
+      continue;
+    }
     if (!plain) return Problem{wire::MESSAGE_CORRUPTED, plain.error().message};
     room -= plain->size();
+    message.mutable_system()->set_encoding(wire::IDENTITY);
     message.set_body(*std::move(plain));
   }
   return std::nullopt;
@@ -140,11 +149,13 @@ std::expected<LogPosition, Refusal> store(BrokerContext& context, const wire::Me
   send.born_timestamp_ms = system.has_born() ? to_ms(system.born()) : context.clock.wall_ms();
   send.properties = properties;
   send.body = message.body();
+  if (system.encoding() == wire::GZIP) send.sys_flag = protocol::sys_flag::kCompressed;
   const auto sent = context.sender->send(send);
   if (!sent) return std::unexpected(sent.error());
-  result.mutable_status()->set_code(wire::OK);
+  set_ok(*result.mutable_status());
   result.set_offset(sent->queue_offset.v);
   if (!sent->recall_handle.empty()) result.set_recall_handle(std::string(sent->recall_handle));
+  result.set_transaction_id(system.message_id());
   if (system.type() == wire::TRANSACTION) {
     const LogPosition half = protocol::decode_message_id(sent->message_ids)->position;
     result.set_transaction_id(
@@ -207,8 +218,10 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
 void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest& request) {
   const auto id = TransactionId::parse(request.transaction_id());
   if (!id)
-    return call->refuse(
-        {wire::INVALID_TRANSACTION_ID, "expected the transaction id of a send or of a check"});
+    return call->refuse({wire::INVALID_TRANSACTION_ID,
+                         request.transaction_id().empty()
+                             ? "transaction id cannot be empty"
+                             : "expected the transaction id of a send or of a check"});
   const bool commits = request.resolution() == wire::COMMIT;
   if (!commits && request.resolution() != wire::ROLLBACK)
     return call->succeed();  // it will be asked

@@ -100,7 +100,14 @@ Problem problem_of(const Refusal& refusal) {
 
 Problem no_topic(std::string_view name) {
   return {wire::TOPIC_NOT_FOUND,
-          fmt::format("there is no topic {0}; `gantry topic create {0}` creates it", name)};
+          fmt::format("CODE: 17  DESC: No topic route info in name server for the topic: {0} "
+                      "(there is no topic {0}; `gantry topic create {0}` creates it)",
+                      name)};
+}
+
+void set_ok(wire::Status& status) {
+  status.set_code(wire::OK);
+  status.set_message("OK");
 }
 
 void set(wire::Status& status, const Problem& problem) {

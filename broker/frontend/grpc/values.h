@@ -20,6 +20,7 @@ struct Problem {
 Problem problem_of(const Refusal& refusal);
 Problem no_topic(std::string_view name);
 void set(wire::Status& status, const Problem& problem);
+void set_ok(wire::Status& status);
 
 // Absurd times become long ones, with which nothing overflows.
 std::int64_t to_ms(const wire::Time& time);

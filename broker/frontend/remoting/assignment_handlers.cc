@@ -13,6 +13,7 @@
 #include "broker/messaging/client/assignment.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/groups.h"
+#include "broker/messaging/lite/light_queues.h"
 #include "protocol/group_topics.h"
 #include "protocol/name_server_headers.h"
 #include "protocol/query_assignment.h"
@@ -41,6 +42,14 @@ Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
           ErrorCode::kInvalidArgument,
           fmt::format("a list of the topic's queues would have {} bytes or more; the limit is {}",
                       bytes, protocol::kFrameBytesMax));
+    }
+    const auto& mappings = route.topic_queue_mapping_by_broker;
+    if (mappings && mappings->contains(data.broker_name)) {
+      const protocol::TopicQueueMappingInfo& mapping = mappings->at(data.broker_name);
+      for (const auto& [logical, physical] : mapping.curr_id_map) {
+        queues.push_back({topic, "__syslo__" + mapping.scope, logical});  // as clients name it
+      }
+      continue;
     }
     for (std::int32_t id = 0; id < data.read_queue_nums; ++id) {
       queues.push_back({topic, data.broker_name, id});
@@ -107,6 +116,10 @@ void on_query_assignment(BrokerContext& context, Exchange& exchange) {
   if (!asked)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           asked.error().message);
+  if (is_light_queue(context, asked->topic)) {  // it has no route
+    return exchange.reply(
+        body_response(assign(context, *asked, {{asked->topic, context.config.broker_name, 0}})));
+  }
   protocol::Command route = make_request(RequestCode::kGetRouteInfoByTopic,
                                          protocol::GetRouteHeader{.topic = asked->topic});
   context.registrar->ask(std::move(route), [&context, late = exchange.late(),
@@ -122,7 +135,7 @@ void on_set_mode(BrokerContext& context, Exchange& exchange) {
                           mode.error().message);
   if (protocol::is_retry_topic(mode->topic)) {
     return exchange.reply(ResponseCode::kNoPermission, Cause::kReservedName,
-                          "retry topic is not allowed to set message request mode");
+                          "retry topic is not allowed to set mode");
   }
   if (context.storage.proposals().find_topic(mode->topic) == nullptr) {
     return exchange.reply(ResponseCode::kTopicNotExist, Cause::kNoTopic,
@@ -147,7 +160,7 @@ constexpr NeedsOf kListsAll =
     needs::all_of<needs::every_topic<access::kList>, needs::every_group<access::kList>>;
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kQueryAssignment, on_query_assignment, asks(needs::ask_assignment)},
-    {RequestCode::kSetMessageRequestMode, on_set_mode, leader_serves(needs::set_request_mode)},
+    {RequestCode::kSetMessageRequestMode, on_set_mode, administration(needs::set_request_mode)},
     {RequestCode::kGetAllMessageRequestMode, on_all_modes, asks(kListsAll)},
 });
 

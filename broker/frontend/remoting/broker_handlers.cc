@@ -32,7 +32,7 @@ void on_update_config(BrokerContext& context, Exchange& exchange) {
 }
 
 void on_get_config(BrokerContext& context, Exchange& exchange) {
-  protocol::Command answer = body_response(config::to_properties_text(context.config));
+  protocol::Command answer = body_response(config::to_properties_text(config_with_role(context)));
   answer.with("version", context.storage.state().topics().data_version().to_json());
   exchange.reply(std::move(answer));
 }
@@ -78,7 +78,7 @@ constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kGetBrokerRuntimeInfo, on_runtime_info,
      anybody_serves(needs::cluster<access::kGet>)},
     {RequestCode::kDeleteExpiredCommitLog, on_delete_expired,
-     leader_serves(needs::cluster<access::kUpdate>)},
+     administration(needs::cluster<access::kUpdate>)},
 });
 
 }  // namespace

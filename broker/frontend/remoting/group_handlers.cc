@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Subscription groups: create and change (codes 200 and 225), delete (207), list (201, 352), forbid
-// (353), and what a group has to do with (343, 345).
+// Subscription groups: create and change (codes 200 and 225), delete (207, 5003), list (201, 352),
+// forbid (353), and what a group has to do with (343, 345).
 #include <fmt/core.h>
 
 #include <array>
@@ -8,11 +8,14 @@
 
 #include "broker/control/admin/group_admin.h"
 #include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/deletion_limit.h"
+#include "broker/frontend/remoting/leader_gate.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/table_page.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/groups.h"
 #include "broker/messaging/pull/pull_rules.h"
+#include "protocol/deletion_lists.h"
 #include "protocol/group_bodies.h"
 #include "protocol/topic_list.h"
 
@@ -27,7 +30,7 @@ void on_put_group(BrokerContext& context, Exchange& exchange) {
   if (!group)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           group.error().message);
-  put_groups(context, {*std::move(group)}, reply_later(exchange));
+  put_groups(context, {*std::move(group)}, arrival_of(exchange), reply_later(exchange));
 }
 
 void on_put_group_list(BrokerContext& context, Exchange& exchange) {
@@ -35,7 +38,7 @@ void on_put_group_list(BrokerContext& context, Exchange& exchange) {
   if (!list)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           list.error().message);
-  put_groups(context, std::move(list->configs), reply_later(exchange));
+  put_groups(context, std::move(list->configs), arrival_of(exchange), reply_later(exchange));
 }
 
 void on_delete_group(BrokerContext& context, Exchange& exchange,
@@ -43,6 +46,16 @@ void on_delete_group(BrokerContext& context, Exchange& exchange,
   delete_group(context, header.group,
                header.clean_offsets ? state::CleanOffsets::kYes : state::CleanOffsets::kNo,
                reply_later(exchange));
+}
+
+void on_delete_group_list(BrokerContext& context, Exchange& exchange) {
+  const auto list = protocol::GroupDeletionList::from_json(exchange.request().body);
+  if (auto refusal = refuses_deletion_list("group name", list ? list->groups.size() : 0)) {
+    return reply(exchange, *std::move(refusal));
+  }
+  delete_groups(context, list->groups,
+                list->clean_offsets ? state::CleanOffsets::kYes : state::CleanOffsets::kNo,
+                reply_later(exchange));
 }
 
 // Slightly more than it takes in the table of groups. Most groups have no text but their name.
@@ -124,18 +137,20 @@ void on_subscription_of_group(BrokerContext& context, Exchange& exchange,
 
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kUpdateAndCreateSubscriptionGroup, on_put_group,
-     leader_serves(needs::create_group)},
+     administration(needs::create_group)},
     {RequestCode::kUpdateAndCreateSubscriptionGroupList, on_put_group_list,
-     leader_serves(needs::create_groups)},
+     administration(needs::create_groups)},
     {RequestCode::kDeleteSubscriptionGroup, typed<on_delete_group>,
-     leader_serves(needs::group<"groupName", access::kDelete>)},
+     administration(needs::group<"groupName", access::kDelete>)},
+    {RequestCode::kDeleteSubscriptionGroupList, on_delete_group_list,
+     administration(needs::delete_groups)},
     a_list({RequestCode::kGetAllSubscriptionGroupConfig, typed<on_all_groups>,
             anybody_serves(needs::every_group<access::kList>)}),
     {RequestCode::kGetSubscriptionGroupConfig, typed<on_group_config>,
      anybody_serves(needs::group<"group", access::kGet>)},
     {RequestCode::kUpdateAndGetGroupForbidden, typed<on_forbidden>,
-     leader_serves(needs::all_of<needs::topic<"topic", access::kUpdate>,
-                                 needs::group<"group", access::kUpdate>>)},
+     administration(needs::all_of<needs::topic<"topic", access::kUpdate>,
+                                  needs::group<"group", access::kUpdate>>)},
     {RequestCode::kQueryTopicsByConsumer, typed<on_topics_of_group>,
      anybody_serves(needs::group<"group", access::kGet>)},
     {RequestCode::kQuerySubscriptionByConsumer, typed<on_subscription_of_group>,

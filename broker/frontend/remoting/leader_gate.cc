@@ -148,8 +148,8 @@ bool LeaderGate::admit(const Row& row, Exchange& exchange) {
   } else if (may_wait()) {
     wait(row, exchange);
   } else if (may_forward(leader, request.ext.get_int64(kForwardHops).value_or(0)) &&
-             (asks || leader_has_address() || forwards_everything_ ||
-              context_.clock.steady_us() < forward_until_us_)) {
+             (asks || row.traits.is_administration || leader_has_address() ||
+              forwards_everything_ || context_.clock.steady_us() < forward_until_us_)) {
     forward(leader, to_pass_on(exchange, context_.member), exchange.late());
   } else if (asks && !forwards_everything_) {
     return true;

@@ -2,12 +2,13 @@
 // Decides what happens when a request for the leader of the broker set reaches another member.
 // Clients may take 30 s to learn of a new leader; until then they ask the old one. For a
 // minute after a change of leader such requests are forwarded, with the client's address in the
-// header; otherwise they are answered with a code that makes clients try elsewhere. Where the
-// leader has an address of its own, clients have nowhere else to try: they are served until they
-// have dialled that address again (see PassedOn). While a leader hands over, until the next one is
-// known, and until that may decide, they wait, so that a planned change costs a client some
-// milliseconds and no error. After a stall nothing is forwarded for a moment: a request that has
-// waited in its socket may have been sent again, and newer ones after it. Log shard only.
+// header, and administration always is; otherwise they are answered with a code that makes clients
+// try elsewhere. Where the leader has an address of its own, clients have nowhere else to try: they
+// are served until they have dialled that address again (see PassedOn). While a leader hands over,
+// until the next one is known, and until that may decide, they wait, so that a planned change costs
+// a client some milliseconds and no error. After a stall nothing is forwarded for a moment: a
+// request that has waited in its socket may have been sent again, and newer ones after it. Log
+// shard only.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,7 @@
 #include <vector>
 
 #include "base/lifetime.h"
+#include "broker/control/admin/arrival.h"
 #include "broker/frontend/forwarding/leader_route.h"
 #include "broker/frontend/remoting/passed_on.h"
 #include "broker/frontend/remoting/requests.h"
@@ -28,6 +30,10 @@ namespace gantry::broker {
 inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
 // How often it has been forwarded: leadership may have gone on meanwhile, but not for ever.
 inline constexpr std::string_view kForwardHops = "gantryForwardHops";
+
+inline Arrival arrival_of(const Exchange& exchange) {
+  return exchange.request().ext.find(kForwardHops) ? Arrival::kForwarded : Arrival::kDirect;
+}
 
 class LeaderGate {
  public:

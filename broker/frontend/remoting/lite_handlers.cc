@@ -9,7 +9,6 @@
 #include <memory>
 #include <utility>
 
-#include "base/saturating.h"
 #include "broker/common/stats.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/congestion.h"
@@ -64,7 +63,7 @@ bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopA
 
 std::optional<Refusal> refuses_pop(const BrokerContext& context,
                                    const protocol::PopLiteHeader& header) {
-  if (context.clock.wall_ms() - kPopLateMs > saturating_add(header.born_ms, header.poll_ms)) {
+  if (has_client_given_up(context.clock.wall_ms(), header.born_ms, header.poll_ms)) {
     return Refusal{ResponseCode::kPollingTimeout, Cause::kBusy,
                    "the request expired before the broker could handle it"};
   }
@@ -72,6 +71,10 @@ std::optional<Refusal> refuses_pop(const BrokerContext& context,
     return Refusal{
         ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
         fmt::format("maxMsgNum {}: 1 to {} is expected", header.messages_max, kPopMessagesMax)};
+  }
+  if (context.storage.proposals().find_topic(header.topic) == nullptr) {
+    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                   fmt::format("topic [{}] not exist, apply first please!", header.topic)};
   }
   if (const auto topic = find_lite_parent(context, header.topic); !topic) return topic.error();
   if (const auto group = find_lite_group(context, header.group, header.topic); !group) {
@@ -111,7 +114,7 @@ void on_lite_pop(BrokerContext& context, Exchange& exchange,
 void on_subscribe(BrokerContext& context, Exchange& exchange) {
   if (exchange.request().body.empty()) {
     return exchange.reply(ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
-                          "the request has no subscriptionSet");
+                          "Request body is null.");
   }
   const auto body = protocol::LiteSubscriptionRequest::from_json(exchange.request().body);
   if (!body)
@@ -183,18 +186,18 @@ constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kPopLiteMessage, typed<on_lite_pop>, kTakesLite, true},
     {RequestCode::kLiteSubscriptionCtl, on_subscribe, leader_serves(needs::subscribe_lites)},
     a_list({RequestCode::kGetBrokerLiteInfo, on_broker_info,
-            leader_serves(needs::cluster<access::kGet>)}),
+            administration(needs::cluster<access::kGet>)}),
     a_list({RequestCode::kGetParentTopicInfo, typed<on_parent_info>,
             anybody_serves(needs::topic<"topic", access::kGet>)}),
     {RequestCode::kGetLiteTopicInfo, typed<on_lite_info>,
      anybody_serves(needs::topic<"parentTopic", access::kGet>)},
     {RequestCode::kGetLiteClientInfo, typed<on_client_info>,
-     leader_serves(needs::all_of<needs::topic<"parentTopic", access::kGet>,
-                                 needs::group<"group", access::kGet>>)},
+     administration(needs::all_of<needs::topic<"parentTopic", access::kGet>,
+                                  needs::group<"group", access::kGet>>)},
     a_list({RequestCode::kGetLiteGroupInfo, typed<on_group_info>,
             anybody_serves(needs::group<"group", access::kGet>)}),
     {RequestCode::kTriggerLiteDispatch, typed<on_dispatch>,
-     leader_serves(needs::group<"group", access::kUpdate>)},
+     administration(needs::group<"group", access::kUpdate>)},
 });
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "broker/common/log_lookup.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/remoting/static_queues.h"
 #include "broker/messaging/offset/consumer_offsets.h"
 #include "broker/messaging/offset/offset_by_time.h"
 #include "broker/messaging/offset/queue_bounds.h"
@@ -20,6 +21,22 @@ using protocol::ResponseCode;
 
 GroupQueue group_queue(const protocol::GroupQueueHeader& header) {
   return {header.group, header.queue.topic, header.queue.queue_id};
+}
+
+protocol::QueueHeader& queue_in(protocol::QueueHeader& header) { return header; }
+protocol::QueueHeader& queue_in(protocol::SearchOffsetHeader& header) { return header.queue; }
+protocol::QueueHeader& queue_in(protocol::QueryOffsetHeader& header) { return header.of.queue; }
+protocol::QueueHeader& queue_in(protocol::UpdateOffsetHeader& header) { return header.of.queue; }
+
+// Gives the handler this broker's id of the queue.
+template <class Header, void (*Handler)(BrokerContext&, Exchange&, const Header&)>
+void on_own_queue(BrokerContext& context, Exchange& exchange, const Header& header) {
+  Header own = header;
+  protocol::QueueHeader& queue = queue_in(own);
+  const auto queue_id = own_queue_id(context, exchange, queue.topic, queue.queue_id);
+  if (!queue_id) return;
+  queue.queue_id = *queue_id;
+  Handler(context, exchange, own);
 }
 
 void on_query_offset(BrokerContext& context, Exchange& exchange,
@@ -56,8 +73,8 @@ void on_earliest_time(BrokerContext& context, Exchange& exchange,
       context, exchange,
       [&context, topic = std::string(header.topic), id = header.queue_id](LogLookup& lookup) {
         std::int64_t time_ms = -1;
-        if (const auto* queue = context.storage.queues().find(topic, id)) {
-          time_ms = store_time_at(context, lookup, topic, id, queue->min()).value_or(-1);
+        if (const auto queue = queue_bounds(context, topic, id)) {
+          time_ms = store_time_at(context, lookup, topic, id, queue->min).value_or(-1);
         }
         return Command::response(0).with("timestamp", time_ms);
       });
@@ -79,23 +96,25 @@ void on_search_by_time(BrokerContext& context, Exchange& exchange,
 
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kQueryConsumerOffset,
-     typed<on_query_offset>,
+     typed<on_own_queue<protocol::QueryOffsetHeader, on_query_offset>>,
      {.decides = Decides::kLeaderIfThereIsOne,
       .needs = needs::all_of<needs::topic<"topic", access::kSub | access::kGet>,
                              needs::group<"consumerGroup", access::kSub | access::kGet>>}},
     {RequestCode::kUpdateConsumerOffset,
-     typed<on_update_offset>,
+     typed<on_own_queue<protocol::UpdateOffsetHeader, on_update_offset>>,
      {.decides = Decides::kLeader,
       .frequent = true,
       .needs = needs::all_of<needs::topic<"topic", access::kSub | access::kUpdate>,
                              needs::group<"consumerGroup", access::kSub | access::kUpdate>>}},
-    {RequestCode::kGetMaxOffset, typed<on_max_offset>,
+    {RequestCode::kGetMaxOffset, typed<on_own_queue<protocol::QueueHeader, on_max_offset>>,
      anybody_serves(needs::topic<"topic", access::kGet>)},
-    {RequestCode::kGetMinOffset, typed<on_min_offset>,
+    {RequestCode::kGetMinOffset, typed<on_own_queue<protocol::QueueHeader, on_min_offset>>,
      anybody_serves(needs::topic<"topic", access::kGet>)},
-    {RequestCode::kGetEarliestMsgStoreTime, typed<on_earliest_time>,
+    {RequestCode::kGetEarliestMsgStoreTime,
+     typed<on_own_queue<protocol::QueueHeader, on_earliest_time>>,
      anybody_serves(needs::topic<"topic", access::kGet>)},
-    {RequestCode::kSearchOffsetByTimestamp, typed<on_search_by_time>,
+    {RequestCode::kSearchOffsetByTimestamp,
+     typed<on_own_queue<protocol::SearchOffsetHeader, on_search_by_time>>,
      anybody_serves(needs::topic<"topic", access::kGet>)},
 });
 

@@ -7,13 +7,15 @@
 #include <iterator>
 #include <utility>
 
-#include "base/saturating.h"
 #include "broker/common/stats.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/congestion.h"
 #include "broker/frontend/remoting/pop_limits.h"
 #include "broker/frontend/remoting/pop_records.h"
 #include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/lite/lite_info.h"
+#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "protocol/lite.h"
@@ -82,6 +84,7 @@ std::string returns_in_order(const PopBatch& batch) {
 struct Asked {
   std::int64_t invisible_ms = 0;
   bool in_order = false;
+  bool is_peek = false;  // the messages that it shows remain
 };
 
 // The fields are there in every answer: without them, clients fail.
@@ -95,7 +98,7 @@ bool write_pop(const LateReply& late, const Asked& asked, const PopAnswer& answe
   writer.ext("popTime", batch.popped_ms);
   writer.ext("invisibleTime", asked.invisible_ms);
   writer.ext("reviveQid", asked.in_order ? kReviveQueueInOrder : kReviveQueue);
-  writer.ext("restNum", batch.left);
+  writer.ext("restNum", batch.left + (asked.is_peek ? batch.messages : 0));
   writer.ext("startOffsetInfo", by_queue(batch, [](const PoppedQueue& queue) {
                return queue.messages.front().offset.v;
              }));
@@ -108,9 +111,8 @@ bool write_pop(const LateReply& late, const Asked& asked, const PopAnswer& answe
   return true;
 }
 
-// The client has given up waiting for it.
 bool too_late(const BrokerContext& context, const protocol::NotificationHeader& wanted) {
-  return context.clock.wall_ms() - kPopLateMs > saturating_add(wanted.born_ms, wanted.poll_ms);
+  return has_client_given_up(context.clock.wall_ms(), wanted.born_ms, wanted.poll_ms);
 }
 
 void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeader& header) {
@@ -151,6 +153,18 @@ void on_notification(BrokerContext& context, Exchange& exchange,
   PopRequest request = pop_request(header, exchange);
   if (too_late(context, header)) request.poll_ms = 0;
   request.only_asks = true;
+  if (header.is_lite_consumer.value_or(false)) {
+    const auto group = find_lite_group(context, request.group, request.topic);
+    if (!group) return reply(exchange, group.error());
+    const std::string client(header.client_id.value_or(""));
+    if (client.empty()) {
+      return exchange.reply(ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+                            "a lite consumer must give its clientId");
+    }
+    context.lites->subscribing.note_alive({request.group, client});
+    request.in_order = true;
+    request.lite_consumer = has_all_lites(**group) ? kEveryLite : client;
+  }
   const auto accepted = context.pops->pop(
       std::move(request), header.expression_type, header.expression,
       [late = exchange.late()](const PopAnswer& answer) {
@@ -171,7 +185,7 @@ void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHea
   const auto accepted = context.pops->pop(
       std::move(request), {}, {}, [late = exchange.late()](const PopAnswer& answer) {
         if (answer.batch != nullptr && answer.batch->messages > 0)
-          return write_pop(late, {}, answer);
+          return write_pop(late, {.is_peek = true}, answer);
         late.reply(ResponseCode::kPullNotFound, Cause::kNoMessage, "there is no message to peek");
         return true;
       });
@@ -180,6 +194,11 @@ void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHea
 
 void on_polling_info(BrokerContext& context, Exchange& exchange,
                      const protocol::GroupQueueHeader& header) {
+  if (find_topic_or_light_queue(context, header.queue.topic) == nullptr) {
+    return exchange.reply(
+        ResponseCode::kTopicNotExist, Cause::kNoTopic,
+        fmt::format("topic[{}] not exist, apply first please!", header.queue.topic));
+  }
   const std::size_t held =
       context.pops->held(header.group, header.queue.topic, header.queue.queue_id);
   exchange.reply(body_response({}).with("pollingNum", static_cast<std::int64_t>(held)));
@@ -191,7 +210,7 @@ std::optional<Refusal> check_queue(const BrokerContext& context, const state::Qu
                                    QueueOffset offset) {
   const auto lite = protocol::split_lite_queue(of.topic);
   const std::string_view name = lite ? lite->topic : of.topic;
-  const auto* topic = context.storage.proposals().find_topic(name);
+  const auto* topic = find_topic_or_light_queue(context, name);
   if (topic == nullptr) {
     return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
                    fmt::format("topic[{}] not exist, apply first please!", name)};

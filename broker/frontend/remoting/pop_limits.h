@@ -4,6 +4,8 @@
 
 #include <cstdint>
 
+#include "base/saturating.h"
+
 namespace gantry::broker {
 
 inline constexpr std::int32_t kPopMessagesMax = 32;
@@ -12,5 +14,10 @@ inline constexpr std::int64_t kInvisibleMaxMs = std::int64_t{1} << 42;
 // These say which kind of pop a receipt is from.
 inline constexpr std::int64_t kReviveQueue = 0;
 inline constexpr std::int64_t kReviveQueueInOrder = 999;
+
+// A born time of 0, which Apache's proxy sends, means now.
+inline bool has_client_given_up(std::int64_t now_ms, std::int64_t born_ms, std::int64_t poll_ms) {
+  return born_ms != 0 && now_ms - kPopLateMs > saturating_add(born_ms, poll_ms);
+}
 
 }  // namespace gantry::broker

@@ -7,6 +7,7 @@
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/congestion.h"
 #include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/remoting/static_queues.h"
 #include "broker/messaging/pull/pull_service.h"
 #include "protocol/request_headers.h"
 
@@ -76,7 +77,11 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
     }
     write_pull(late, answer);
   };
-  const auto accepted = context.pulls->pull(pull_request(header, exchange), pulled,
+  PullRequest request = pull_request(header, exchange);
+  const auto queue_id = own_queue_id(context, exchange, request.topic, request.queue_id);
+  if (!queue_id) return;
+  request.queue_id = *queue_id;
+  const auto accepted = context.pulls->pull(std::move(request), pulled,
                                             congestion_of<kOutputForPulls>(context, exchange));
   if (accepted) return;
   const PullRefusal& refusal = accepted.error();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/frontend/remoting/request_needs.h"
 
+#include "protocol/deletion_lists.h"
 #include "protocol/group_bodies.h"
 #include "protocol/heartbeat.h"
 #include "protocol/lite.h"
@@ -123,6 +124,18 @@ void create_topics(const protocol::CommandView& request, Needs& out) {
     for (const protocol::TopicConfig& config : list.configs) {
       out.topic(out.keep(config.topic_name), access::kCreate);
     }
+  });
+}
+
+void delete_topics(const protocol::CommandView& request, Needs& out) {
+  with_body<protocol::TopicDeletionList>(request, [&](const protocol::TopicDeletionList& list) {
+    for (const std::string& topic : list.topics) out.topic(out.keep(topic), access::kDelete);
+  });
+}
+
+void delete_groups(const protocol::CommandView& request, Needs& out) {
+  with_body<protocol::GroupDeletionList>(request, [&](const protocol::GroupDeletionList& list) {
+    for (const std::string& group : list.groups) out.group(out.keep(group), access::kDelete);
   });
 }
 

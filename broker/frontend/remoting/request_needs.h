@@ -138,6 +138,8 @@ void subscribe_lites(const protocol::CommandView& request, Needs& out);     // 2
 void ask_assignment(const protocol::CommandView& request, Needs& out);      // 400
 void set_request_mode(const protocol::CommandView& request, Needs& out);    // 401
 void create_topics(const protocol::CommandView& request, Needs& out);       // 18
+void delete_topics(const protocol::CommandView& request, Needs& out);       // 5002
+void delete_groups(const protocol::CommandView& request, Needs& out);       // 5003
 void create_group(const protocol::CommandView& request, Needs& out);        // 200
 void create_groups(const protocol::CommandView& request, Needs& out);       // 225
 

@@ -9,6 +9,7 @@
 #include "broker/frontend/remoting/leader_gate.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/send_fields.h"
+#include "broker/frontend/remoting/static_queues.h"
 #include "broker/messaging/send/message_returns.h"
 #include "broker/messaging/send/message_sender.h"
 #include "broker/messaging/send/reply.h"
@@ -70,8 +71,18 @@ void SendHandlers::on_send(Exchange& exchange) {
     return refuse(exchange,
                   {ResponseCode::kSystemError, Cause::kMalformedRequest, send.error().message});
   send->born_host = born_host(exchange);
+  if (context_.config.enable_multi_dispatch) send->check = context_.access->topic_check(exchange);
+  std::optional<std::int32_t> logical_id;
+  if (const auto* const mapping = mapping_for(context_, exchange, send->topic)) {
+    const bool chooses = send->queue_id < 0 && !mapping->curr_id_map.empty();
+    logical_id = chooses ? mapping->curr_id_map.begin()->first : send->queue_id;
+    const auto own_id = own_queue_id(context_, exchange, send->topic, *logical_id);
+    if (!own_id) return;
+    send->queue_id = *own_id;
+  }
   auto sent = context_.sender->send(*send);
   if (!sent) return refuse(exchange, std::move(sent).error());
+  if (logical_id) sent->queue_id = *logical_id;
   if (!exchange.request().is_oneway()) answers_.add(exchange, *sent);
 }
 
@@ -81,14 +92,18 @@ void SendHandlers::on_reply(Exchange& exchange) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           reply.error().message);
   reply->born_host = born_host(exchange);
-  send_reply(context_, *reply, [late = exchange.late()](ReplySent sent) mutable {
-    protocol::Command answer =
-        sent.undelivered ? response_of(*sent.undelivered) : body_response({});
-    late.reply(std::move(answer)
-                   .with("msgId", sent.message_id)
-                   .with("queueId", sent.queue_id)
-                   .with("queueOffset", sent.queue_offset.v));
-  });
+  if (context_.config.enable_multi_dispatch) reply->check = context_.access->topic_check(exchange);
+  send_reply(context_, *reply,
+             [&config = context_.config, late = exchange.late()](ReplySent sent) mutable {
+               protocol::Command answer =
+                   sent.undelivered ? response_of(*sent.undelivered) : body_response({});
+               late.reply(std::move(answer)
+                              .with("MSG_REGION", config.region_id)
+                              .with("TRACE_ON", config.trace_on ? "true" : "false")
+                              .with("msgId", sent.message_id)
+                              .with("queueId", sent.queue_id)
+                              .with("queueOffset", sent.queue_offset.v));
+             });
 }
 
 void SendHandlers::on_send_back(Exchange& exchange) {

@@ -26,16 +26,20 @@ void on_metrics(BrokerContext& context, Exchange& exchange) {
 }
 
 void on_recall(BrokerContext& context, Exchange& exchange, const protocol::RecallHeader& header) {
-  recall_timer(context, header.topic, header.handle,
-               [late = exchange.late()](std::expected<std::string, Refusal> recalled) mutable {
-                 if (recalled) return late.reply(body_response({}).with("msgId", *recalled));
-                 late.reply(response_of(std::move(recalled.error())));
-               });
+  recall_timer(
+      context, header.topic, header.handle,
+      [&context, late = exchange.late()](std::expected<std::string, Refusal> recalled) mutable {
+        protocol::Command response =
+            recalled ? body_response({}) : response_of(std::move(recalled.error()));
+        if (recalled) response.with("msgId", *recalled);
+        response.with("MSG_REGION", context.config.region_id);
+        late.reply(std::move(response));
+      });
 }
 
 constexpr auto kRows = std::to_array<Row>({
-    {RequestCode::kGetTimerCheckPoint, on_checkpoint, leader_serves(needs::cluster<access::kGet>)},
-    {RequestCode::kGetTimerMetrics, on_metrics, leader_serves(needs::every_topic<access::kList>)},
+    {RequestCode::kGetTimerCheckPoint, on_checkpoint, administration(needs::cluster<access::kGet>)},
+    {RequestCode::kGetTimerMetrics, on_metrics, administration(needs::every_topic<access::kList>)},
     {RequestCode::kRecallMessage, typed<on_recall>,
      leader_serves(needs::topic<"topic", access::kPub>)},
 });

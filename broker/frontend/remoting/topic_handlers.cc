@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-// Topics: create and change (codes 17 and 18), delete (215), list (21, 351, 305), statistics (202),
-// who consumes one (300), cleaning (306, 316).
+// Topics: create and change (codes 17, 18 and 513), delete (215, 5002), list (21, 351, 305),
+// statistics (202), who consumes one (300), cleaning (306, 316).
 #include <fmt/core.h>
 
 #include <array>
+#include <optional>
 #include <utility>
 
+#include "base/ascii.h"
 #include "broker/common/topic_slices.h"
 #include "broker/control/admin/topic_admin.h"
 #include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/deletion_limit.h"
+#include "broker/frontend/remoting/leader_gate.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/table_page.h"
+#include "broker/messaging/lite/light_queues.h"
+#include "protocol/deletion_lists.h"
 #include "protocol/topic_list.h"
 #include "state/attribute_rules.h"
 
@@ -20,12 +26,14 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-void on_create_topic(BrokerContext& context, Exchange& exchange,
-                     const protocol::CreateTopicHeader& header) {
+// nullopt: the request has been refused.
+std::optional<protocol::TopicConfig> read_topic(Exchange& exchange,
+                                                const protocol::CreateTopicHeader& header) {
   const auto filter = protocol::topic_filter_type_from_name(header.filter_type);
-  if (!filter)
-    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
-                          filter.error().message);
+  if (!filter) {
+    exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, filter.error().message);
+    return std::nullopt;
+  }
   protocol::TopicConfig config;
   config.topic_name = header.topic;
   config.read_queue_nums = header.read_queue_nums;
@@ -34,7 +42,26 @@ void on_create_topic(BrokerContext& context, Exchange& exchange,
   config.topic_sys_flag = header.sys_flag;
   config.order = header.order;
   config.topic_filter_type = *filter;
-  put_topics(context, {{std::move(config), std::string(header.attributes)}}, reply_later(exchange));
+  return config;
+}
+
+void on_create_topic(BrokerContext& context, Exchange& exchange,
+                     const protocol::CreateTopicHeader& header) {
+  auto config = read_topic(exchange, header);
+  if (!config) return;
+  put_topics(context, {{*std::move(config), std::string(header.attributes)}}, arrival_of(exchange),
+             reply_later(exchange));
+}
+
+void on_create_static_topic(BrokerContext& context, Exchange& exchange,
+                            const protocol::CreateTopicHeader& header) {
+  auto config = read_topic(exchange, header);
+  if (!config) return;
+  const auto detail = protocol::TopicQueueMappingDetail::from_json(exchange.request().body);
+  if (!detail)
+    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
+                          detail.error().message);
+  put_static_topic(context, *std::move(config), *detail, reply_later(exchange));
 }
 
 void on_create_topic_list(BrokerContext& context, Exchange& exchange) {
@@ -47,12 +74,20 @@ void on_create_topic_list(BrokerContext& context, Exchange& exchange) {
     std::string attributes = state::attribute_text(config.attributes);
     changes.push_back({std::move(config), std::move(attributes)});
   }
-  put_topics(context, std::move(changes), reply_later(exchange));
+  put_topics(context, std::move(changes), arrival_of(exchange), reply_later(exchange));
 }
 
 void on_delete_topic(BrokerContext& context, Exchange& exchange,
                      const protocol::TopicHeader& header) {
-  delete_topic(context, std::string(header.topic), reply_later(exchange));
+  delete_topics(context, {std::string(header.topic)}, reply_later(exchange));
+}
+
+void on_delete_topic_list(BrokerContext& context, Exchange& exchange) {
+  auto list = protocol::TopicDeletionList::from_json(exchange.request().body);
+  if (auto refusal = refuses_deletion_list("topic", list ? list->topics.size() : 0)) {
+    return reply(exchange, *std::move(refusal));
+  }
+  delete_topics(context, std::move(list->topics), reply_later(exchange));
 }
 
 void on_all_topics(BrokerContext& context, Exchange& exchange,
@@ -70,12 +105,16 @@ void on_all_topics(BrokerContext& context, Exchange& exchange,
 
 void on_topic_config(BrokerContext& context, Exchange& exchange,
                      const protocol::TopicHeader& header) {
-  const auto* config = context.storage.proposals().find_topic(header.topic);
+  const auto* config = find_topic_or_light_queue(context, header.topic);
   if (config == nullptr) {
     return exchange.reply(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                           fmt::format("No topic in this broker. topic: {}", header.topic));
   }
-  exchange.reply(body_response(config->to_json()));
+  protocol::TopicConfig shown = *config;
+  shown.topic_name = header.topic;
+  const bool with_mapping = is_true(exchange.request().ext.get("lo"));
+  exchange.reply(
+      body_response(with_mapping ? protocol::to_json_with_mapping(shown) : shown.to_json()));
 }
 
 void on_topic_stats(BrokerContext& context, Exchange& exchange,
@@ -105,11 +144,15 @@ void on_success(BrokerContext& /*context*/, Exchange& exchange) {
 
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kUpdateAndCreateTopic, typed<on_create_topic>,
-     leader_serves(needs::topic<"topic", access::kCreate>)},
+     administration(needs::topic<"topic", access::kCreate>)},
     {RequestCode::kUpdateAndCreateTopicList, on_create_topic_list,
-     leader_serves(needs::create_topics)},
+     administration(needs::create_topics)},
     {RequestCode::kDeleteTopicInBroker, typed<on_delete_topic>,
-     leader_serves(needs::topic<"topic", access::kDelete>)},
+     administration(needs::topic<"topic", access::kDelete>)},
+    {RequestCode::kDeleteTopicInBrokerList, on_delete_topic_list,
+     administration(needs::delete_topics)},
+    {RequestCode::kUpdateAndCreateStaticTopic, typed<on_create_static_topic>,
+     administration(needs::topic<"topic", access::kCreate>)},
     a_list({RequestCode::kGetAllTopicConfig, typed<on_all_topics>,
             anybody_serves(needs::every_topic<access::kList>)}),
     {RequestCode::kGetTopicConfig, typed<on_topic_config>,
@@ -125,7 +168,7 @@ constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kCleanExpiredConsumeQueue, on_success,
      anybody_serves(needs::cluster<access::kUpdate>)},
     // Queues of deleted topics go with the topic.
-    {RequestCode::kCleanUnusedTopic, on_success, leader_serves(needs::cluster<access::kUpdate>)},
+    {RequestCode::kCleanUnusedTopic, on_success, administration(needs::cluster<access::kUpdate>)},
 });
 
 }  // namespace

@@ -57,7 +57,7 @@ constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kEndTransaction, typed<on_end>,
      leader_serves(needs::topic<"topic", access::kPub>)},
     {RequestCode::kResumeCheckHalfMessage, typed<on_resume>,
-     leader_serves(needs::topic_or_cluster<"topic", access::kUpdate>)},
+     administration(needs::topic_or_cluster<"topic", access::kUpdate>)},
 });
 
 }  // namespace

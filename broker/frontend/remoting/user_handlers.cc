@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Users (codes 3001 to 3005) and their rules (3006 to 3010).
 #include <array>
+#include <optional>
 #include <utility>
 
 #include "broker/control/admin/user_admin.h"
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/leader_gate.h"
 #include "broker/frontend/remoting/requests.h"
 
 namespace gantry::broker {
@@ -18,17 +20,31 @@ bool by_super(const BrokerContext& context, const Exchange& exchange) {
   return context.access->is_super(exchange.request());
 }
 
-using ChangeUser = void (*)(BrokerContext&, const protocol::UserInfo&, bool, WhenDone);
-
-template <ChangeUser Change>
-void on_change_user(BrokerContext& context, Exchange& exchange,
-                    const protocol::UserHeader& header) {
+// nullopt: the request has been refused.
+std::optional<protocol::UserInfo> read_user(Exchange& exchange,
+                                            const protocol::UserHeader& header) {
   auto user = protocol::UserInfo::from_json(exchange.request().body);
-  if (!user)
-    return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
-                          user.error().message);
+  if (!user) {
+    exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, user.error().message);
+    return std::nullopt;
+  }
   user->username = header.name;
-  Change(context, *user, by_super(context, exchange), reply_later(exchange));
+  return *std::move(user);
+}
+
+void on_create_user(BrokerContext& context, Exchange& exchange,
+                    const protocol::UserHeader& header) {
+  if (const auto user = read_user(exchange, header)) {
+    create_user(context, *user, by_super(context, exchange), arrival_of(exchange),
+                reply_later(exchange));
+  }
+}
+
+void on_update_user(BrokerContext& context, Exchange& exchange,
+                    const protocol::UserHeader& header) {
+  if (const auto user = read_user(exchange, header)) {
+    update_user(context, *user, by_super(context, exchange), reply_later(exchange));
+  }
 }
 
 void on_delete_user(BrokerContext& context, Exchange& exchange,
@@ -39,7 +55,7 @@ void on_delete_user(BrokerContext& context, Exchange& exchange,
 void on_get_user(BrokerContext& context, Exchange& exchange, const protocol::UserHeader& header) {
   if (header.name.empty()) {
     return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
-                          "the username is blank");
+                          "The username is blank");
   }
   for (const protocol::UserInfo& user : users(context, header.name, by_super(context, exchange))) {
     if (user.username == header.name) return exchange.reply(body_response(user.to_json()));
@@ -65,7 +81,8 @@ void on_put_rules(BrokerContext& context, Exchange& exchange,
 
 void on_delete_rules(BrokerContext& context, Exchange& exchange,
                      const protocol::DeleteAclHeader& header) {
-  delete_rules(context, header.subject, header.policy, header.resource, reply_later(exchange));
+  delete_rules(context, header.subject, header.policy, header.resource, arrival_of(exchange),
+               reply_later(exchange));
 }
 
 void on_get_rules(BrokerContext& context, Exchange& exchange,
@@ -81,11 +98,11 @@ void on_list_rules(BrokerContext& context, Exchange& exchange,
   exchange.reply(body_response(found.empty() ? std::string() : protocol::to_json(found)));
 }
 
-constexpr RequestTraits kChanges = leader_serves(needs::cluster<access::kUpdate>);
+constexpr RequestTraits kChanges = administration(needs::cluster<access::kUpdate>);
 constexpr RequestTraits kAsks = anybody_serves(needs::cluster<access::kGet>);
 constexpr auto kRows = std::to_array<Row>({
-    {RequestCode::kAuthCreateUser, typed<on_change_user<create_user>>, kChanges},
-    {RequestCode::kAuthUpdateUser, typed<on_change_user<update_user>>, kChanges},
+    {RequestCode::kAuthCreateUser, typed<on_create_user>, kChanges},
+    {RequestCode::kAuthUpdateUser, typed<on_update_user>, kChanges},
     {RequestCode::kAuthDeleteUser, typed<on_delete_user>, kChanges},
     {RequestCode::kAuthGetUser, typed<on_get_user>, kAsks},
     a_list({RequestCode::kAuthListUser, typed<on_list_users>, kAsks}),

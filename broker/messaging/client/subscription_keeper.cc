@@ -6,6 +6,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "logging/log.h"
 #include "memory/share.h"
+#include "protocol/light_queue.h"
 
 namespace gantry::broker {
 namespace {
@@ -88,6 +89,7 @@ bool SubscriptionKeeper::is_due(const Pace& pace) const {
 
 void SubscriptionKeeper::note(const std::string& name, const ConsumerGroup& online, Heard heard) {
   if (!proposals_.leading() || proposals_.find_group(name) == nullptr) return;
+  if (protocol::has_light_prefix(name) && machine_.groups().find(name) == nullptr) return;
   const GroupSubscriptions* known = proposals_.find_subscriptions(name);
   if (!differs(known, wanted(known, online, heard, machine_.feature_level()))) return;
   Pace& pace = groups_[name];

@@ -34,7 +34,7 @@ std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(
   const auto* const config = context.storage.proposals().find_topic(topic);
   if (config == nullptr) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
-                  fmt::format("topic[{}] does not exist", topic));
+                  fmt::format("Topic [{}] not exist.", topic));
   }
   if (config->has_lites()) return config;
   return refuse(ResponseCode::kInvalidParameter, Cause::kWrongMessageType,
@@ -50,9 +50,12 @@ std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group
   }
   const std::string_view bound = lite_topic_of(*config);
   if (!bound.empty() && (topic.empty() || bound == topic)) return config;
-  return refuse(ResponseCode::kInvalidParameter, Cause::kWrongLiteGroup,
-                fmt::format("group {} does not consume the lite topics of {} (lite.bind.topic={})",
-                            group, topic.empty() ? "any topic" : topic, bound));
+  return refuse(
+      ResponseCode::kInvalidParameter, Cause::kWrongLiteGroup,
+      bound.empty()
+          ? fmt::format("Group [{}] is not a LITE group. It has no lite.bind.topic", group)
+          : fmt::format("group {} does not consume the lite topics of {} (lite.bind.topic={})",
+                        group, topic, bound));
 }
 
 protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context) {

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the messages of a lite topic. Its queue is no file: the records lead back from a place that
-// is known to the one where reading begins. Log shard only; never waits for the disk.
+// Reads the messages of a lite topic or light message queue. Its queue is no file: the records lead
+// back from a place that is known to the one where reading begins. Log shard only; never waits for
+// the disk.
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,17 +16,23 @@
 
 namespace gantry::broker {
 
+// The position of the message before `record` in `queue`; nullopt: the record does not say.
+std::optional<LogPosition> previous_in(std::string_view queue, const protocol::RecordView& record);
+
 class LiteReader {
  public:
   explicit LiteReader(MessagingContext& context) : context_(context) {}
 
-  // `queue`: see protocol::lite_queue(). May return fewer messages than there are.
+  using Wanted = std::function<bool(const protocol::RecordView&)>;  // empty: every message
+  // `queue`: see state::LiteTable::find_queue(). May return fewer messages than there are.
   PullResult read(std::string_view queue, QueueOffset offset, std::uint32_t max_messages,
-                  std::int64_t max_bytes);
+                  std::int64_t max_bytes, const Wanted& is_wanted = {});
 
  private:
-  bool find_way(const state::LiteTopic& lite, QueueOffset offset, PullResult& result);
-  void gather(std::uint32_t max_messages, std::int64_t max_bytes, PullResult& result);
+  bool find_way(std::string_view queue, const state::LiteTopic& lite, QueueOffset offset,
+                PullResult& result);
+  void gather(std::uint32_t max_messages, std::int64_t max_bytes, const Wanted& is_wanted,
+              PullResult& result);
 
   MessagingContext& context_;
   std::string records_;

@@ -10,6 +10,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/groups.h"
 #include "broker/messaging/client/subscription_keeper.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/recreated_topics.h"
 #include "runtime/process_limits.h"
 
@@ -52,6 +53,11 @@ std::optional<QueueOffset> begin_of_new_group(MessagingContext& context, std::st
 
 bool first_message_in_memory(MessagingContext& context, std::string_view topic,
                              std::int32_t queue_id) {
+  // The position of its first message is not known. Reading it all loses nothing.
+  if (is_light_queue(context, topic)) {
+    const auto bounds = queue_bounds(context, topic, queue_id);
+    return bounds && bounds->min.v == 0;
+  }
   index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
   if (queue == nullptr || queue->max().v == 0 || queue->min().v > 0) return false;
   const auto entry = queue->at(QueueOffset(0));
@@ -72,7 +78,8 @@ std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, const
   }
   context.recreated_topics->note_restarted(queue);
   if (!may_begin)
-    return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset, "Not found, set to zero");
+    return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
+                  "Not found, do not set to zero, maybe this group boot first");
   // A group should not begin where its progress cannot be kept.
   if (const auto admitted = context.storage.offsets().room_for(group, topic, queue_id); !admitted) {
     return std::unexpected(refusal_of(admitted.error()));
@@ -95,7 +102,7 @@ std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const
   const bool may_create = one_way && !context.storage.alone();
   if (!may_create && context.storage.proposals().find_group(group) == nullptr)
     return no_such_group();
-  const protocol::TopicConfig* config = context.storage.proposals().find_topic(topic);
+  const protocol::TopicConfig* config = find_topic_or_light_queue(context, topic);
   if (config == nullptr) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("Topic {} not exist!", topic));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which offsets a queue has, whether it is a topic's or a lite topic's.
+// Which offsets a queue has, whether it is a topic's, a lite topic's or a light message queue.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "broker/messaging/context.h"
+#include "broker/messaging/lite/light_queues.h"
 
 namespace gantry::broker {
 
@@ -17,7 +18,9 @@ struct QueueBounds {
 // nullopt: nothing was ever written to it.
 inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
                                                std::string_view topic, std::int32_t queue_id) {
-  if (const auto* const queue = context.storage.queues().find(topic, queue_id)) {
+  // Apache RocketMQ may have left files of a light message queue, which are not read.
+  const auto* const queue = context.storage.queues().find(topic, queue_id);
+  if (queue != nullptr && !is_light_queue(context, topic)) {
     return QueueBounds{queue->min(), queue->max()};
   }
   const auto* const lite =

@@ -10,6 +10,7 @@
 #include "base/saturating.h"
 #include "broker/common/memory_shares.h"
 #include "broker/common/retry_topics.h"
+#include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/offset/consumer_offsets.h"
 #include "broker/messaging/offset/queue_bounds.h"
@@ -35,7 +36,10 @@ LiteConsumer consumer_of(const PopRequest& request) {
 
 // A record only has the offset in the queue of its topic.
 QueueOffset offset_in(std::string_view topic, const protocol::RecordView& record) {
-  if (!protocol::is_lite_queue(topic)) return record.queue_offset;
+  if (!topic.starts_with(protocol::kLightPrefix) || topic == record.topic)
+    return record.queue_offset;
+  if (const auto entry = protocol::light_queue_entry(record.properties, topic))
+    return entry->offset;
   return QueueOffset(storage::RecordFacts::of(record.properties).lite_offset);
 }
 
@@ -55,6 +59,15 @@ void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) 
                          saturating_add(record->reconsume_times, returns));
 }
 
+// Of the last record in `records`. For a message that has been consumed before, the Java client
+// builds the receipt handle from the record's own queue and offset.
+void show_in_light_queue(std::string& records, std::size_t bytes, QueueOffset offset) {
+  constexpr std::size_t kQueueIdAt = 12;
+  char* const begin = records.data() + records.size() - bytes;
+  store_be<std::int32_t>(begin + kQueueIdAt, 0);
+  store_be<std::int64_t>(begin + protocol::kQueueOffsetAt, offset.v);
+}
+
 }  // namespace
 
 // One look at the queues for one request.
@@ -65,6 +78,7 @@ struct PopReader::Pass {
   Outcome outcome;
   std::int64_t now_ms;  // by the clock that nobody sets
   std::int64_t bytes_max;
+  std::uint32_t redeliveries_left;
   bool missed = false;  // the last queue needs something that is not in memory
   FilterBudget budget = FilterBudget::for_request();
 
@@ -86,8 +100,8 @@ PopReader::PopReader(MessagingContext& context, const PopQueues& queues)
       reader_(context),
       leases_max_(pop_leases_max(runtime::process_limits().memory_bytes)) {}
 
-// The most urgent messages are in the highest queue. A group can say how many percent of its pops
-// begin there.
+// The most urgent messages are in the highest queue, or with priorityOrderAsc=false in queue 0. A
+// group can say how many percent of its pops begin there.
 bool PopReader::by_priority(const PopRequest& request, const protocol::TopicConfig& topic) {
   if (topic.message_type() != "PRIORITY" || request.in_order) return false;
   const auto* group = context_.storage.proposals().find_group(request.group);
@@ -103,7 +117,6 @@ bool PopReader::by_priority(const PopRequest& request, const protocol::TopicConf
 
 std::vector<PopReader::Source> PopReader::sources_of(const PopRequest& request) {
   std::vector<Source> sources;
-  const state::Proposals& proposals = context_.storage.proposals();
   if (!request.lite_consumer.empty()) {
     for (std::string& queue : context_.lites->news.take(consumer_of(request), kLitesAtOnce)) {
       sources.push_back({PopTopic::kItself, std::move(queue), 0});
@@ -111,7 +124,7 @@ std::vector<PopReader::Source> PopReader::sources_of(const PopRequest& request) 
     return sources;
   }
   const auto add = [&](PopTopic kind, const std::string& topic, std::int32_t only) {
-    const auto* config = proposals.find_topic(topic);
+    const auto* config = find_topic_or_light_queue(context_, topic);
     if (config == nullptr) return;
     if (only >= 0) return sources.push_back({kind, topic, only});
     const std::int32_t queues = config->read_queue_nums;
@@ -119,7 +132,7 @@ std::vector<PopReader::Source> PopReader::sources_of(const PopRequest& request) 
     const std::uint32_t first = next_queue_++;
     for (std::int32_t i = 0; i < queues; ++i) {
       if (urgent_first) {
-        sources.push_back({kind, topic, queues - 1 - i});
+        sources.push_back({kind, topic, context_.config.priority_order_asc ? queues - 1 - i : i});
         continue;
       }
       const auto id = (first + static_cast<std::uint32_t>(i)) % static_cast<std::uint32_t>(queues);
@@ -141,14 +154,41 @@ void PopReader::put_back(const PopRequest& request, const PopBatch& batch) {
   }
 }
 
+// In a priority topic, redeliveries only fill up a response, as in Apache RocketMQ.
+std::uint32_t PopReader::redeliveries_max(const PopRequest& request) const {
+  const auto* const topic = context_.storage.proposals().find_topic(request.topic);
+  std::int64_t left = request.messages_max;
+  if (topic == nullptr || topic->message_type() != "PRIORITY" || request.in_order) {
+    return request.messages_max;
+  }
+  for (std::int32_t id = 0; id < topic->read_queue_nums && left > 0; ++id) {
+    if (request.queue_id >= 0 && id != request.queue_id) continue;
+    const QueueBounds stored = queue_bounds(context_, request.topic, id).value_or(QueueBounds());
+    const auto from = queues_.view({request.group, request.topic, id}).from;
+    left -= stored.max - std::clamp(from.value_or(stored.min), stored.min, stored.max);
+  }
+  return static_cast<std::uint32_t>(std::max<std::int64_t>(left, 0));
+}
+
 PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilter& filter,
                                    PopBatch& batch) {
+  const std::uint32_t redeliveries = redeliveries_max(request);
+  Outcome outcome = read_sources(request, filter, redeliveries, batch);
+  if (redeliveries > 0 || batch.messages > 0 || outcome.missing || outcome.more) return outcome;
+  // The new messages are filtered out, or wait until others are acknowledged.
+  batch = {};
+  return read_sources(request, filter, request.messages_max, batch);
+}
+
+PopReader::Outcome PopReader::read_sources(const PopRequest& request, const MessageFilter& filter,
+                                           std::uint32_t redeliveries_left, PopBatch& batch) {
   Pass pass{.request = request,
             .filter = filter,
             .batch = batch,
             .outcome = {},
             .now_ms = context_.storage.store_time().passed_ms(),
-            .bytes_max = context_.config.max_transfer_bytes_on_message_in_memory};
+            .bytes_max = context_.config.max_transfer_bytes_on_message_in_memory,
+            .redeliveries_left = redeliveries_left};
   batch.popped_ms = context_.clock.wall_ms();
   batch.term = queues_.term();
   std::vector<Source> sources = sources_of(request);
@@ -158,6 +198,7 @@ PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilte
       pass.outcome.more = true;
       break;
     }
+    if (sources[looked].kind != PopTopic::kItself && pass.redeliveries_left == 0) continue;
     pass.missed = false;
     read_queue(sources[looked], pass);
     // A lite topic has its turn later.
@@ -221,7 +262,10 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
     for (const auto& [offset, lease] : window.leases()) due.push_back(offset);
   } else {
     for (const auto& [visible_ms, offset] : window.by_time()) {
-      if (visible_ms > pass.now_ms || due.size() == pass.messages_left()) break;
+      if (visible_ms > pass.now_ms ||
+          due.size() == std::min(pass.messages_left(), pass.redeliveries_left)) {
+        break;
+      }
       if (view.taken_again == nullptr || !view.taken_again->contains(offset)) due.push_back(offset);
     }
     std::ranges::sort(due);
@@ -243,6 +287,10 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
     const std::int32_t returns = lease.returns + (lease.suspended || repeated ? 0 : 1);
     pass.batch.records.append(read.records);
     if (returns > 0) add_returns(pass.batch.records, read.records.size(), returns);
+    if (is_light_queue(context_, queue.of.topic)) {
+      show_in_light_queue(pass.batch.records, read.records.size(), offset);
+    }
+    if (!pass.request.in_order) --pass.redeliveries_left;
     queue.messages.push_back({offset, returns, read.records.size()});
     queue.take.again.push_back(offset);
     ++pass.batch.messages;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the messages that a consumer gets: those of each queue whose time is over, then new ones.
-// Log shard only; never waits for the disk.
+// In a priority topic, all new ones come first. Log shard only; never waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -44,6 +44,9 @@ class PopReader {
     std::int32_t queue_id;
   };
   struct Pass;
+  std::uint32_t redeliveries_max(const PopRequest& request) const;
+  Outcome read_sources(const PopRequest& request, const MessageFilter& filter,
+                       std::uint32_t redeliveries_left, PopBatch& batch);
   std::vector<Source> sources_of(const PopRequest& request);
   bool by_priority(const PopRequest& request, const protocol::TopicConfig& topic);
   void look_later(Pass& pass, std::span<Source> sources);

@@ -7,6 +7,7 @@
 
 #include "base/saturating.h"
 #include "broker/common/stats.h"
+#include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pull/pull_rules.h"
 #include "broker/messaging/send/message_returns.h"
@@ -138,6 +139,7 @@ void PopService::execute(HeldPop pop) {
     // It would never get further than this: only those that take messages do.
     if (batch.messages == 0 && !found.more) return hold(std::move(pop), false);
     drop_queues_without_messages(batch);
+    reader_.put_back(pop.request, batch);
     pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
     return;
   }
@@ -259,9 +261,9 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     pop.request.in_order ? ages_.forget(queue.of)
                          : ages_.taken(queue.of, queue.take.to, context_.clock.steady_us());
   }
-  context_.stats.count_get(pop.request.topic, pop.request.group, batch.messages,
-                           batch.records.size(),
-                           (context_.clock.steady_us() - pop.arrived_us) / 1000);
+  context_.stats.count_get(
+      statistics_name(context_, pop.request.topic), statistics_name(context_, pop.request.group),
+      batch.messages, batch.records.size(), (context_.clock.steady_us() - pop.arrived_us) / 1000);
   const bool full = batch.messages >= pop.request.messages_max || batch.is_cut_short;
   const bool got =
       pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
@@ -331,7 +333,7 @@ void PopService::finish(std::vector<Finished> all, WhenDone done) {
                                const Result<void>& applied) mutable {
              for (const state::QueueKey& of : queues) {
                // There are many lite topics, and most of them are finished at once.
-               if (protocol::is_lite_queue(of.topic)) alarms_.set(of);
+               if (of.topic.starts_with(protocol::kLightPrefix)) alarms_.set(of);
                wake(of);
              }
              done(applied);
@@ -412,6 +414,13 @@ void PopService::on_message(const protocol::RecordView& record, std::int64_t tag
     if (protocol::is_retry_topic(record.topic)) {
       held.take_one_for_retry(record.topic, out);
     }
+  });
+}
+
+void PopService::on_light_message(std::string_view queue, QueueOffset /*offset*/,
+                                  const protocol::RecordView& record, std::int64_t tags_code) {
+  polls_.wake([&](HeldPops& held, std::vector<HeldPop>& out) {
+    held.take_matching(queue, 0, tags_code, record.properties, out);
   });
 }
 

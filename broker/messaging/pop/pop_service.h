@@ -103,6 +103,8 @@ class PopService final : private storage::CommitObserver {
   void wake(const state::QueueKey& of);
   void wake_another(const PopRequest& request);
 
+  void on_light_message(std::string_view queue, QueueOffset offset,
+                        const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_committed(LogPosition /*position*/) override { polls_.index().renew_budget(); }
   bool may_stall(HeldPop& pop);

@@ -7,6 +7,7 @@
 
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/groups.h"
+#include "broker/messaging/lite/light_queues.h"
 
 namespace gantry::broker {
 namespace {
@@ -116,7 +117,7 @@ std::expected<void, PullRefusal> may_pull(MessagingContext& context, const PullR
   if (!group->consume_enable) {
     return forbid(Forbidden::kGroup, "subscription group no permission, " + pull.group);
   }
-  const auto* topic = context.storage.proposals().find_topic(pull.topic);
+  const auto* topic = find_topic_or_light_queue(context, pull.topic);
   if (topic == nullptr) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("topic[{}] not exist, apply first please!", pull.topic));

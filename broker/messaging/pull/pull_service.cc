@@ -5,6 +5,7 @@
 
 #include "base/saturating.h"
 #include "broker/common/stats.h"
+#include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/recreated_topics.h"
 #include "protocol/group_topics.h"
@@ -240,8 +241,9 @@ void PullService::count_answer(const HeldPull& pull, const PullResult& result) {
     ++stats.get_miss;
     return;
   }
-  stats.count_get(pull.request.topic, pull.request.group, result.messages, result.records.size(),
-                  (context_.clock.steady_us() - pull.arrived_us) / 1000);
+  stats.count_get(statistics_name(context_, pull.request.topic),
+                  statistics_name(context_, pull.request.group), result.messages,
+                  result.records.size(), (context_.clock.steady_us() - pull.arrived_us) / 1000);
 }
 
 void PullService::answer(HeldPull& pull, const PullResult& result, ResponseCode code) {
@@ -262,12 +264,18 @@ void PullService::on_message(const protocol::RecordView& record, std::int64_t ta
   });
 }
 
+void PullService::on_light_message(std::string_view queue, QueueOffset offset,
+                                   const protocol::RecordView& record, std::int64_t tags_code) {
+  polls_.wake([&](HeldPulls& held, std::vector<HeldPull>& out) {
+    held.take_matching(queue, 0, offset, tags_code, record.properties, out);
+  });
+}
+
 void PullService::sweep_advanced() {
   if (polls_.index().size() == 0) return;
   const auto has_advanced = [this](std::string_view topic, std::int32_t queue_id,
                                    QueueOffset offset) {
-    const index::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
-    return queue != nullptr && queue->max() > offset;
+    return queue_bounds(context_, topic, queue_id).value_or(QueueBounds()).max > offset;
   };
   polls_.resume_now(
       [&](HeldPulls& held, std::vector<HeldPull>& out) { held.take_advanced(has_advanced, out); });

@@ -46,6 +46,8 @@ class PullService final : private storage::CommitObserver {
   static std::int64_t reader_of_old_messages(const replog::Replica& replica);
   std::int64_t suggested_broker(const HeldPull& pull, const PullResult& result) const;
 
+  void on_light_message(std::string_view queue, QueueOffset offset,
+                        const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_committed(LogPosition /*position*/) override { polls_.index().renew_budget(); }
   bool may_stall(HeldPull& pull);

@@ -5,8 +5,11 @@
 #include <utility>
 
 #include "broker/common/memory_shares.h"
+#include "broker/messaging/lite/light_queues.h"
 #include "logging/log.h"
 #include "protocol/lite.h"
+#include "protocol/properties.h"
+#include "protocol/tags.h"
 #include "runtime/process_limits.h"
 #include "storage/record_step.h"
 
@@ -45,12 +48,38 @@ QueueReader::Limits QueueReader::limits(bool behind, std::uint32_t max_messages,
   return l;
 }
 
+PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, Limits most,
+                                   const MessageFilter& filter, FilterBudget& budget) {
+  PullResult result =
+      lites_.read(queue, offset, most.count, most.bytes, [&](const protocol::RecordView& record) {
+        const auto tags = protocol::find_property(record.properties, protocol::property::kTags);
+        return filter.matches(protocol::tags_code(tags.value_or(""))) &&
+               filter.matches_properties(record.properties, budget);
+      });
+  if (result.status == PullStatus::kNoMatchedLogicQueue && !result.missing) {
+    result.status = PullStatus::kNoMessageInQueue;
+  }
+  if (offset <= result.max) return result;
+  if (context_.storage.leading()) {
+    // The queue went with its last message, and counts from 0 again.
+    result.next_begin = result.min;
+  } else {
+    result.status = PullStatus::kOffsetOverflowOne;  // this follower is behind
+    result.next_begin = offset;
+  }
+  return result;
+}
+
 PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                              std::int32_t max_messages, std::int64_t max_bytes,
                              const MessageFilter& filter, FilterBudget& budget) {
   if (protocol::is_lite_queue(topic)) {
     return lites_.read(topic, offset, static_cast<std::uint32_t>(std::max(1, max_messages)),
                        max_bytes);
+  }
+  if (is_light_queue(context_, topic)) {
+    const auto count = static_cast<std::uint32_t>(std::max(1, max_messages));
+    return read_light(topic, offset, limits(false, count, max_bytes), filter, budget);
   }
   PullResult result;
   index::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);

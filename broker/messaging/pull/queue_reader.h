@@ -37,6 +37,8 @@ class QueueReader {
   void gather(index::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
               std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
               PullResult& result);
+  PullResult read_light(std::string_view queue, QueueOffset offset, Limits most,
+                        const MessageFilter& filter, FilterBudget& budget);
   bool lagging(LogPosition position) const;
   Limits limits(bool lagging, std::uint32_t max_messages, std::int64_t max_bytes) const;
 

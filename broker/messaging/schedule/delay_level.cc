@@ -6,7 +6,6 @@
 #include <string>
 
 #include "broker/common/log_lookup.h"
-#include "broker/messaging/lite/lite_places.h"
 #include "broker/messaging/retention/log_user.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/send/destination.h"
@@ -188,7 +187,7 @@ std::optional<DelayLevel::Wait> DelayLevel::deliver(const protocol::RecordView& 
   message.topic = target->topic;
   message.queue_id = destination->queue_id;
   message.step = storage::DelayStep{level_, next_};
-  message.lite = lite_of(context_, message.topic, message.properties);
+  restore_further_queues(context_, message);
   if (const auto appended = context_.appender->append(message); !appended) {
     static RateLimit limit(10000);
     kLog.warn(limit, "delivery of delayed messages is postponed: {}", appended.error().message);

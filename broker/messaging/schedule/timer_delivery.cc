@@ -8,7 +8,6 @@
 #include <memory>
 #include <utility>
 
-#include "broker/messaging/lite/lite_places.h"
 #include "broker/messaging/schedule/timer_times.h"
 #include "broker/messaging/send/destination.h"
 #include "logging/log.h"
@@ -258,7 +257,7 @@ Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
   message.queue_id = destination->queue_id;
   message.properties = properties;
   message.step = storage::TimerStep{timer.position};
-  message.lite = lite_of(context_, message.topic, message.properties);
+  restore_further_queues(context_, message);
   GANTRY_TRY(context_.appender->append(message));
   ++counts_[std::string(target.topic)].delivered;
   return {};

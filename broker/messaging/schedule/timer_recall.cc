@@ -52,7 +52,9 @@ std::expected<protocol::RecallHandle, Refusal> read_handle(const MessagingContex
                   fmt::format("recall failed, {}", why));
   };
   auto handle = protocol::decode_recall_handle(text);
-  if (!handle) return refuse_it(handle.error().message);
+  if (!handle) {
+    return refuse(ResponseCode::kIllegalOperation, Cause::kNotRecalled, handle.error().message);
+  }
   if (handle->topic != topic) return refuse_it("topic not match");
   if (handle->broker_name != context.config.broker_name) return refuse_it("broker not match");
   if (!context.timers->can_recall(out_ms_of(*handle))) {

@@ -86,7 +86,11 @@ Seen copy_allowed(std::string_view text, std::string& out) {
   Seen seen;
   protocol::for_each_property(text, [&](std::string_view name, std::string_view value) {
     // RocketMQ drops entries with an empty value when it writes the text anew.
-    if (name.empty() || value.empty() || dropped(name)) return;
+    if (name.empty() || value.empty()) return;
+    if (dropped(name)) {
+      if (name == property::kLiteQueue) seen.result.light_queues = value;
+      return;
+    }
     note(seen, name, value, out.size() + name.size() + 1);
     out.append(name.data(), name.size() + 1 + value.size());  // the whole entry
     out.push_back('\x02');

@@ -48,6 +48,8 @@ struct ClientProperties {
   // _SYS_MSG_PRIORITY_, if it counts: not with any of the four above, and not below 0.
   std::optional<std::int32_t> priority{};
   std::string_view lite{};  // __LITE_TOPIC, into the client's text
+  std::string_view
+      light_queues{};  // INNER_MULTI_DISPATCH, which is dropped; into the client's text
 };
 
 // Clears `out` and writes the stored form of `text` to it. The views in the result point into

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/send/message_appender.h"
 
+#include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lite/lites.h"
 #include "protocol/lite.h"
 #include "protocol/properties.h"
@@ -23,6 +24,13 @@ OutgoingMessage written_again(const protocol::RecordView& record) {
   message.properties = stored.properties;
   message.kind = replog::AppendKind::kStoredAgain;
   return message;
+}
+
+void restore_further_queues(const MessagingContext& context, OutgoingMessage& message) {
+  message.lite = lite_of(context, message.topic, message.properties);
+  if (!message.lite.empty() || !dispatches_to_light_queues(context, message.topic)) return;
+  message.light_queues =
+      protocol::find_property(message.properties, protocol::property::kLiteQueue).value_or("");
 }
 
 bool properties_fit(std::string_view properties) {
@@ -81,7 +89,35 @@ Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
   return appended;
 }
 
+Result<Appended> MessageAppender::append_light(OutgoingMessage message) {
+  LitePlaces& places = context_.lites->places;
+  std::vector<protocol::LightQueueEntry> entries;
+  for (const auto queue : protocol::light_queue_names(std::exchange(message.light_queues, {}))) {
+    // Apache RocketMQ may have stored the message before it waited.
+    if (!protocol::is_valid_light_queue_name(queue)) continue;
+    const LitePlaces::Place place = places.next(queue);
+    entries.push_back({queue, place.offset, place.previous});
+  }
+  if (entries.empty()) return append(message);
+  auto others = protocol::Properties::parse(message.properties);
+  others.erase(protocol::property::kLiteQueue);
+  others.erase(protocol::property::kLiteOffset);
+  lite_properties_ = others.text();
+  protocol::append_light_queue_entries(lite_properties_, entries);
+  const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
+  if (has_waited && !properties_fit(lite_properties_)) return append(message);  // as above
+  message.properties = lite_properties_;
+  message.lite = {};
+  auto appended = append(message);
+  if (!appended) return appended;
+  for (const protocol::LightQueueEntry& entry : entries) {
+    places.take(entry.queue, entry.offset, appended->position, appended->end);
+  }
+  return appended;
+}
+
 Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
+  if (!message.light_queues.empty()) return append_light(message);
   if (!message.lite.empty()) return append_lite(message);
   replog::Log& log = context_.storage.log();
   protocol::RecordFields fields;

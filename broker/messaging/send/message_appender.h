@@ -30,13 +30,18 @@ struct OutgoingMessage {
   std::string_view body;
   std::string_view properties;  // final; ends with 0x02 unless empty
   MessageType type = MessageType::kNormal;
-  std::string_view lite{};  // the lite topic that it is for; empty: none
+  std::string_view lite{};          // the lite topic that it is for; empty: none
+  std::string_view light_queues{};  // valid names with commas between them; they override `lite`
   replog::AppendKind kind = replog::AppendKind::kMessage;
 };
 
 // A stored message as one that is stored again: as its sender made it, without topic, queue and
 // step. The views are the record's, which must not be in the log.
 OutgoingMessage written_again(const protocol::RecordView& record);
+
+// Sets the lite topic and the light message queues of a message that has waited, from its
+// properties.
+void restore_further_queues(const MessagingContext& context, OutgoingMessage& message);
 
 bool properties_fit(std::string_view properties);  // into a record
 
@@ -75,6 +80,7 @@ class MessageAppender final : private storage::CommitObserver {
   void sweep_timeouts();
 
   Result<Appended> append_lite(OutgoingMessage message);
+  Result<Appended> append_light(OutgoingMessage message);
 
   MessagingContext& context_;
   std::string lite_properties_;  // of one append

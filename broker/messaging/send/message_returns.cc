@@ -28,6 +28,7 @@ protocol::Properties without_places(protocol::Properties properties) {
   properties.erase(property::kRealQueueId);
   properties.erase(property::kLiteQueue);
   properties.erase(property::kLiteOffset);
+  properties.erase(property::kLightQueueLinks);
   return properties;
 }
 

@@ -8,7 +8,9 @@
 #include <random>
 
 #include "broker/common/memory_shares.h"
+#include "broker/common/retry_topics.h"
 #include "broker/messaging/client/groups.h"
+#include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lock/queue_locks.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/schedule/timer_times.h"
@@ -96,16 +98,24 @@ std::expected<Sent, Refusal> MessageSender::send(const SendRequest& send) {
                               config.to_json(), send.born_host.text()));
   }
   if (static_cast<std::int64_t>(send.body.size()) > context_.config.max_message_size) {
-    return refuse(ResponseCode::kMessageIllegal, Cause::kMessageTooLarge,
-                  fmt::format("the message is illegal, maybe msg body or properties length not "
-                              "matched. msg body of {} bytes, limit {}",
-                              send.body.size(), context_.config.max_message_size));
+    return refuse(
+        ResponseCode::kMessageIllegal, Cause::kMessageTooLarge,
+        fmt::format("the message is illegal, maybe msg body or properties length not "
+                    "matched. msg body length limit {1}B, msg properties length limit 32KB. "
+                    "msg body of {0} bytes, limit {1}",
+                    send.body.size(), context_.config.max_message_size));
   }
   return send.batch ? send_batch(send, config) : send_single(send, config);
 }
 
 std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
   const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
+  // A POP retry topic, to which the mirror sends. POP dead-letters when it delivers.
+  const state::Proposals& tables = context_.storage.proposals();
+  if (tables.find_group(group) == nullptr && send.max_reconsume_times == INT32_MAX &&
+      retry_topic_has_group(tables, send.topic)) {
+    return false;
+  }
   const auto* config = find_or_create_group(context_, group);
   if (config == nullptr) {
     return std::unexpected(
@@ -168,6 +178,50 @@ std::optional<Refusal> MessageSender::refuses_lite(std::string_view topic,
                              lites.size())};
 }
 
+std::expected<std::string, Refusal> MessageSender::light_queues_of(
+    const SendRequest& send, const ClientProperties& properties) const {
+  if (properties.light_queues.empty() || !properties.lite.empty() ||
+      !dispatches_to_light_queues(context_, send.topic)) {
+    return {};
+  }
+  const auto names = protocol::light_queue_names(properties.light_queues);
+  if (names.size() > protocol::kLightQueuesPerMessageMax) {
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                  fmt::format("INNER_MULTI_DISPATCH names more than {} queues",
+                              protocol::kLightQueuesPerMessageMax));
+  }
+  const std::int32_t level = context_.storage.proposals().feature_level();
+  if (!names.empty() && level < state::kLightQueuesLevel) {
+    return refuse(ResponseCode::kSystemError, Cause::kOldMember,
+                  fmt::format("light message queues need feature level {}, the broker set is at "
+                              "level {}: a member runs an older release or is not connected",
+                              state::kLightQueuesLevel, level));
+  }
+  const state::LiteTable& lites = context_.storage.state().lites();
+  std::string list;
+  for (const std::string_view name : names) {
+    if (!is_light_queue(context_, name)) {
+      return refuse(
+          ResponseCode::kMessageIllegal, Cause::kBadName,
+          fmt::format("INNER_MULTI_DISPATCH '{}': expected a name that begins with %LMQ%, "
+                      "has at most {} bytes and no control character, and is no topic",
+                      name.substr(0, 200), protocol::kLightQueueNameBytesMax));
+    }
+    if (send.check && !send.check(name, access::kPub)) {
+      return refuse(ResponseCode::kNoPermission, Cause::kNotAllowed,
+                    fmt::format("the user may not publish to Topic:{}", name));
+    }
+    if (lites.find_queue(name) == nullptr && !lite_ceiling_.has_room(lites_max_, lites.size())) {
+      return refuse(ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
+                    fmt::format("there are {} light message queues and lite topics, which exhausts "
+                                "the broker's memory budget for them",
+                                lites.size()));
+    }
+    list.append(list.empty() ? "" : ",").append(name);
+  }
+  return list;
+}
+
 std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
     const TimerProperties& timer) const {
   // Store time may be some milliseconds behind the wall clock, and it is what the record will show.
@@ -206,7 +260,8 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
       return std::unexpected(*std::move(refusal));
     }
   }
-  // The higher the queue, the more urgent are its messages.
+  const auto light_queues = light_queues_of(send, properties);
+  if (!light_queues) return std::unexpected(light_queues.error());
   if (properties.priority && !dead) {
     target.queue_id = std::min(*properties.priority, last_queue);
   }
@@ -227,7 +282,11 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
     if (!timer) return std::unexpected(timer.error());
     out_ms = *timer;
   }
-  const std::size_t lite_bytes = properties.lite.size();
+  // Each queue adds an offset and a position to the properties.
+  constexpr std::size_t kLightQueueBytes = 40;
+  const std::size_t lite_bytes =
+      light_queues->empty() ? properties.lite.size()
+                            : kLightQueueBytes * protocol::light_queue_names(*light_queues).size();
   if (properties.sharding) target.type = MessageType::kFifo;
   if (delayed || dead || half || out_ms > 0) {
     uniq_key_ = properties.uniq_key;  // it points into what is edited now
@@ -238,6 +297,9 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
   } else if (half) {
     // A delay level has no effect, as in RocketMQ's clients.
     if (delayed) edit(properties_, [](auto& p) { p.erase(protocol::property::kDelay); });
+    if (!protocol::find_property(properties_, protocol::property::kTransactionId)) {
+      protocol::append_property(properties_, protocol::property::kTransactionId, uniq_key_);
+    }
     keep_half(target, properties_);
   } else if (delayed) {
     delay(context_.storage, properties.delay_level, target, properties_);
@@ -248,12 +310,16 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
   }
   // What has to wait goes there when its time has come.
   const bool waits = delayed || half || out_ms > 0;
+  if (waits && !light_queues->empty()) {
+    protocol::append_property(properties_, protocol::property::kLiteQueue, *light_queues);
+  }
   if (out_ms > 0 || (waits && lite_bytes > 0)) {
     if (auto refusal = refuses_for_room(properties_, send.topic.size() + lite_bytes))
       return std::unexpected(*std::move(refusal));
   }
-  const std::string_view lite = waits ? std::string_view() : properties.lite;
-  const auto appended = append(send, target, send.flag, send.body, lite, out_ms);
+  const auto appended =
+      waits ? append(send, target, send.flag, send.body, {}, {}, out_ms)
+            : append(send, target, send.flag, send.body, properties.lite, *light_queues);
   if (!appended) return std::unexpected(appended.error());
   if (dead) {
     ++context_.stats.group_topic(send.topic, send.topic.substr(state::kRetryTopicPrefix.size()))
@@ -286,17 +352,20 @@ std::expected<Sent, Refusal> MessageSender::send_batch(const SendRequest& send,
   Sent sent;
   sent.queue_id = target.queue_id;
   for (const protocol::BatchItem& item : *items) {
-    const ClientProperties properties =
+    ClientProperties properties =
         rewrite_properties(item.properties, broker_properties(), ids_, context_.clock, properties_);
     sent.wait = sent.wait && properties.wait;
-    const std::string_view lite = topic.has_lites() ? properties.lite : std::string_view();
-    if (!lite.empty()) {
-      if (auto refusal = refuses_lite(topic_name, lite))
+    if (!topic.has_lites()) properties.lite = {};
+    if (!properties.lite.empty()) {
+      if (auto refusal = refuses_lite(topic_name, properties.lite))
         return std::unexpected(*std::move(refusal));
     }
+    const auto light_queues = light_queues_of(send, properties);
+    if (!light_queues) return std::unexpected(light_queues.error());
     // Items before one that fails are stored; the sender is told that the batch failed and sends it
     // again: at least once, as for every failed send.
-    const auto appended = append(send, target, item.flag, item.body, lite);
+    const auto appended =
+        append(send, target, item.flag, item.body, properties.lite, *light_queues);
     if (!appended) return std::unexpected(appended.error());
     if (message_ids_.empty()) {
       sent.queue_offset = appended->queue_offset;
@@ -313,6 +382,7 @@ std::expected<Sent, Refusal> MessageSender::send_batch(const SendRequest& send,
 std::expected<Appended, Refusal> MessageSender::append(const SendRequest& send,
                                                        const Target& target, std::int32_t flag,
                                                        std::string_view body, std::string_view lite,
+                                                       std::string_view light_queues,
                                                        std::int64_t out_ms) {
   const OutgoingMessage message{.topic = target.topic,
                                 .queue_id = target.queue_id,
@@ -325,7 +395,8 @@ std::expected<Appended, Refusal> MessageSender::append(const SendRequest& send,
                                 .body = body,
                                 .properties = properties_,
                                 .type = target.type,
-                                .lite = lite};
+                                .lite = lite,
+                                .light_queues = light_queues};
   const auto appended =
       out_ms > 0 ? context_.timers->append(message, out_ms) : context_.appender->append(message);
   if (!appended) return std::unexpected(put_failure(appended.error()));

@@ -53,7 +53,11 @@ class MessageSender {
   // `out_ms`: see timer_out_ms().
   std::expected<Appended, Refusal> append(const SendRequest& send, const Target& target,
                                           std::int32_t flag, std::string_view body,
-                                          std::string_view lite, std::int64_t out_ms = 0);
+                                          std::string_view lite, std::string_view light_queues,
+                                          std::int64_t out_ms = 0);
+  // The checked list of the light message queues that the message goes to; empty: none.
+  std::expected<std::string, Refusal> light_queues_of(const SendRequest& send,
+                                                      const ClientProperties& properties) const;
   // Why the message may not go to its lite topic; nullopt: it may.
   std::optional<Refusal> refuses_lite(std::string_view topic, std::string_view lite) const;
   std::int32_t choose_queue(const SendRequest& send, const protocol::TopicConfig& topic);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "broker/common/topic_check.h"
 #include "protocol/record.h"
 
 namespace gantry::broker {
@@ -27,6 +28,7 @@ struct SendRequest {
 
   std::string_view body;
   protocol::RecordHost born_host;
+  TopicCheck check{};  // for the light message queues that it names; empty: all are allowed
 };
 
 }  // namespace gantry::broker

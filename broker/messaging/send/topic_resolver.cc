@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "broker/common/retry_topics.h"
+#include "broker/messaging/lite/light_queues.h"
 #include "logging/log.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
@@ -18,7 +19,7 @@ using protocol::ResponseCode;
 std::unexpected<Refusal> no_topic(std::string_view topic) {
   return refuse(
       ResponseCode::kTopicNotExist, Cause::kNoTopic,
-      fmt::format("topic[{}] not exist, apply first please!See "
+      fmt::format("topic[{}] not exist, apply first please!\nSee "
                   "https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.",
                   topic));
 }
@@ -54,6 +55,12 @@ TopicResolver::Resolved TopicResolver::for_send(std::string_view topic,
                                      state::send_forbidden_remark(topic)});
     }
     return found;
+  }
+  if (is_light_queue(context_, topic)) {
+    return refuse(ResponseCode::kMessageIllegal, Cause::kReservedName,
+                  fmt::format("{} is a light message queue: send to a topic, and name the queue in "
+                              "the property INNER_MULTI_DISPATCH",
+                              topic));
   }
   if (const auto valid = state::validate_topic_name(topic); !valid) {
     return std::unexpected(

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/messaging/lite/lite_places.h"
 #include "broker/messaging/send/destination.h"
 #include "metrics/rocketmq_metrics.h"
 #include "protocol/properties.h"
@@ -79,7 +78,7 @@ Result<Appended> TransactionEnder::append_final(const protocol::RecordView& half
   message.queue_id = readable_queue(*topic, target->queue_id);
   message.type = MessageType::kTransaction;
   message.sys_flag |= protocol::sys_flag::kTransactionCommit;
-  message.lite = lite_of(context_, message.topic, message.properties);
+  restore_further_queues(context_, message);
   return context_.appender->append(message);
 }
 

@@ -117,6 +117,8 @@ TEST_F(AccessTest, AUserWithoutRulesMayOnlyDoWhatConcernsNobody) {
       {225, R"({"groupConfigList":[{"groupName":"G"}]})"},
       {400, R"({"topic":"T","consumerGroup":"G"})"},
       {401, R"({"topic":"T","consumerGroup":"G"})"},
+      {5002, R"({"topicList":["T"]})"},
+      {5003, R"({"groupNameList":["G"]})"},
       {200071, R"({"subscriptionSet":[{"group":"G","topic":"T"}]})"},
       {200151, R"({"acks":[{"t":"T","c":"G"}]})"}};
   for (const std::int32_t code : rig_.request_codes()) {

@@ -132,7 +132,7 @@ TEST_F(BoundedRequests, ATopicHasQueuesThatCanBeListed) {
   EXPECT_THAT(refusal(RequestCode::kUpdateAndCreateTopicList, {},
                       R"({"topicConfigList":[{"topicName":"T","readQueueNums":2147483647,)"
                       R"("writeQueueNums":4,"perm":6}]})"),
-              HasSubstr("topic T: a topic has 0 to 10000 queues"));
+              HasSubstr("0 to 10000 queues on a broker, not 2147483647 (topic T)"));
   const Command group = rig_.call(RequestCode::kUpdateAndCreateSubscriptionGroup, {},
                                   R"({"groupName":"G","retryQueueNums":2147483647})");
   EXPECT_THAT(group.remark.value_or(""), HasSubstr("retryQueueNums"));
@@ -141,14 +141,14 @@ TEST_F(BoundedRequests, ATopicHasQueuesThatCanBeListed) {
 TEST_F(BoundedRequests, AttributesThatWouldChangeNothingAreRefused) {
   EXPECT_EQ(
       refusal(RequestCode::kUpdateAndCreateTopic, topic_fields("4", "+cleanup.policy=COMPACTION")),
-      "topic T: cleanup.policy=COMPACTION is not supported yet [GTY-204]");
+      "cleanup.policy=COMPACTION is not supported yet (topic T) [GTY-204]");
   const auto list = [](const std::string& type) {
     return R"({"topicConfigList":[{"topicName":"L","readQueueNums":4,"writeQueueNums":4,"perm":6,)"
            R"("attributes":{"+message.type":")" +
            type + R"("}}]})";
   };
   EXPECT_THAT(refusal(RequestCode::kUpdateAndCreateTopicList, {}, list("NONE")),
-              HasSubstr("topic L: value is not in set"));
+              ::testing::AllOf(HasSubstr("value is not in set"), HasSubstr("(topic L)")));
   ASSERT_EQ(rig_.call(RequestCode::kUpdateAndCreateTopicList, {}, list("FIFO")).code, 0);
   EXPECT_THAT(rig_.call(RequestCode::kGetTopicConfig, {{"topic", "L"}}).body,
               HasSubstr(R"("attributes":{"message.type":"FIFO"})"));

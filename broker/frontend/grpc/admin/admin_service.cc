@@ -7,6 +7,7 @@
 #include <array>
 #include <stop_token>
 
+#include "broker/control/registration/namesrv_registrar.h"
 #include "broker/frontend/grpc/admin/methods.h"
 #include "broker/frontend/grpc/service.h"
 #include "state/name_rules.h"
@@ -90,7 +91,7 @@ void run(Outcome<Response> (*handle)(Cluster&, const Request&), AdminService& ad
       call, [handle, request = *std::move(request)](Cluster& cluster) -> Outcome<std::string> {
         auto response = handle(cluster, request);
         if (!response) return std::unexpected(response.error());
-        response->mutable_status()->set_code(wire::OK);
+        set_ok(*response->mutable_status());
         return frame_of(*response);
       });
 }
@@ -182,7 +183,7 @@ void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& str
 
 void AdminService::ask_cluster(const AdminCall& call, Work work) {
   const BrokerContext& context = messaging.context;
-  if (context.config.namesrv_addr.empty()) {
+  if (context.registrar->addresses().empty()) {
     return call.refuse(
         {wire::INTERNAL_SERVER_ERROR, "this broker has no namesrvAddr", Cause::kBadConfiguration});
   }
@@ -201,9 +202,9 @@ void AdminService::ask_cluster(const AdminCall& call, Work work) {
     waiting_.pop_front();
     frame ? first.answer(*std::move(frame)) : first.refuse(frame.error());
   });
-  worker_->post([name = context.config.broker_cluster_name, servers = context.config.namesrv_addr,
-                 security = context.member_security, &loop = context.loop, is_over, finish,
-                 work = std::move(work)]() mutable {
+  worker_->post([name = context.config.broker_cluster_name,
+                 servers = context.registrar->addresses(), security = context.member_security,
+                 &loop = context.loop, is_over, finish, work = std::move(work)]() mutable {
     Cluster cluster(name, servers, security, is_over);
     auto frame = is_over() ? std::unexpected(Problem{wire::TOO_MANY_REQUESTS,
                                                      "the call timed out behind earlier calls"})

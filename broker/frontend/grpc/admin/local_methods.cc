@@ -56,7 +56,7 @@ void tell_stats(AdminService& admin, const AdminCall& call, const wire::StatsReq
   constexpr int kSeconds = 10;
   const BrokerContext& context = admin.messaging.context;
   wire::StatsResponse stats;
-  stats.mutable_status()->set_code(wire::OK);
+  set_ok(*stats.mutable_status());
   stats.set_name(as_utf8(context.config.broker_name + '@' + context.address));
   stats.set_version(GANTRY_VERSION);
   stats.set_in_per_second(context.stats.puts().rate(kSeconds));

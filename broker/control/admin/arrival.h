@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// How an administrative change has reached the leader.
+#pragma once
+
+#include <cstdint>
+
+namespace gantry::broker {
+
+// Tools repeat each change at every member of a broker set. A change that a follower has forwarded
+// therefore succeeds if the committed state already equals it. A direct one gets RocketMQ's error.
+enum class Arrival : std::uint8_t { kDirect, kForwarded };
+
+}  // namespace gantry::broker

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// How many topics or groups one request may delete (codes 5002 and 5003).
+#pragma once
+
+#include <fmt/core.h>
+
+#include <cstddef>
+#include <optional>
+#include <string_view>
+
+#include "broker/common/refusal.h"
+
+namespace gantry::broker {
+
+inline std::optional<Refusal> refuses_deletion_list(std::string_view what, std::size_t names) {
+  constexpr std::size_t kNamesMax = 1000;
+  if (names == 0) {
+    return Refusal{protocol::ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+                   fmt::format("The specified {} list is blank.", what)};
+  }
+  if (names <= kNamesMax) return std::nullopt;
+  return Refusal{
+      protocol::ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
+      fmt::format("the {} list has {} entries; the limit is {}", what, names, kNamesMax)};
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules of light message queues (docs/adr/0038-light-message-queues.md). They share the table,
+// the offsets and the reader of lite topics. Log shard only.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+
+#include "broker/common/refusal.h"
+#include "broker/messaging/context.h"
+#include "protocol/light_queue.h"
+
+namespace gantry::broker {
+
+// It exists even without messages. A topic of the same name takes precedence.
+inline bool is_light_queue(const MessagingContext& context, std::string_view name) {
+  return context.config.enable_lmq && protocol::is_valid_light_queue_name(name) &&
+         context.storage.proposals().find_topic(name) == nullptr;
+}
+
+// A topic's settings, or those that all light message queues share; null: there is neither.
+const protocol::TopicConfig* find_topic_or_light_queue(const MessagingContext& context,
+                                                       std::string_view name);
+
+// Statistics have one entry for all of these queues, and one for all of their groups.
+inline std::string_view statistics_name(const MessagingContext& context, std::string_view name) {
+  const bool is_light = context.config.enable_lmq && protocol::has_light_prefix(name);
+  return is_light ? protocol::kLightPrefix : name;
+}
+
+// Whether messages of this topic go to the queues that they name. Retries and dead letters do not.
+bool dispatches_to_light_queues(const MessagingContext& context, std::string_view topic);
+
+}  // namespace gantry::broker
