@@ -73,10 +73,16 @@ gantry_library(NAME cli
     mirror/mirror_command.cc
     mirror/mirror_queue.cc
     mirror/mirror_topic.cc
+    store/dledger_conversion.cc
+    store/dledger_log.cc
+    store/migration_check.cc
+    store/rocketmq_files.cc
+    store/source_queues.cc
+    store/store_commands.cc
     top/top_command.cc
     top/top_data.cc
     top/top_view.cc
-  DEPS access backup base errors logging json config http io runtime protocol net client process replog state membership_client
+  DEPS access backup base errors logging json config http io runtime protocol net client process replog index state storage membership_client
        secrets tls broker_app namesrv_app
   LINK CLI11::CLI11 yaml-cpp)
 if(GANTRY_SANITIZE)

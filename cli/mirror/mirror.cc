@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "cli/common/topic_data.h"
+#include "protocol/group_topics.h"
 
 namespace gantry::cli {
 
@@ -49,8 +50,12 @@ Outcome Mirror::note_leaderless_sources() {
 std::expected<std::vector<Mirror::Plan>, Failure> Mirror::make_plans() {
   auto topics = collect_topics(clusters_.source, sources_);
   if (!topics) return std::unexpected(topics.error());
+  const TopicMap all = choice_.with_retries ? *topics : TopicMap();
   keep_own_topics(*topics);
   std::erase_if(*topics, [&](const auto& entry) { return !choice_.wants(entry.first); });
+  if (choice_.with_retries) {
+    if (auto added = add_group_topics(all, *topics); !added) return std::unexpected(added.error());
+  }
   topics_ = topics->size();
   std::vector<Plan> plans;
   for (const auto& [name, topic] : *topics) {
@@ -69,6 +74,26 @@ std::expected<std::vector<Mirror::Plan>, Failure> Mirror::make_plans() {
     }
   }
   return plans;
+}
+
+Outcome Mirror::add_group_topics(const TopicMap& all, TopicMap& chosen) const {
+  TopicMap added;
+  for (const auto& [name, topic] : chosen) {
+    for (const auto& [set, config] : topic.brokers) {
+      const BrokerNode& from = *std::ranges::find(sources_, set, &BrokerNode::name);
+      const auto groups = clusters_.source.broker(from.address).groups_of_topic(name);
+      if (!groups) return fail(groups.error());
+      for (const std::string& group : *groups) {
+        for (const std::string& its_topic :
+             {protocol::retry_topic(group), protocol::dlq_topic(group),
+              protocol::pop_retry_topic(group, name), protocol::pop_retry_topic_v2(group, name)}) {
+          if (const auto found = all.find(its_topic); found != all.end()) added.insert(*found);
+        }
+      }
+    }
+  }
+  chosen.merge(added);
+  return {};
 }
 
 std::expected<BrokerNode, Failure> Mirror::target_of(const BrokerNode& source) const {

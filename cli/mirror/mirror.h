@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/common/topic_data.h"
 #include "cli/mirror/mirror_topic.h"
 
 namespace gantry::cli {
@@ -21,6 +22,7 @@ class Mirror {
   struct Choice {
     std::function<bool(const std::string& topic)> wants;
     std::map<std::string, std::string> renamed;  // broker sets that have another name here
+    bool with_retries = false;  // also the retry and dead-letter topics of the topics' groups
   };
 
   Mirror(MirroredClusters clusters, Choice choice)
@@ -45,6 +47,7 @@ class Mirror {
 
   Outcome note_leaderless_sources();
   std::expected<std::vector<Plan>, Failure> make_plans();
+  Outcome add_group_topics(const TopicMap& all, TopicMap& chosen) const;
   std::expected<BrokerNode, Failure> target_of(const BrokerNode& source) const;
   // Drops the mirrors for which it fails.
   void for_each(const std::function<Result<void>(TopicMirror&)>& step);

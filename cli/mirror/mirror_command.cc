@@ -26,6 +26,7 @@ struct MirrorOptions {
   std::vector<std::string> renames;
   std::vector<std::string> skipped;
   bool once = false;
+  bool with_retries = false;
 };
 
 std::expected<Mirror::Choice, Failure> choice_of(const MirrorOptions& options) {
@@ -41,6 +42,7 @@ std::expected<Mirror::Choice, Failure> choice_of(const MirrorOptions& options) {
   const std::shared_ptr<regex_t> pattern(
       raw, [owner = std::move(compiled)](regex_t* used) { regfree(used); });
   Mirror::Choice choice;
+  choice.with_retries = options.with_retries;
   choice.wants = [pattern](const std::string& topic) {
     return regexec(pattern.get(), topic.c_str(), 0, nullptr, 0) == 0;
   };
@@ -163,6 +165,8 @@ void add_mirror_command(Command app, Context& context) {
       .add_option("--skip", options->skipped, "Id of a message to skip because it cannot be copied")
       .one_each_time()
       .type_name("ID");
+  command.add_flag("--retries", options->with_retries,
+                   "Also copy the retries and dead letters of the topics' consumer groups");
   command.add_flag("--once", options->once, "Copy the existing messages, then exit");
   command
       .add_option(

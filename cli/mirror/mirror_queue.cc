@@ -4,12 +4,14 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <sstream>
 #include <utility>
 
 #include "client/send_request.h"
 #include "errors/cause.h"
 #include "protocol/batch.h"
+#include "protocol/group_topics.h"
 #include "protocol/properties.h"
 
 namespace gantry::cli {
@@ -26,8 +28,37 @@ std::string name_of(const protocol::MessageQueue& queue) {
   return fmt::format("queue {}:{}", queue.broker_name, queue.queue_id);
 }
 
-// A batch with it might exceed the size that a broker allows.
-bool goes_alone(const client::Message& message) { return message.body.size() >= kBatchBytesMax; }
+bool is_of_a_group(const client::Message& message) {
+  return protocol::is_retry_topic(message.topic) || protocol::is_dlq_topic(message.topic);
+}
+
+// A batch has one count of attempts for all messages, and must not exceed the broker's size limit.
+bool goes_alone(const client::Message& message) {
+  return message.body.size() >= kBatchBytesMax || is_of_a_group(message);
+}
+
+// Consumers need these to know where a retry or dead letter comes from.
+void append_origin(const client::Message& message, std::string& properties) {
+  constexpr std::array<std::string_view, 7> kNames = {protocol::property::kRetryTopic,
+                                                      protocol::property::kOriginMessageId,
+                                                      "RECONSUME_TIME",
+                                                      "MAX_RECONSUME_TIMES",
+                                                      "1ST_POP_TIME",
+                                                      "DLQ_ORIGIN_TOPIC",
+                                                      "DLQ_ORIGIN_MESSAGE_ID"};
+  for (const std::string_view name : kNames) {
+    const std::string_view value = message.property(name);
+    if (!value.empty()) protocol::append_property(properties, name, value);
+  }
+}
+
+// The copy keeps its count of attempts, and is not dead-lettered for it.
+void keep_attempts(const client::Message& message, protocol::Command& send) {
+  for (auto& [field, value] : send.ext) {
+    if (field == "j") value = std::to_string(message.reconsume_times);
+    if (field == "l") value = std::to_string(INT32_MAX);
+  }
+}
 
 }  // namespace
 
@@ -173,7 +204,9 @@ Result<std::string> QueueMirror::marked_properties(const client::Message& messag
   copy.properties.emplace_back(kMark, fmt::format("{} {} {} {} {}:{}", message.queue_offset, number,
                                                   message.born_timestamp_ms, from().broker_name,
                                                   from().topic, from().queue_id));
-  return client::property_text(copy, message.id());
+  auto text = client::property_text(copy, message.id());
+  if (text && is_of_a_group(message)) append_origin(message, *text);
+  return text;
 }
 
 Result<std::size_t> QueueMirror::send(std::span<const client::Message> messages) {
@@ -181,7 +214,8 @@ Result<std::size_t> QueueMirror::send(std::span<const client::Message> messages)
   std::string items, properties;
   std::int64_t count = 0;
   for (const client::Message& message : messages) {
-    if (count > 0 && items.size() + message.body.size() >= kBatchBytesMax) break;
+    if (count > 0 && (goes_alone(first) || items.size() + message.body.size() >= kBatchBytesMax))
+      break;
     auto marked = marked_properties(message, copies_ + count);
     if (!marked && count > 0) break;
     if (!marked) return std::unexpected(marked.error());
@@ -192,11 +226,12 @@ Result<std::size_t> QueueMirror::send(std::span<const client::Message> messages)
   // A broker stores nothing of a batch behind a message that fails, so the copies have no gap.
   const client::OutgoingMessage head = client::sent_again(first, to().topic);
   const std::int64_t born_ms = first.born_timestamp_ms;
-  const auto answer = clusters_.target.connections().call(
-      to_.address,
+  protocol::Command request =
       goes_alone(first)
           ? client::send_request(head, properties, to(), kProducerGroup, born_ms)
-          : client::send_batch_request(head, std::move(items), "", to(), kProducerGroup, born_ms));
+          : client::send_batch_request(head, std::move(items), "", to(), kProducerGroup, born_ms);
+  if (is_of_a_group(first)) keep_attempts(first, request);
+  const auto answer = clusters_.target.connections().call(to_.address, std::move(request));
   if (!answer) return std::unexpected(answer.error());
   const auto receipt = client::parse_send_answer(*answer, to(), "broker " + to_.address);
   if (!receipt) return std::unexpected(receipt.error());
