@@ -7,7 +7,7 @@
 quick_suites=(dev compat corpora unit sim java processes)
 # e2e mostly waits, so the other build trees are compiled beside it.
 full_suites=(dev compat corpora unit timed sim seeds integration clients smoke e2e managed sanitized fuzz races upgrade lint)
-other_suites=(interop interop-set packages source debian-13 container)
+other_suites=(interop interop-set interop-proxy packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
 prepare_quick_suites() {
@@ -45,6 +45,8 @@ suite_seeds() { build release raft_sim && run_ctest release -L fresh --verbose; 
 suite_integration() { build release products && tests/integration/run; }
 suite_interop() { build release products && tests/interop/run --target gantry; }
 suite_interop-set() { build release products && tests/interop/run --target gantry-set; }
+behind_apaches_proxy() { tests/interop/run --target gantry-proxy --client grpc; }
+suite_interop-proxy() { build release products && behind_apaches_proxy; }
 suite_smoke() { tests/e2e/run --smoke; }
 suite_e2e() { tests/e2e/run; }
 suite_managed() { tests/e2e/run --managed; }
@@ -63,6 +65,7 @@ suite_clients() {
   log=$(mktemp)
   tests/interop/run --target gantry-set > "$log" 2>&1 &
   tests/interop/run --target gantry || status=1
+  behind_apaches_proxy || status=1
   wait $! || status=1
   cat "$log"
   rm "$log"

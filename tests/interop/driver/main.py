@@ -61,7 +61,7 @@ def run_clients(target, options, results):
             # These ask one broker for what only the master says, or remembers of its clients; and
             # examples for beginners do not try again. The C++ client is asked about a transaction
             # only by a master that has had its heartbeat, which comes every 30 seconds.
-            with target.moves_leadership(name not in ("wire", "admin", "guide", "cpp")):
+            with target.moves_leadership(name not in ("wire", "admin", "guide", "cpp", "parity", "ecosystem")):
                 client = Client(name, target, control, options)
                 try:
                     client.run(results)

@@ -18,7 +18,7 @@ import time
 from driver import install
 from rpc.agent import LANGUAGES
 
-CLIENTS = ["wire", "java5", "java4", "go", "cpp", "admin", "guide", "grpc", "access", "java5-secured", "java4-secured", "cpp-secured",
+CLIENTS = ["wire", "java5", "java4", "go", "cpp", "admin", "guide", "grpc", "parity", "ecosystem", "access", "java5-secured", "java4-secured", "cpp-secured",
            "grpc-secured"]
 # What these run, unless somebody asks for something else: who talks to the servers, and how.
 SECURED_TESTS = r"/(send|push|orderly)\.|/transaction.commit|^(grpc|cpp).*(fields|access)"
@@ -44,6 +44,13 @@ def command(client, work, languages=LANGUAGES):
         return [sys.executable, "-m", "wire.main"]
     if client == "access":
         return [sys.executable, "-m", "access.main"]
+    if client == "parity":
+        install.python_packages()
+        return [sys.executable, "-m", "parity.main"]
+    if client == "ecosystem":
+        for name in ("spring", "streams"):
+            install.java_classes(name, [name])
+        return [sys.executable, "-m", "ecosystem.main"]
     if client == "guide":
         return [sys.executable, "-m", "guide.main"]
     if client.startswith("cpp"):
@@ -121,8 +128,8 @@ class Client:
             arguments += ["--user", target.user[0], "--password", target.user[1]]
         arguments += ["--fast"] if options.fast else []
         arguments += ["--members", str(target.members)]
-        arguments += ["--kill-leader"] if target.members > 1 and name not in ("wire", "cpp", "guide", "grpc") else []
-        arguments += ["--grpc", *target.grpc_addresses()] if name.startswith("grpc") else []
+        arguments += ["--kill-leader"] if target.members > 1 and name not in ("wire", "cpp", "guide", "grpc", "parity", "ecosystem") else []
+        arguments += ["--grpc", *target.grpc_addresses()] if name.startswith(("grpc", "parity")) else []
         self.name = name
         self.log = target.work / f"client-{name}.log"
         self.child = subprocess.Popen(

@@ -199,6 +199,9 @@ def java_command(class_path, home, main, config, *options):
     """Runs a server of Apache RocketMQ with these lines of configuration; its files are in `home`."""
     file = home / f"{main.rsplit('.', 1)[1]}.conf"
     file.write_text("".join(f"{line}\n" for line in config))
+    (home / "conf").mkdir(exist_ok=True)
+    for server in ("broker", "namesrv"):  # release 4 does not start without them
+        (home / "conf" / f"logback_{server}.xml").write_text("<configuration/>")
     return ["java", *OPENS, *options, f"-Duser.home={home}", f"-Drocketmq.home.dir={home}",
             "-cp", class_path, main, "-c", str(file)]
 
@@ -210,21 +213,51 @@ PROXY_MAIN = "org.apache.rocketmq.proxy.ProxyStartup"
 
 # What is off by default and has tests.
 FEATURES = ("enablePropertyFilter=true",)
-LITE_TOPICS = ("enableLmq=true", "enableMultiDispatch=true")  # of Apache RocketMQ
+LIGHT_QUEUES = ("enableLmq=true", "enableMultiDispatch=true")  # Apache RocketMQ also needs them for lite topics
 
 
-class Apache(Target):
+class BehindProxy:
+    """For a target whose gRPC clients connect to the proxy of Apache RocketMQ."""
+
+    proxy = proxy_port = None
+    proxy_jars = "apache-proxy"
+
+    def grpc_addresses(self):
+        """Starts the proxy, or starts it again: it needs the broker, and must know of its users."""
+        if self.proxy:
+            self.others.remove(self.proxy)
+            self.proxy.stop(signal.SIGKILL)
+        self.proxy_port = self.proxy_port or ports.reserve_block()
+        config = {"rocketMQClusterName": "DefaultCluster", "namesrvAddr": self.namesrv, "proxyMode": "cluster",
+                  "grpcServerPort": self.proxy_port, "remotingListenPort": self.proxy_port + 1}
+        if self.user:
+            config.update(line.split("=", 1) for line in SECURED if not line.startswith("init"))
+            config.update({"enableAclRpcHookForClusterMode": True, **{
+                f"{what.lower()}MetadataProvider": f"org.apache.rocketmq.proxy.auth.Proxy{what}MetadataProvider"
+                for what in ("Authentication", "Authorization")}})
+        *command, _, file = java_command(install.jars(self.proxy_jars), self.work, PROXY_MAIN, [json.dumps(config)], *Apache.broker_jvm)
+        self.proxy = Process([*command, "-pc", file], self.work / "proxy.out", cwd=self.work)
+        self.others.append(self.proxy)
+        deadline = time.monotonic() + START_SECONDS
+        while ports.is_free(self.proxy_port):
+            if not self.proxy.alive() or time.monotonic() > deadline:
+                raise TargetError("the proxy does not start\n" + self.log_tail())
+            time.sleep(self.poll_seconds)
+        return [f"127.0.0.1:{self.proxy_port}"]
+
+
+class Apache(BehindProxy, Target):
     """Apache RocketMQ from Maven Central: one NameServer and one broker."""
 
-    settings = (*LITE_TOPICS, *USERS)  # further lines of the broker's configuration
-    proxy = None
+    settings = (*LIGHT_QUEUES, *USERS)  # further lines of the broker's configuration
+    jars = "apache"
     # A JVM that starts fast and needs little; measurements take another one.
     namesrv_jvm = ("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1")
     broker_jvm = ("-XX:+UseSerialGC", "-Xmx1g", "-XX:MaxDirectMemorySize=512m",
                   "-XX:TieredStopAtLevel=1")
 
     def start_others(self):
-        self.class_path = install.jars("apache")
+        self.class_path = install.jars(self.jars)
         command = java_command(self.class_path, self.work, NAMESRV_MAIN,
                                [f"listenPort={self.namesrv_port}"], *self.namesrv_jvm)
         self.others.append(Process(command, self.work / "namesrv.out", cwd=self.work))
@@ -242,31 +275,15 @@ class Apache(Target):
             *FEATURES, *self.settings], *self.broker_jvm)
         return command, None
 
-    def grpc_addresses(self):
-        """Starts the proxy, or starts it again: it needs the broker, and must know of its users."""
-        if self.proxy:
-            self.others.remove(self.proxy)
-            self.proxy.stop(signal.SIGKILL)
-        config = {"rocketMQClusterName": "DefaultCluster", "namesrvAddr": self.namesrv, "proxyMode": "cluster",
-                  "grpcServerPort": self.grpc_port, "remotingListenPort": self.grpc_port + 3}
-        if self.user:
-            config.update(line.split("=", 1) for line in SECURED if not line.startswith("init"))
-            config.update({"enableAclRpcHookForClusterMode": True, **{
-                f"{what.lower()}MetadataProvider": f"org.apache.rocketmq.proxy.auth.Proxy{what}MetadataProvider"
-                for what in ("Authentication", "Authorization")}})
-        *command, _, file = java_command(install.jars("apache-proxy"), self.work, PROXY_MAIN, [json.dumps(config)], *self.broker_jvm)
-        self.proxy = Process([*command, "-pc", file], self.work / "proxy.out", cwd=self.work)
-        self.others.append(self.proxy)
-        deadline = time.monotonic() + START_SECONDS
-        while ports.is_free(self.grpc_port):
-            if not self.proxy.alive() or time.monotonic() > deadline:
-                raise TargetError("the proxy does not start\n" + self.log_tail())
-            time.sleep(self.poll_seconds)
-        return super().grpc_addresses()
-
     def log_files(self):
         logs = self.work / "logs" / "rocketmqlogs"
         return [self.work / "namesrv.out", self.work / "broker.out", self.work / "proxy.out", logs / "broker.log"]
+
+
+class LaterApache(Apache):
+    """For the tests of what release 5.5.1 added."""
+
+    jars = proxy_jars = "apache-5.5.1"
 
 
 def program(name):
@@ -286,7 +303,7 @@ class Gantry(Target):
     """Gantry: `gantry up` (one process), or NameServer and broker as two with --separate."""
 
     # Clients' sockets have threads of their own, as on a machine with more CPUs.
-    settings = ("shards=3",)
+    settings = ("shards=3", *LIGHT_QUEUES)
 
     def tls_settings(self):
         return f"tlsServerCertPath={self.work}/tls.crt", f"tlsServerKeyPath={self.work}/tls.key"
@@ -321,11 +338,16 @@ class Gantry(Target):
         return [self.work / "namesrv.out", self.work / "broker.out"]
 
 
+class GantryBehindProxy(BehindProxy, Gantry):
+    def log_files(self):
+        return [*super().log_files(), self.work / "proxy.out"]
+
+
 class GantrySet(Gantry):
     """A broker set of three Gantry members; leadership moves all the time while the clients work."""
 
     members = 3
-    settings = ()
+    settings = LIGHT_QUEUES
     not_said_there = ((r".*/send\.message-fields",
                        "store host: a record names whoever led when it was written"),)
 
@@ -463,4 +485,5 @@ class _NoRedirect(urllib.request.HTTPRedirectHandler):
         return None
 
 
-TARGETS = {"apache": Apache, "gantry": Gantry, "gantry-set": GantrySet}
+TARGETS = {"apache": Apache, "apache-5.5.1": LaterApache, "gantry": Gantry, "gantry-set": GantrySet,
+           "gantry-proxy": GantryBehindProxy}

@@ -8,7 +8,7 @@ send    `body` to `topic`, filled up to `size` with dots, and with `tag`, `key`,
         `priority` and `lite` if they are given. `end` makes it a transaction: commit, rollback or never; checks commit.
         `recall` recalls it. Answers with the `id`. There is one producer per topic.
 simple  consumes `topic` for `group`, by `filter` (SQL if `sql` is given), and answers with each message.
-push    the same with a push consumer; with `lite`, a consumer of that lite topic.
+push    the same with a push consumer. With `lite`, either one consumes that lite topic.
 
 Consumers fail the body "fail" always, and the body "once" at its first attempt. `user` and `password` sign a job's calls.
 A job that fails answers with an `error`.

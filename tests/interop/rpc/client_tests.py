@@ -27,7 +27,7 @@ def topic_of(context, kind, queues=1):
 
 
 def differs(context, why):
-    if context.target == "apache":
+    if context.has_apache_proxy:
         raise Skip(f"differs on purpose (ADR 0026): {why}")
 
 
@@ -99,7 +99,7 @@ def push_fails(context, client):
     began = time.monotonic()
     equal(client.consume("push", topic, group).take(3, "attempt"), ["1", "2", "3"], "attempts")
     # With the proxy, Node does not wait (ADR 0026).
-    check(time.monotonic() - began >= 2 or context.target == "apache", "the retries came early")
+    check(time.monotonic() - began >= 2 or context.has_apache_proxy, "the retries came early")
     equal(dead_letters(context, group), [b"fail"], "dead letters")
 
 
@@ -141,7 +141,7 @@ def delay(context, client):
     due = int(time.time()) + 5
     client.send(topic, "later", due=due * 1000)
     equal(consumer.take(1), ["later"], "body")
-    early_by = 1 if context.target == "apache" else 0  # it rounds down to its wheel (ADR 0017)
+    early_by = 1 if context.has_apache_proxy else 0  # it rounds down to its wheel (ADR 0017)
     check(time.time() >= due - early_by, "it came early", due - time.time())
 
 
@@ -185,6 +185,17 @@ def lite(context, client):
     for number in range(6):
         client.send(topic, number, lite=f"chat-{number % 2}")
     equal(client.consume("push", topic, group, lite="chat-1").take(3), ["1", "3", "5"], "bodies")
+
+
+@test("java.lite-simple-consumer")
+def lite_simple(context):
+    context.needs_release_551()
+    client, topic = agent_of(context, "java"), topic_of(context, "LITE")
+    group = context.group(consumeMessageOrderly=True, attributes={"+lite.bind.topic": topic})
+    for number, body in enumerate(("0", "1", "2", "once", "4", "5")):
+        client.send(topic, body, lite=f"chat-{number % 2}")
+    consumer = client.consume("simple", topic, group, lite="chat-1")
+    equal(sorted(consumer.take(4)), ["1", "5", "once", "once"], "bodies")
 
 
 @each("large-body")

@@ -51,6 +51,7 @@ class Context:
         self.namesrv = options.namesrv
         self.broker = options.broker
         self.target = options.target
+        self.has_apache_proxy = self.target.startswith("apache") or self.target == "gantry-proxy"
         self.members = options.members
         self.control = options.control
         self.grpc = options.grpc
@@ -63,6 +64,10 @@ class Context:
         """brokerId -> address of all brokers of the set, one of which is the one we talk to."""
         equal(len(addresses), self.members, f"addresses: {addresses}")
         check(self.broker in addresses.values() and "0" in addresses, "addresses", addresses)
+
+    def needs_release_551(self):
+        if self.target in ("apache", "gantry-proxy"):
+            raise Skip("added in RocketMQ 5.5.1, see --target apache-5.5.1")
 
     def to_namesrv(self):
         return remoting.Connection(self.namesrv)

@@ -349,3 +349,11 @@ def assignment(context):
         equal(both()[0], [("PULL", 0), ("PULL", 1)], "as before")
         equal(set_mode(one, topic="%RETRY%" + group), 16, "retry topics")
         equal(set_mode(one, topic=unique("nowhere")), 17, "no such topic")
+
+
+@test("pop.without-a-born-time")
+def born_time_zero(context):
+    """As Apache's proxy sends it."""
+    with Consumer(context, context.topic("pop", queues=1), bornTime="0") as consumer:
+        consumer.send("a")
+        equal(_bodies(consumer.collect(1, poll=1000)), ["a"], "bodies")

@@ -319,3 +319,13 @@ def rollback(context):
         equal(broker.call(37, end).code, 0, "rollback")
         send(broker, topic, b"next")
         equal([r["body"] for r in wait_records(broker, topic, 1)], [b"next"], "visible")
+
+
+@test("send.key-with-half-a-surrogate-pair")
+def half_an_emoji(context):
+    """Java's substring() cuts an emoji in two."""
+    topic = context.topic(queues=1)
+    with context.to_broker() as broker:
+        send(broker, topic, b"x", properties={"KEYS": "cut\ud83d", "tail": "\ude00end"})
+        properties = wait_records(broker, topic, 1)[0]["properties"]
+        equal((properties["KEYS"], properties["tail"]), ("cut?", "?end"), "properties")

@@ -39,7 +39,7 @@ public final class Agent implements Runnable {
     try {
       switch (job.get("do")) {
         case "send": send(); break;
-        case "simple": simple(); break;
+        case "simple": if (has("lite")) liteSimple(); else simple(); break;
         default: push();
       }
     } catch (Throwable error) {
@@ -110,6 +110,22 @@ public final class Agent implements Runnable {
       } catch (ClientException | RuntimeException error) { // the broker may be away
         System.err.println(error);
         Thread.sleep(500);
+      }
+    }
+  }
+
+  private void liteSimple() throws ClientException {
+    LiteSimpleConsumer consumer = CLIENTS.newLiteSimpleConsumerBuilder().setClientConfiguration(configuration)
+        .setConsumerGroup(job.get("group")).bindTopic(topic).setAwaitDuration(Duration.ofSeconds(5)).build();
+    consumer.subscribeLite(job.get("lite"));
+    while (true) {
+      try {
+        for (MessageView message : consumer.receive(1, Duration.ofSeconds(30))) {
+          if (succeeds(message)) consumer.ack(message);
+          else consumer.changeInvisibleDuration(message, Duration.ofSeconds(1));
+        }
+      } catch (ClientException error) { // the broker may be away
+        System.err.println(error);
       }
     }
   }

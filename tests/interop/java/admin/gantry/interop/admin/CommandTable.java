@@ -11,8 +11,6 @@ import java.util.stream.Collectors;
  * tests hold its arguments and what it has to print.
  */
 final class CommandTable {
-    private static final String NO_STATIC_TOPICS =
-        "[no static topics](../adr/0021-no-static-topics.md)";
     private static final String NO_CONTROLLER =
         "no controller: members elect the leader";
     private static final String COLD_READS =
@@ -34,8 +32,9 @@ final class CommandTable {
         works("allocateMQ", "topics", 105),
         works("updateOrderConf", "namesrv", 100, 101, 102),
         works("statsAll", "consumers", 206, 208, 300, 315, 351),
-        noMeaning("updateStaticTopic", "static-topics", NO_STATIC_TOPICS, 106, 351, 513),
-        noMeaning("remappingStaticTopic", "static-topics", NO_STATIC_TOPICS, 106, 351),
+        works("updateStaticTopic", "static-topics", 106, 351, 513),
+        differs("remappingStaticTopic", "static-topics",
+            "[cannot move a queue](../adr/0021-static-topics-have-a-fixed-mapping.md)", 106, 351, 513),
         // Groups and their offsets, producers.
         works("updateSubGroup", "groups", 200),
         works("updateSubGroupList", "lists-from-files", 225),

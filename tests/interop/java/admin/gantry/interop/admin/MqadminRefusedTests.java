@@ -30,12 +30,14 @@ final class MqadminRefusedTests {
         }
     }
 
+    /** With one broker set, remapping moves no queue, and so is accepted. */
     private static void staticTopics(Case c, Mqadmin tool) throws Exception {
         String topic = c.topicName();
-        refused(c, tool, 513, "updateStaticTopic", "-c", "DefaultCluster", "-t", topic, "-qn", "2");
-        String output = tool.run("remappingStaticTopic", "-c", "DefaultCluster", "-t", topic);
-        String wanted = c.env.apache() ? "mapping data is written" : "No topic route";
-        Check.that(output.contains(wanted), "remappingStaticTopic printed " + output);
+        String output = tool.run("updateStaticTopic", "-c", "DefaultCluster", "-t", topic, "-qn", "2");
+        Check.that(!output.contains("Exception"), "updateStaticTopic printed " + output);
+        output = tool.run("remappingStaticTopic", "-c", "DefaultCluster", "-t", topic);
+        Check.that(output.contains("mapping data is written") && !output.contains("Exception"),
+            "remappingStaticTopic printed " + output);
     }
 
     /** Controllers, containers, and what followers of Apache RocketMQ know. */

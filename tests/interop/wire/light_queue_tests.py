@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Light message queues (LMQ), as Apache's MQTT gateway writes and reads them."""
+
+import time
+
+from wire import remoting
+from wire.framework import check, equal, pull, pull_ext, send, test, unique, wait, wait_records
+
+
+def queue_name():
+    return "%LMQ%" + unique("home") + "%door"
+
+
+def publish(broker, topic, body, *queues, **properties):
+    return send(broker, topic, body, properties={"INNER_MULTI_DISPATCH": ",".join(queues), **properties})
+
+
+def end_of(broker, queue):
+    return int(broker.call(30, {"topic": queue, "queueId": "0"}).ext["offset"])
+
+
+def offset_in(record, queue):
+    names, offsets = (record["properties"][key].split(",") for key in ("INNER_MULTI_DISPATCH", "INNER_MULTI_QUEUE_OFFSET"))
+    return int(offsets[names.index(queue)])
+
+
+@test("lmq.one-message-in-several-queues")
+def several(context):
+    topic, door, every = context.topic("lmq", queues=1), queue_name(), queue_name() + "%+"
+    with context.to_broker() as broker:
+        publish(broker, topic, b"light", every)
+        publish(broker, topic, b"open", door, every)
+        send(broker, topic, b"plain")
+        publish(broker, topic, b"shut", every, door)
+        for queue, bodies in ((door, [b"open", b"shut"]), (every, [b"light", b"open", b"shut"])):
+            records = wait_records(broker, queue, len(bodies))
+            equal(
+                [(r["body"], r["topic"], offset_in(r, queue)) for r in records],
+                [(body, topic, offset) for offset, body in enumerate(bodies)],
+                "records",
+            )
+            equal(end_of(broker, queue), len(bodies), "the end")
+        equal(len(wait_records(broker, topic, 4)), 4, "messages of the parent topic")
+
+
+@test("lmq.pull-in-steps")
+def steps(context):
+    topic, queue = context.topic("lmq", queues=1), queue_name()
+    with context.to_broker() as broker:
+        for number in range(70):
+            publish(broker, topic, b"%d" % number, queue)
+        wait(lambda: end_of(broker, queue) == 70, "all messages")
+        for offset, count in ((0, 32), (32, 32), (64, 6), (17, 5), (69, 1)):
+            answer = pull(broker, queue, offset=offset, count=count, group="%LMQ%device")
+            equal([int(r["body"]) for r in remoting.decode_records(answer.body)], list(range(offset, offset + count)), "bodies")
+            equal(
+                [answer.ext[key] for key in ("nextBeginOffset", "minOffset", "maxOffset")],
+                [str(offset + count), "0", "70"],
+                "offsets",
+            )
+        equal(pull(broker, queue, offset=70).code, 19, "at the end")
+        equal(pull(broker, queue, offset=99).code, 21, "beyond the end")
+
+
+@test("lmq.a-pull-waits-for-the-first-message")
+def waits(context):
+    topic, queue = context.topic("lmq", queues=1), queue_name()
+    with context.to_broker() as broker, context.to_broker() as consumer:
+        equal((end_of(broker, queue), pull(broker, queue).code), (0, 19), "an unused queue")
+        waiting = consumer.request(11, pull_ext("%LMQ%device", queue, 0, 0, suspend=60_000))
+        end_of(consumer, queue)
+        publish(broker, topic, b"open", queue)
+        equal([r["body"] for r in remoting.decode_records(consumer.answer_to(waiting, 30).body)], [b"open"], "bodies")
+
+
+@test("lmq.offsets-of-devices")
+def offsets(context):
+    topic, queue = context.topic("lmq", queues=1), queue_name()
+    with context.to_broker() as broker:
+        for body in (b"a", b"b"):
+            publish(broker, topic, body, queue)
+        wait(lambda: end_of(broker, queue) == 2, "both messages")
+        readers = [{"consumerGroup": "%LMQ%" + unique("device"), "topic": queue, "queueId": "0"} for _ in range(2)]
+        for offset, reader in enumerate(readers, 1):
+            equal(broker.call(15, {**reader, "commitOffset": str(offset)}).code, 0, "commit")
+        equal([broker.call(14, reader).ext["offset"] for reader in readers], ["1", "2"], "offsets")
+        groups = remoting.lenient_json(broker.call(201).body)["subscriptionGroupTable"]
+        check(readers[0]["consumerGroup"] not in groups, "a device is no consumer group")
+
+
+@test("lmq.a-delayed-message-enters-when-it-is-due")
+def delayed(context):
+    topic, queue = context.topic("lmq", queues=1), queue_name()
+    with context.to_broker() as broker:
+        publish(broker, topic, b"later", queue, TIMER_DELIVER_MS=str(int(time.time() * 1000) + 4000))
+        publish(broker, topic, b"now", queue)
+        equal([r["body"] for r in wait_records(broker, queue, 2, seconds=30)], [b"now", b"later"], "bodies")
