@@ -59,9 +59,8 @@ def passed_on(context):
     assert call(names.address, None, 205, {"brokerName": "broker-a"}).code == REFUSED
     # A leader that is killed takes no user with it.
     leader.kill()
-    successor = group.leader()
-    assert call(successor.address, ALICE, 310, send_ext("Orders", 0), b"x").code == 0
-    assert call(successor.address, ALICE, 310, send_ext("Other", 0), b"x").code == REFUSED
+    group.until("a send", lambda: call(group.leader().address, ALICE, 310, send_ext("Orders", 0), b"x").code == 0)
+    assert call(group.leader().address, ALICE, 310, send_ext("Other", 0), b"x").code == REFUSED
 
 
 def with_alice(context, rules):

@@ -145,7 +145,7 @@ def there_and_back(context):
 
 
 class ApacheWithLmq(ApacheHere):
-    settings = interop_target.LITE_TOPICS
+    settings = interop_target.LIGHT_QUEUES
 
 
 @test("apache-store.offsets-of-a-broker-with-lmq")

@@ -316,7 +316,7 @@ def rights(context):
     # A receipt that points at a message of another topic would copy it to her dead letters.
     secret = int(call(leader.address, ADMIN, 310, send_ext("Secret", 0), b"x").ext["msgId"][-16:], 16)
     words = alice.take(TOPIC, GROUP)[0].system_properties.receipt_handle.split(" ")
-    forged = " ".join([*words[:5], str(secret), *words[6:]])
+    forged = " ".join([*words[:-3], str(secret), *words[-2:]])
     assert status(alice.call("ForwardMessageToDeadLetterQueue", group={"name": GROUP}, topic={"name": TOPIC}, receipt_handle=forged)) == "FORBIDDEN"
     for method in ("Announce", "Configure", "Keep", "SendForAdmin"):  # of brokers
         stream = alice.connection.open(SERVICE + method, alice.headers)

@@ -198,3 +198,27 @@ def trimmed(context):
         gantry(target, *words, "--from-user", "admin", env={"GANTRY_FROM_PASSWORD": "secret"})
         copies = [body.rstrip() for body in bodies(broker, "orders")]
         assert copies == numbered(first, 60) and copies[offset_of(new, "billing")] == b"m55"
+
+
+@test("mirror.retries-and-dead-letters")
+def retries(context):
+    (context.work / "apache").mkdir()
+    apache = Apache(context.work / "apache")
+    context.processes.append(apache)
+    apache.start()
+    target, broker = cluster(context, "target")
+    with remoting.Connection(apache.broker, 30) as old, broker.connect() as new:
+        create_topic(old, "orders")
+        send(old, "orders", numbered(0, 2))
+        commit(old, "billing", 2)
+        failed = until("the messages", lambda: len(found := remoting.decode_records(pull(old, "orders", 0, 0).body)) == 2 and found)
+        for record, level in zip(failed, (1, -1), strict=True):
+            header = {"offset": str(record["physicalOffset"]), "group": "billing", "delayLevel": str(level), "maxReconsumeTimes": "16"}
+            assert old.call(36, {**header, "originTopic": "orders"}).code == 0
+        with open(context.work / "mirror.log", "ab") as log:
+            words = command(target, "mirror", "--from", apache.namesrv, "--topics", "orders", "--retries")
+            context.processes.append(subprocess.Popen(words, stdout=log, stderr=log))
+        for topic, body in (("%RETRY%billing", b"m0"), ("%DLQ%billing", b"m1")):
+            answer = until(topic, lambda topic=topic: (found := pull(new, topic, 0, 0)).code == 0 and found, 90)
+            (copy,) = remoting.decode_records(answer.body)
+            assert (copy["body"], copy["reconsumeTimes"], copy["properties"]["RETRY_TOPIC"]) == (body, 1, "orders"), copy

@@ -55,10 +55,10 @@ def configuration(context):
     refused(context.broker("flushDiskTyp=SYNC_FLUSH"), "flushDiskTyp", "flushDiskType")
     refused(context.broker("flushDiskType=SOMETIMES"), "flushDiskType", "SYNC_FLUSH")
     refused(context.broker("listenPort=123456"), "listenPort")
-    path = context.work / "broker.conf"
-    path.write_text("brokerName=a\nbrokerClusterNam=c\n")
+    path = context.work / "broker.yaml"
+    path.write_text("brokerName: a\nbrokerClusterNam: c\n")
     done = subprocess.run([str(BINARIES / "gantry-broker"), "-c", str(path)], capture_output=True, text=True, timeout=30)
-    assert done.returncode != 0 and "broker.conf:2" in done.stderr and "brokerClusterName" in done.stderr, done.stderr
+    assert done.returncode != 0 and "broker.yaml:2" in done.stderr and "brokerClusterName" in done.stderr, done.stderr
 
 
 NOT_ON_THIS_MACHINE = ("httpAddress=nowhere.invalid", "bindAddress=192.0.2.1", "tlsServerCertPath=/nowhere")

@@ -15,12 +15,12 @@ FIRST_USER = 100_000
 PAUSE_SECONDS = 0.005  # between two rounds of an innocent client
 
 
-def little(context):
-    """A command prefix for a process that takes MEMORY for the limit of its cgroup, and has FILES and THREADS."""
+def little(context, memory=MEMORY):
+    """A command prefix for a process that takes `memory` for the limit of its cgroup, and has FILES and THREADS."""
     missing = [tool for tool in ("prlimit", "setpriv", "unshare") if shutil.which(tool) is None]
     if missing:
         raise Skip(f"{missing[0]} is not installed")
-    says_so = f"mount -t tmpfs limits /sys/fs/cgroup && echo {MEMORY} > /sys/fs/cgroup/memory.max && exec \"$@\""
+    says_so = f"mount -t tmpfs limits /sys/fs/cgroup && echo {memory} > /sys/fs/cgroup/memory.max && exec \"$@\""
     # Root has as many threads as it likes, and others share the limit: each process is a user of its own.
     prefix = ["unshare", "--mount", "sh", "-c", says_so, "sh", "prlimit", f"--nofile={FILES}:{FILES}",
               f"--nproc={THREADS}:{THREADS}", "setpriv", f"--reuid={FIRST_USER + free_port()}", "--clear-groups"]

@@ -11,6 +11,7 @@ from driver import install
 
 # These need much CPU time, or a server of Apache RocketMQ. Each counts as two tests.
 HEAVY = (
+    "dledger.*", "light-queues.a-million-*", "configuration.written-back-*", "mirror.retries-*",
     "apache-engine.*", "apache-store.*", "mirror.from-apache", "quick-start.from-rocketmq",
     "topics.many-at-a-nameserver-of-apache", "*.the-leader-is-killed-again-and-again", "faults.java-client",
     "faults.members-join-and-leave", "faults.leader-killed-*", "mirror.killed-and-with-a-new-leader",
@@ -38,7 +39,8 @@ OTHER_LONG = (
     "platform.starts-serves-and-frees-space-on-full-[xb]*", "console.browser-*", "dashboards.*",
 )
 # These wait for minutes.
-SLOW = ("leases.of-a-response-that-may-have-missed-its-deadline", "group.followers-make-consumers-rebalance-*")
+SLOW = ("leases.of-a-response-that-may-have-missed-its-deadline", "group.followers-make-consumers-rebalance-*",
+        "any-member.long-after-*")
 PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG, *SLOW)
 
 
