@@ -106,6 +106,7 @@ spec:
                         deleteTopicWithBrokerRegistration: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         needWaitForService: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         waitSecondsForService: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0}
+                        waitForFirstBrokerMillis: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0}
                         clusterTest: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         productEnvName: {x-kubernetes-preserve-unknown-fields: true}
                         kvConfigPath: {x-kubernetes-preserve-unknown-fields: true}
@@ -295,6 +296,10 @@ spec:
                         leaderExternalAddress: {x-kubernetes-preserve-unknown-fields: true}
                         storeHostExternal: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         namesrvAddr: {x-kubernetes-preserve-unknown-fields: true}
+                        fetchNamesrvAddrByAddressServer: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
+                        rmqAddressServerDomain: {x-kubernetes-preserve-unknown-fields: true}
+                        rmqAddressServerSubGroup: {x-kubernetes-preserve-unknown-fields: true}
+                        fetchNamesrvAddrInterval: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
                         serverChannelMaxIdleTimeSeconds: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
                         serverSocketBacklog: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1}
                         tlsServerMode: {type: string, enum: [disabled, permissive, enforcing]}
@@ -316,6 +321,14 @@ spec:
                         httpAddress: {x-kubernetes-preserve-unknown-fields: true}
                         httpPort: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 65535}
                         httpTokenFile: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsExporterType: {type: string, enum: [DISABLE, GRPC_OTLP, PROM, LOG]}
+                        metricsLabel: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsPromExporterHost: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsPromExporterPort: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1, maximum: 65535}
+                        metricsGrpcExporterTarget: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsGrpcExporterHeader: {x-kubernetes-preserve-unknown-fields: true}
+                        metricGrpcExporterIntervalInMills: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
+                        metricGrpcExporterTimeOutInMills: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1, maximum: 60000}
                         metricsOtelCardinalityLimit: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1}
                         shards: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 256}
                         tailCacheBytes: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 0}
@@ -352,6 +365,8 @@ spec:
                         transactionCheckInterval: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
                         startAcceptSendRequestTimeStamp: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0}
                         recallMessageEnable: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
+                        enableLmq: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
+                        enableMultiDispatch: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         storeReplyMessageEnable: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         maxTransferBytesOnMessageInMemory: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 1}
                         maxTransferCountOnMessageInMemory: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1}
@@ -374,6 +389,7 @@ spec:
                         defaultMessageRequestMode: {type: string, enum: [PULL, POP]}
                         defaultPopShareQueueNum: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$'}
                         initPopOffsetByCheckMsgInMem: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
+                        priorityOrderAsc: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         popInflightMessageThreshold: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1}
                         maxLiteSubscriptionCount: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1}
                         liteSubscriptionCheckTimeoutMills: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1000}
@@ -422,7 +438,10 @@ spec:
                         authorizationStrategy: {x-kubernetes-preserve-unknown-fields: true}
                         autoDeleteUnusedStats: {x-kubernetes-preserve-unknown-fields: true}
                         autoMessageVersionOnTopicLen: {x-kubernetes-preserve-unknown-fields: true}
+                        batchDeleteSubscriptionGroupMaxRate: {x-kubernetes-preserve-unknown-fields: true}
+                        batchDeleteTopicMaxRate: {x-kubernetes-preserve-unknown-fields: true}
                         batchDispatchRequestThreadPoolNums: {x-kubernetes-preserve-unknown-fields: true}
+                        batchWriteKvCqSize: {x-kubernetes-preserve-unknown-fields: true}
                         bitMapLengthConsumeQueueExt: {x-kubernetes-preserve-unknown-fields: true}
                         bottomMostCompressionTypeForConsumeQueueStore: {x-kubernetes-preserve-unknown-fields: true}
                         broadcastOffsetExpireMaxSecond: {x-kubernetes-preserve-unknown-fields: true}
@@ -464,7 +483,11 @@ spec:
                         combineCQPreferCQType: {x-kubernetes-preserve-unknown-fields: true}
                         combineCQUseRocksdbForLmq: {x-kubernetes-preserve-unknown-fields: true}
                         commercialBaseCount: {x-kubernetes-preserve-unknown-fields: true}
+                        commercialBigCount: {x-kubernetes-preserve-unknown-fields: true}
+                        commercialEnable: {x-kubernetes-preserve-unknown-fields: true}
                         commercialSizePerMsg: {x-kubernetes-preserve-unknown-fields: true}
+                        commercialTimerCount: {x-kubernetes-preserve-unknown-fields: true}
+                        commercialTransCount: {x-kubernetes-preserve-unknown-fields: true}
                         commitCommitLogLeastPages: {x-kubernetes-preserve-unknown-fields: true}
                         commitCommitLogThoroughInterval: {x-kubernetes-preserve-unknown-fields: true}
                         commitIntervalCommitLog: {x-kubernetes-preserve-unknown-fields: true}
@@ -491,6 +514,7 @@ spec:
                         controllerHeartBeatTimeoutMills: {x-kubernetes-preserve-unknown-fields: true}
                         correctLogicMinOffsetForceInterval: {x-kubernetes-preserve-unknown-fields: true}
                         correctLogicMinOffsetSleepInterval: {x-kubernetes-preserve-unknown-fields: true}
+                        correctMinOffsetMadviseEnable: {x-kubernetes-preserve-unknown-fields: true}
                         dLegerGroup: {x-kubernetes-preserve-unknown-fields: true}
                         dLegerPeers: {x-kubernetes-preserve-unknown-fields: true}
                         dLegerSelfId: {x-kubernetes-preserve-unknown-fields: true}
@@ -530,13 +554,11 @@ spec:
                         enableLagAndDlqMetrics: {x-kubernetes-preserve-unknown-fields: true}
                         enableLiteEventMode: {x-kubernetes-preserve-unknown-fields: true}
                         enableLitePopLog: {x-kubernetes-preserve-unknown-fields: true}
-                        enableLmq: {x-kubernetes-preserve-unknown-fields: true}
                         enableLmqQuota: {x-kubernetes-preserve-unknown-fields: true}
                         enableLmqStats: {x-kubernetes-preserve-unknown-fields: true}
                         enableLogConsumeQueueRepeatedlyBuildWhenRecover: {x-kubernetes-preserve-unknown-fields: true}
                         enableMessageStoreMetrics: {x-kubernetes-preserve-unknown-fields: true}
                         enableMixedMessageType: {x-kubernetes-preserve-unknown-fields: true}
-                        enableMultiDispatch: {x-kubernetes-preserve-unknown-fields: true}
                         enableNetWorkFlowControl: {x-kubernetes-preserve-unknown-fields: true}
                         enableNotifyAfterPopOrderLockRelease: {x-kubernetes-preserve-unknown-fields: true}
                         enableNotifyBeforePopCalculateLag: {x-kubernetes-preserve-unknown-fields: true}
@@ -562,6 +584,7 @@ spec:
                         enableSplitRegistration: {x-kubernetes-preserve-unknown-fields: true}
                         enableStatsMetrics: {x-kubernetes-preserve-unknown-fields: true}
                         enableTransactionMetrics: {x-kubernetes-preserve-unknown-fields: true}
+                        enableTransparentRetry: {x-kubernetes-preserve-unknown-fields: true}
                         enabledAppendPropCRC: {x-kubernetes-preserve-unknown-fields: true}
                         endTransactionPoolQueueCapacity: {x-kubernetes-preserve-unknown-fields: true}
                         endTransactionThreadPoolNums: {x-kubernetes-preserve-unknown-fields: true}
@@ -570,9 +593,8 @@ spec:
                         fastFailIfNoBufferInStorePool: {x-kubernetes-preserve-unknown-fields: true}
                         fetchControllerAddrByDnsLookup: {x-kubernetes-preserve-unknown-fields: true}
                         fetchNameSrvAddrByDnsLookup: {x-kubernetes-preserve-unknown-fields: true}
-                        fetchNamesrvAddrByAddressServer: {x-kubernetes-preserve-unknown-fields: true}
-                        fetchNamesrvAddrInterval: {x-kubernetes-preserve-unknown-fields: true}
                         filterDataCleanTimeSpan: {x-kubernetes-preserve-unknown-fields: true}
+                        filterServerNums: {x-kubernetes-preserve-unknown-fields: true}
                         filterSupportRetry: {x-kubernetes-preserve-unknown-fields: true}
                         flushCommitLogLeastPages: {x-kubernetes-preserve-unknown-fields: true}
                         flushCommitLogThoroughInterval: {x-kubernetes-preserve-unknown-fields: true}
@@ -605,10 +627,12 @@ spec:
                         indexFileWriteEnable: {x-kubernetes-preserve-unknown-fields: true}
                         indexRocksDBEnable: {x-kubernetes-preserve-unknown-fields: true}
                         isBrokerContainer: {x-kubernetes-preserve-unknown-fields: true}
+                        isEnableBatchPush: {x-kubernetes-preserve-unknown-fields: true}
                         isInBrokerContainer: {x-kubernetes-preserve-unknown-fields: true}
                         isScanAvailableNameSrv: {x-kubernetes-preserve-unknown-fields: true}
                         isolateLogEnable: {x-kubernetes-preserve-unknown-fields: true}
                         iteratorWhenUseRocksdbConsumeQueue: {x-kubernetes-preserve-unknown-fields: true}
+                        liteEventCapacityCacheTtlMs: {x-kubernetes-preserve-unknown-fields: true}
                         liteEventCheckInterval: {x-kubernetes-preserve-unknown-fields: true}
                         liteEventFullDispatchDelayTime: {x-kubernetes-preserve-unknown-fields: true}
                         liteEventFullDispatchDelayTimeForWildcardGroup: {x-kubernetes-preserve-unknown-fields: true}
@@ -636,9 +660,12 @@ spec:
                         mapperFileSizeBatchConsumeQueue: {x-kubernetes-preserve-unknown-fields: true}
                         maxAsyncPutMessageRequests: {x-kubernetes-preserve-unknown-fields: true}
                         maxBatchDeleteFilesNum: {x-kubernetes-preserve-unknown-fields: true}
+                        maxCheckMessageReuseBufferSize: {x-kubernetes-preserve-unknown-fields: true}
                         maxChecksumRange: {x-kubernetes-preserve-unknown-fields: true}
                         maxClientEventCount: {x-kubernetes-preserve-unknown-fields: true}
+                        maxCommitJitter: {x-kubernetes-preserve-unknown-fields: true}
                         maxConsumeQueueScan: {x-kubernetes-preserve-unknown-fields: true}
+                        maxDelayTime: {x-kubernetes-preserve-unknown-fields: true}
                         maxErrorRateOfBloomFilter: {x-kubernetes-preserve-unknown-fields: true}
                         maxHaTransferByteInSecond: {x-kubernetes-preserve-unknown-fields: true}
                         maxLmqConsumeQueueNum: {x-kubernetes-preserve-unknown-fields: true}
@@ -651,20 +678,16 @@ spec:
                         maxSlaveResendLength: {x-kubernetes-preserve-unknown-fields: true}
                         maxStatsIdleTimeInMinutes: {x-kubernetes-preserve-unknown-fields: true}
                         maxTopicLength: {x-kubernetes-preserve-unknown-fields: true}
+                        memTableFlushInterval: {x-kubernetes-preserve-unknown-fields: true}
                         memTableFlushIntervalMs: {x-kubernetes-preserve-unknown-fields: true}
                         messageIndexSafe: {x-kubernetes-preserve-unknown-fields: true}
                         messageStorePlugIn: {x-kubernetes-preserve-unknown-fields: true}
-                        metricGrpcExporterIntervalInMills: {x-kubernetes-preserve-unknown-fields: true}
-                        metricGrpcExporterTimeOutInMills: {x-kubernetes-preserve-unknown-fields: true}
                         metricLoggingExporterIntervalInMills: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsExportBatchMaxConcurrent: {x-kubernetes-preserve-unknown-fields: true}
                         metricsExportBatchMaxDataPoints: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsExporterType: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsGrpcExporterHeader: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsGrpcExporterTarget: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsExportBatchSplitEnabled: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsExportOtelMemoryMode: {x-kubernetes-preserve-unknown-fields: true}
                         metricsInDelta: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsLabel: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsPromExporterHost: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsPromExporterPort: {x-kubernetes-preserve-unknown-fields: true}
                         migrateAuthFromV1Enabled: {x-kubernetes-preserve-unknown-fields: true}
                         minInSyncReplicas: {x-kubernetes-preserve-unknown-fields: true}
                         objectStoreAccessKey: {x-kubernetes-preserve-unknown-fields: true}
@@ -673,6 +696,10 @@ spec:
                         objectStoreSecretKey: {x-kubernetes-preserve-unknown-fields: true}
                         offsetCheckInSlave: {x-kubernetes-preserve-unknown-fields: true}
                         osPageCacheBusyTimeOutMills: {x-kubernetes-preserve-unknown-fields: true}
+                        ossAccessKey: {x-kubernetes-preserve-unknown-fields: true}
+                        ossBucket: {x-kubernetes-preserve-unknown-fields: true}
+                        ossEndpoint: {x-kubernetes-preserve-unknown-fields: true}
+                        ossSecretKey: {x-kubernetes-preserve-unknown-fields: true}
                         persistConsumerOffsetIncrementally: {x-kubernetes-preserve-unknown-fields: true}
                         popCkMaxBufferSize: {x-kubernetes-preserve-unknown-fields: true}
                         popCkOffsetMaxQueueSize: {x-kubernetes-preserve-unknown-fields: true}
@@ -685,6 +712,8 @@ spec:
                         popFromRetryProbability: {x-kubernetes-preserve-unknown-fields: true}
                         popFromRetryProbabilityForPriority: {x-kubernetes-preserve-unknown-fields: true}
                         popLongPollingForceNotifyInterval: {x-kubernetes-preserve-unknown-fields: true}
+                        popOrderLockTimerTickMs: {x-kubernetes-preserve-unknown-fields: true}
+                        popOrderLockTimerTicksPerWheel: {x-kubernetes-preserve-unknown-fields: true}
                         popPollingMapExpireTimeSeconds: {x-kubernetes-preserve-unknown-fields: true}
                         popPollingMapSize: {x-kubernetes-preserve-unknown-fields: true}
                         popPollingSize: {x-kubernetes-preserve-unknown-fields: true}
@@ -693,10 +722,11 @@ spec:
                         popReviveMaxAttemptTimes: {x-kubernetes-preserve-unknown-fields: true}
                         popReviveMaxReturnSizePerRead: {x-kubernetes-preserve-unknown-fields: true}
                         popReviveSkipIfGroupAbsent: {x-kubernetes-preserve-unknown-fields: true}
+                        popRocksdbBlockCacheSize: {x-kubernetes-preserve-unknown-fields: true}
+                        popRocksdbWriteBufferSize: {x-kubernetes-preserve-unknown-fields: true}
                         preferredLeaderId: {x-kubernetes-preserve-unknown-fields: true}
                         printChannelGroups: {x-kubernetes-preserve-unknown-fields: true}
                         printChannelGroupsMinNum: {x-kubernetes-preserve-unknown-fields: true}
-                        priorityOrderAsc: {x-kubernetes-preserve-unknown-fields: true}
                         processReplyMessageThreadPoolNums: {x-kubernetes-preserve-unknown-fields: true}
                         pullBatchMaxMessageCount: {x-kubernetes-preserve-unknown-fields: true}
                         pullMessageThreadPoolNums: {x-kubernetes-preserve-unknown-fields: true}
@@ -708,11 +738,16 @@ spec:
                         putThreadPoolQueueCapacity: {x-kubernetes-preserve-unknown-fields: true}
                         queryMessageThreadPoolNums: {x-kubernetes-preserve-unknown-fields: true}
                         queryThreadPoolQueueCapacity: {x-kubernetes-preserve-unknown-fields: true}
+                        readAheadBatchSizeFactorThreshold: {x-kubernetes-preserve-unknown-fields: true}
+                        readAheadCacheAfterReadExpireDuration: {x-kubernetes-preserve-unknown-fields: true}
+                        readAheadCacheCreateExpireDuration: {x-kubernetes-preserve-unknown-fields: true}
                         readAheadCacheEnable: {x-kubernetes-preserve-unknown-fields: true}
                         readAheadCacheExpireDuration: {x-kubernetes-preserve-unknown-fields: true}
                         readAheadCacheSizeThresholdRate: {x-kubernetes-preserve-unknown-fields: true}
+                        readAheadMaxFactor: {x-kubernetes-preserve-unknown-fields: true}
                         readAheadMessageCountThreshold: {x-kubernetes-preserve-unknown-fields: true}
                         readAheadMessageSizeThreshold: {x-kubernetes-preserve-unknown-fields: true}
+                        readAheadMinFactor: {x-kubernetes-preserve-unknown-fields: true}
                         readOnlyCommitLogStorePaths: {x-kubernetes-preserve-unknown-fields: true}
                         readUnCommitted: {x-kubernetes-preserve-unknown-fields: true}
                         realTimePersistRocksDBConfig: {x-kubernetes-preserve-unknown-fields: true}
@@ -732,8 +767,10 @@ spec:
                         reviveScanTime: {x-kubernetes-preserve-unknown-fields: true}
                         rocketmqHome: {x-kubernetes-preserve-unknown-fields: true}
                         rocksdbCQDoubleWriteEnable: {x-kubernetes-preserve-unknown-fields: true}
+                        rocksdbCQSelectiveDoubleWriteEnable: {x-kubernetes-preserve-unknown-fields: true}
                         rocksdbCompressionType: {x-kubernetes-preserve-unknown-fields: true}
                         rocksdbFlushWalFrequency: {x-kubernetes-preserve-unknown-fields: true}
+                        rocksdbMaxSizeAmplificationPercent: {x-kubernetes-preserve-unknown-fields: true}
                         rocksdbWalFileRollingThreshold: {x-kubernetes-preserve-unknown-fields: true}
                         sampleCountThreshold: {x-kubernetes-preserve-unknown-fields: true}
                         sampleSteps: {x-kubernetes-preserve-unknown-fields: true}
@@ -787,14 +824,19 @@ spec:
                         tieredStoreCrcCheckEnable: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreDeleteFileEnable: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreDeleteFileInterval: {x-kubernetes-preserve-unknown-fields: true}
+                        tieredStoreDispatchMinFreeMemoryMaxBytes: {x-kubernetes-preserve-unknown-fields: true}
+                        tieredStoreDispatchMinFreeMemoryRatio: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreFilePath: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreFileReservedTime: {x-kubernetes-preserve-unknown-fields: true}
+                        tieredStoreFilepath: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreGroupCommit: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreGroupCommitCount: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreGroupCommitSize: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreGroupCommitTimeout: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreIndexFileMaxHashSlotNum: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreIndexFileMaxIndexNum: {x-kubernetes-preserve-unknown-fields: true}
+                        tieredStoreIndexFileRollingIdleInterval: {x-kubernetes-preserve-unknown-fields: true}
+                        tieredStoreMaxFallBehindSize: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreMaxGroupCommitCount: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreMaxPendingLimit: {x-kubernetes-preserve-unknown-fields: true}
                         timerCheckMetricsWhen: {x-kubernetes-preserve-unknown-fields: true}
@@ -838,7 +880,9 @@ spec:
                         transactionMetricFlushInterval: {x-kubernetes-preserve-unknown-fields: true}
                         transactionOpBatchInterval: {x-kubernetes-preserve-unknown-fields: true}
                         transactionOpMsgMaxSize: {x-kubernetes-preserve-unknown-fields: true}
+                        transferMetadataJsonToRocksdb: {x-kubernetes-preserve-unknown-fields: true}
                         transferMsgByHeap: {x-kubernetes-preserve-unknown-fields: true}
+                        transferOffsetJsonToRocksdb: {x-kubernetes-preserve-unknown-fields: true}
                         transientStorePoolEnable: {x-kubernetes-preserve-unknown-fields: true}
                         transientStorePoolSize: {x-kubernetes-preserve-unknown-fields: true}
                         travelCqFileNumWhenGetMessage: {x-kubernetes-preserve-unknown-fields: true}
