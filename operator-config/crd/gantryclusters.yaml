@@ -321,15 +321,6 @@ spec:
                         httpAddress: {x-kubernetes-preserve-unknown-fields: true}
                         httpPort: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 65535}
                         httpTokenFile: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsExporterType: {type: string, enum: [DISABLE, GRPC_OTLP, PROM, LOG]}
-                        metricsLabel: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsPromExporterHost: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsPromExporterPort: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1, maximum: 65535}
-                        metricsGrpcExporterTarget: {x-kubernetes-preserve-unknown-fields: true}
-                        metricsGrpcExporterHeader: {x-kubernetes-preserve-unknown-fields: true}
-                        metricGrpcExporterIntervalInMills: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
-                        metricGrpcExporterTimeOutInMills: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1, maximum: 60000}
-                        metricsOtelCardinalityLimit: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1}
                         shards: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 256}
                         tailCacheBytes: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 0}
                         logLevel: {type: string, enum: [trace, debug, info, warn, error, 'off']}
@@ -410,6 +401,15 @@ spec:
                         msgTraceTopicName: {x-kubernetes-preserve-unknown-fields: true}
                         regionId: {x-kubernetes-preserve-unknown-fields: true}
                         configBlackList: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsExporterType: {type: string, enum: [DISABLE, GRPC_OTLP, PROM, LOG]}
+                        metricsLabel: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsPromExporterHost: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsPromExporterPort: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1, maximum: 65535}
+                        metricsGrpcExporterTarget: {x-kubernetes-preserve-unknown-fields: true}
+                        metricsGrpcExporterHeader: {x-kubernetes-preserve-unknown-fields: true}
+                        metricGrpcExporterIntervalInMills: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
+                        metricGrpcExporterTimeOutInMills: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1, maximum: 60000}
+                        metricsOtelCardinalityLimit: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 1}
                         abortFile: {x-kubernetes-preserve-unknown-fields: true}
                         accessMessageInMemoryHotRatio: {x-kubernetes-preserve-unknown-fields: true}
                         accountStatsEnable: {x-kubernetes-preserve-unknown-fields: true}

@@ -57,8 +57,8 @@ def readme(context):
 def configuration(context):
     terminal = Terminal(context).isolate("namesrv-0.namesrv", "namesrv-1.namesrv")
     name_server, broker = example("README.md", "gantry-broker").splitlines()
-    (context.work / "broker.conf").write_text("\n\nbrokerNmae=a\n\n\n\nlistenPort=ten\n")
-    done = terminal.attempt(broker)
+    (context.work / "broker.yaml").write_text("\n\nbrokerNmae: a\n\n\n\nlistenPort: ten\n")
+    done = terminal.attempt(broker.replace("broker.conf", "broker.yaml"))
     assert done.returncode != 0, done
     for line in example("docs/operations/configuration.md", "unknown key").splitlines():
         assert line in done.stderr, (line, done)
