@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <tuple>
 
@@ -85,6 +86,18 @@ void Server::tell(const config::Reread& reread) {
   };
   kLog.info("the configuration was read again: changed {}; takes effect at the next start: {}",
             list(reread.live), list(reread.at_restart));
+}
+
+std::optional<std::string> Server::new_invalid_value(
+    const std::vector<std::string>& warnings) const {
+  // Such a warning reads: FILE:LINE: key "K" has the value "V": WHY; using W
+  for (const std::string& warning : warnings) {
+    const std::size_t key = warning.find(": key \""), substitute = warning.rfind("; using ");
+    if (key == std::string::npos || substitute == std::string::npos) continue;
+    const auto is_same = [&](const std::string& old) { return old.ends_with(warning.substr(key)); };
+    if (std::ranges::none_of(warnings_at_start_, is_same)) return warning.substr(0, substitute);
+  }
+  return std::nullopt;
 }
 
 void Server::tell_not_read(const std::string& why) {

@@ -30,9 +30,9 @@ def read_again(process, log, text):
 
 @test("process.sighup-reads-the-configuration-again")
 def sighup(context):
-    broker, path = context.broker_with_file("fileReservedTime=48\n")
+    broker, path = context.broker_with_file("traceOn=on\nfileReservedTime=48\n")
     broker.start()
-    path.write_text("fileReservedTime=24\nserverSocketBacklog=7\n")
+    path.write_text("fileReservedTime=24\nserverSocketBacklog=7\ntraceOn=on\n")
     line = read_again(broker.process, broker.log, "the configuration was read again")
     assert "changed fileReservedTime;" in line and line.endswith("next start: serverSocketBacklog"), line
     with broker.connect() as c:
