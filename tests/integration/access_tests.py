@@ -63,9 +63,9 @@ def passed_on(context):
     assert call(group.leader().address, ALICE, 310, send_ext("Other", 0), b"x").code == REFUSED
 
 
-def with_alice(context, rules):
+def with_alice(context, rules, *settings):
     """A broker at which she has these actions, by resource."""
-    broker = context.broker("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER)
+    broker = context.broker("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, *settings)
     broker.start()
     until("her user", lambda: call(broker.address, ADMIN, 3001, {"username": "alice"}, b'{"password":"alice-password"}').code == 0)
     entries = [{"resource": resource, "actions": actions, "decision": "Allow"} for resource, actions in rules.items()]

@@ -103,6 +103,21 @@ def fill(group):
     return bodies
 
 
+def add_timers(group):
+    """One is delivered, and one is pending."""
+    with remoting.Connection(group.address, 30) as client:
+        create_topic(client, "timed")
+        for seconds in (3600, 2):
+            assert client.call(310, send_ext("timed", 0, f"TIMER_DELAY_SEC\x01{seconds}\x02"), b"%d" % seconds).code == 0
+        until("the first timer", lambda: records(client, "timed"), 90)
+
+
+def check_timers(broker):
+    with broker.connect() as client:
+        assert remoting.lenient_json(client.call(61).body)["timingCount"]["timed"]["count"] == 1
+        assert [record["body"] for record in records(client, "timed")] == [b"2"]
+
+
 def digest(store):
     return {path: hashlib.sha256(path.open("rb").read(4 << 20)).digest() for path in store.rglob("*") if path.is_file()}
 
@@ -124,9 +139,11 @@ def check_converted(broker, bodies):
         assert client.call(351, {"topic": "deleted"}).code == 17
 
 
-def converts(context, jars):
+def converts(context, jars, has_timers):
     old = DledgerGroup(context, jars, members=3)
     bodies = fill(old)
+    if has_timers:
+        add_timers(old)
     old.stop()
     checked = json.loads(gantry(NO_NAMESRV, "--json", "store", "check", old.store, status=1).stdout)
     assert [finding["verdict"] for finding in checked["findings"]][:1] == ["convert"], checked
@@ -161,6 +178,8 @@ def converts(context, jars):
     group.converge()
     first.stop()
     check_converted(group.leader(), bodies)
+    if has_timers:
+        check_timers(group.leader())
     with group.leader().connect() as client:
         assert send(client, 0, b"new").ext["queueOffset"] == "30"
         assert client.call(30, {"topic": "SCHEDULE_TOPIC_XXXX", "queueId": "3"}).ext["offset"] == "1"
@@ -168,12 +187,12 @@ def converts(context, jars):
 
 @test("dledger.a-group-of-5.5")
 def release_5(context):
-    converts(context, "apache")
+    converts(context, "apache", has_timers=True)
 
 
 @test("dledger.a-group-of-4.9")
 def release_4(context):
-    converts(context, "apache-4.9")
+    converts(context, "apache-4.9", has_timers=False)
 
 
 @test("dledger.refusals-and-a-second-attempt")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Light message queues are replicated, survive restarts, and need little memory."""
 
+from access_tests import ADMIN, ALICE, REFUSED, call, with_alice
 from harness.broker import pull, send_ext
 from harness.group import Group
 from harness.limited import little, peak_bytes
@@ -60,6 +61,19 @@ def refusals(context):
             assert answer.code != 0 and cause in answer.remark, answer
             assert client.call(30, {"topic": "home", "queueId": "0"}).ext["offset"] == "0"
             assert client.call(30, {"topic": DOOR, "queueId": "0"}).ext["offset"] == "0"
+
+
+@test("light-queues.each-needs-the-right-to-publish")
+def rights(context):
+    broker = with_alice(context, {"Topic:home": ["Pub"], f"Topic:{DOOR}": ["Pub"]}, *ENABLED)
+    assert call(broker.address, ADMIN, 310, send_ext("home", 0), b"creates the topic").code == 0
+    for queues, code in ((DOOR, 0), (f"{DOOR},{EVERY}", REFUSED)):
+        header = send_ext("home", 0, f"INNER_MULTI_DISPATCH\x01{queues}\x02")
+        assert call(broker.address, ALICE, 310, header, b"x").code == code
+    assert [call(broker.address, ADMIN, 30, {"topic": name, "queueId": "0"}).ext["offset"] for name in (DOOR, EVERY)] == [
+        "1",
+        "0",
+    ]
 
 
 @test("light-queues.a-million-in-one-gibibyte")

@@ -153,6 +153,19 @@ def compressed(context):
     equal(got, [(True, protocol().IDENTITY, 1)] * 6, "messages")
 
 
+@test("cross.compressed-bodies-above-the-size-limit")
+def large_compressed(context):
+    topic, body = topic_of(context, "NORMAL"), b"row;" * (5 << 18)
+    client, group = consumer(context, topic)
+    client.send(topic, gzip.compress(body), body_encoding="GZIP")
+    with context.to_broker() as broker:
+        send(broker, topic, zlib.compress(body), sys_flag=1)
+    any_header = 47
+    for one in client.take(topic, group, 2):
+        is_compressed = one.system_properties.body_encoding == protocol().GZIP
+        check((zlib.decompress(one.body, any_header) if is_compressed else one.body) == body, "another body")
+
+
 @test("call.batch")
 def batch(context):
     differs(context, "the proxy answers for a batch as a whole")

@@ -95,3 +95,36 @@ def delayed(context):
         publish(broker, topic, b"later", queue, TIMER_DELIVER_MS=str(int(time.time() * 1000) + 4000))
         publish(broker, topic, b"now", queue)
         equal([r["body"] for r in wait_records(broker, queue, 2, seconds=30)], [b"now", b"later"], "bodies")
+
+
+@test("lmq.pop")
+def pop(context):
+    topic, queue, group = context.topic("lmq", queues=1), queue_name(), context.group()
+    request = {
+        "consumerGroup": group,
+        "topic": queue,
+        "queueId": "0",
+        "maxMsgNums": "32",
+        "invisibleTime": "60000",
+        "pollTime": "0",
+        "bornTime": "0",
+        "initMode": "0",
+        "expType": "TAG",
+        "exp": "*",
+        "order": "false",
+    }
+    with context.to_broker() as broker:
+        send(broker, topic, b"plain")
+        for body in (b"a", b"b"):
+            publish(broker, topic, body, queue)
+        wait(lambda: end_of(broker, queue) == 2, "both messages")
+        answer = broker.call(200050, request)
+        equal([(r["body"], offset_in(r, queue)) for r in remoting.decode_records(answer.body)], [(b"a", 0), (b"b", 1)], "records")
+        reader = {"consumerGroup": group, "topic": queue, "queueId": "0"}
+        for offset in "01":
+            receipt = " ".join(
+                ["0", *(answer.ext[key] for key in ("popTime", "invisibleTime", "reviveQid")), "0 broker-a 0", offset]
+            )
+            equal(broker.call(200051, {**reader, "extraInfo": receipt, "offset": offset}).code, 0, "acknowledge")
+        wait(lambda: broker.call(14, reader).ext.get("offset") == "2", "the group's offset")
+        equal(broker.call(200050, request).body, b"", "the next pop")
