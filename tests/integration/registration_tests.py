@@ -7,6 +7,7 @@ import signal
 import socket
 import struct
 import subprocess
+import time
 
 from driver import install
 from driver import target as interop_target
@@ -163,3 +164,19 @@ def first_broker(context):
     broker.stop()
     until("the route to go", lambda: not names.master("TBW102"))
     assert is_ready()
+
+
+@test("registration.a-created-topic-has-its-route-at-once")
+def route_at_once(context):
+    """Unless the NameServer takes more than a second."""
+    names = NameServer(context)
+    broker = context.broker(f"namesrvAddr={names.address}")
+    broker.start()
+    with broker.connect() as client:
+        others = [{"topicName": f"other{number}", "readQueueNums": 1, "writeQueueNums": 1, "perm": 6} for number in range(900)]
+        assert client.call(18, {}, json.dumps({"topicConfigList": others}).encode()).code == 0
+        until("the first routes", lambda: names.master("other899"))
+        for number in range(50):
+            began = time.monotonic()
+            create_topic(client, f"new{number}")
+            assert time.monotonic() - began >= 1 or names.master(f"new{number}"), number

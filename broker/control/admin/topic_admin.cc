@@ -156,7 +156,14 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arriva
     warn_of_unsupported_attributes(*topic);
     topics.push_back(*std::move(topic));
   }
-  context.storage.proposals().put_topics(std::move(topics), when_applied(std::move(done)));
+  // Programs such as RocketMQ Streams look up the route as soon as they have the response.
+  context.storage.proposals().put_topics(
+      std::move(topics),
+      when_applied([&context, done = std::move(done)](std::optional<Refusal> refusal) mutable {
+        if (refusal) return done(std::move(refusal));
+        context.registrar->after_routes_are_updated(
+            [done = std::move(done)]() mutable { done(std::nullopt); });
+      }));
 }
 
 void delete_topics(BrokerContext& context, std::vector<std::string> topics, WhenDone done) {

@@ -135,6 +135,19 @@ void NamesrvRegistrar::on_reload() {
 }
 
 void NamesrvRegistrar::on_turn_end() {
+  std::multiset<std::string> responses;
+  const auto add_those_in_flight = [&] {
+    for (const auto& [address, namesrv] : namesrvs_) {
+      if (namesrv.in_flight && !namesrv.warned) responses.insert(address);
+    }
+  };
+  add_those_in_flight();  // the changes follow these registrations
+  send_changes();
+  add_those_in_flight();
+  for (auto& done : std::exchange(waiting_for_changes_, {})) wait_for(responses, std::move(done));
+}
+
+void NamesrvRegistrar::send_changes() {
   const std::set<std::string> changed = std::exchange(changed_, {});
   std::vector<const protocol::TopicConfig*> topics;
   for (const std::string& name : changed)
@@ -316,16 +329,29 @@ void NamesrvRegistrar::on_landed(const std::string& address) {
   if (running_) send_untold(address);
   for (auto it = waiters_.begin(); it != waiters_.end();) {
     const auto waiter = it++;
-    waiter->addresses.erase(address);
+    const auto one = waiter->addresses.find(address);
+    if (one != waiter->addresses.end()) waiter->addresses.erase(one);
+    if (!found->second.in_flight) waiter->addresses.erase(address);
     if (waiter->addresses.empty()) release(waiter);
   }
 }
 
 void NamesrvRegistrar::after_registrations(std::move_only_function<void()> done) {
-  std::set<std::string> addresses;
+  std::multiset<std::string> addresses;
   for (const auto& [address, namesrv] : namesrvs_) {
     if (namesrv.in_flight) addresses.insert(address);
   }
+  wait_for(std::move(addresses), std::move(done));
+}
+
+void NamesrvRegistrar::after_routes_are_updated(std::move_only_function<void()> done) {
+  if (!running_ || namesrvs_.empty()) return done();
+  waiting_for_changes_.push_back(std::move(done));
+  context_.loop.schedule(*this);
+}
+
+void NamesrvRegistrar::wait_for(std::multiset<std::string> addresses,
+                                std::move_only_function<void()> done) {
   if (addresses.empty()) return done();
   waiters_.push_front({std::move(addresses), std::move(done), nullptr});
   const auto waiter = waiters_.begin();

@@ -55,6 +55,10 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   // that is silent delays it by a second.
   void after_registrations(std::move_only_function<void()> done);
 
+  // The same for the registrations that carry the changes made so far. Does not wait for a
+  // NameServer whose last registration failed.
+  void after_routes_are_updated(std::move_only_function<void()> done);
+
   // Asks the NameServers, one after the other, until one has answered. `done` gets the last error
   // if none does.
   using Answer = std::move_only_function<void(Result<protocol::Command>)>;
@@ -89,7 +93,7 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
     bool is_part;
   };
   struct Waiter {
-    std::set<std::string> addresses;  // whose answers are missing
+    std::multiset<std::string> addresses;  // one for each missing response
     std::move_only_function<void()> done;
     std::unique_ptr<runtime::Timer> timer;
   };
@@ -112,6 +116,8 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   void on_lost(const std::string& address);
   // The registration, or what followed from it, is over.
   void on_landed(const std::string& address);
+  void send_changes();
+  void wait_for(std::multiset<std::string> addresses, std::move_only_function<void()> done);
   void release(std::list<Waiter>::iterator waiter);
   // A leader with an address of its own leaves the one behind that it had as a follower.
   void forget_follower(const std::string& address, std::int64_t number);
@@ -133,6 +139,7 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   AddressServer address_server_;
   std::map<std::string, Namesrv> namesrvs_;
   std::list<Waiter> waiters_;
+  std::vector<std::move_only_function<void()>> waiting_for_changes_;  // until the turn ends
   std::set<std::string> changed_;
   bool all_changed_ = false;
   std::optional<std::int64_t> registered_id_;

@@ -25,17 +25,21 @@ def running(jars, main, *arguments):
         [*java, "-cp", install.java_classes(jars, [jars]), main, *arguments],
         cwd=home,
         stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
         text=True,
         errors="replace",
     )
     results = queue.Queue()
 
     def read():
+        causes = []
         for line in child.stdout:
+            if "Exception" in line:
+                causes.append(line.strip())
             if line.startswith("@@"):
                 results.put(line[2:].strip())
             sys.stderr.write(line)
-        results.put(f"the program ended with {child.wait()}")
+        results.put(f"the program ended with {child.wait()}: {causes[-3:]}")
 
     threading.Thread(target=read, daemon=True).start()
     try:
@@ -74,7 +78,7 @@ def streams(context):
         prober = threading.Thread(target=probe)
         prober.start()
         try:
-            equal(result().split()[0], "probe", "the first result")
+            equal(result(), "probe 1", "the first result")
         finally:
             probing.set()
             prober.join()

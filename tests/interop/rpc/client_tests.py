@@ -192,10 +192,10 @@ def lite_simple(context):
     context.needs_release_551()
     client, topic = agent_of(context, "java"), topic_of(context, "LITE")
     group = context.group(consumeMessageOrderly=True, attributes={"+lite.bind.topic": topic})
-    for number, body in enumerate(("0", "1", "2", "once", "4", "5")):
+    for number, body in enumerate(("0", "1", "2", "3", "4", "fail")):
         client.send(topic, body, lite=f"chat-{number % 2}")
     consumer = client.consume("simple", topic, group, lite="chat-1")
-    equal(sorted(consumer.take(4)), ["1", "5", "once", "once"], "bodies")
+    equal(consumer.take(4), ["1", "3", "fail", "fail"], "bodies")
 
 
 @each("large-body")
