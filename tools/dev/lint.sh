@@ -55,7 +55,8 @@ fi
 if [ -n "$files" ]; then
   [ -f build/lint/compile_commands.json ] || cmake --preset lint > /dev/null || bad=1
   # Generated sources are needed before the files that include them can be parsed.
-  ninja -C build/lint gantry_otlp_proto gantry_state_proto gantry_raft_transport_proto gantry_scaler_proto gantry_wire_proto > /dev/null || bad=1
+  ninja -C build/lint gantry_otlp_proto gantry_state_proto gantry_raft_transport_proto gantry_scaler_proto \
+    gantry_wire_proto > /dev/null || bad=1
   # shellcheck disable=SC2086
   printf '%s\n' $files | xargs -r -P "$(nproc)" -n 1 clang-tidy-19 -p build/lint --quiet 2> /dev/null || bad=1
 fi
