@@ -28,7 +28,7 @@ struct HangingApp {
 };
 
 [[noreturn]] void run_hanging_app() {
-  const Server server("hanging", "a server that hangs", "none");
+  Server server("hanging", "a server that hangs", "none");
   using config::SidecarConfig;
   std::_Exit(server.run([] { return config::load_sidecar_config({}); },
                         &SidecarConfig::http_address,
