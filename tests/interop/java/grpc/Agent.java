@@ -114,7 +114,7 @@ public final class Agent implements Runnable {
     }
   }
 
-  private void liteSimple() throws ClientException {
+  private void liteSimple() throws ClientException, InterruptedException {
     LiteSimpleConsumer consumer = CLIENTS.newLiteSimpleConsumerBuilder().setClientConfiguration(configuration)
         .setConsumerGroup(job.get("group")).bindTopic(topic).setAwaitDuration(Duration.ofSeconds(5)).build();
     consumer.subscribeLite(job.get("lite"));
@@ -126,6 +126,7 @@ public final class Agent implements Runnable {
         }
       } catch (ClientException error) { // the broker may be away
         System.err.println(error);
+        Thread.sleep(500);
       }
     }
   }
