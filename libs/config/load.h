@@ -15,12 +15,19 @@ struct Inputs {
   std::vector<std::string> overrides{};
 };
 
+// An invalid value in a properties file that was replaced, as RocketMQ does.
+struct ReplacedValue {
+  std::string key, value;
+  std::string problem;  // names the place, the key, the value and what is wrong with it
+};
+
 // A checked configuration with what the operator should be told once, e.g. keys of RocketMQ that
 // have no meaning here. The caller logs the warnings.
 template <class Config>
 struct Loaded {
   Config config;
   std::vector<std::string> warnings;
+  std::vector<ReplacedValue> replaced{};  // each also has a warning
 };
 
 // What `update` did with one key (codes 25 and 318).

@@ -164,6 +164,7 @@ class Loader {
 
   std::vector<std::string> errors;
   std::vector<std::string> warnings;
+  std::vector<ReplacedValue> replaced;
 
  private:
   static std::string place(const std::string& origin, const Entry& entry) {
@@ -206,6 +207,7 @@ class Loader {
       option.copy(config_, Config{});
     }
     warnings.push_back(problem + "; using " + option.get(config_, option.spec));
+    replaced.push_back({.key = entry.key, .value = entry.value, .problem = problem});
   }
 
   bool report_unsupported(const std::string& where, const Entry& entry) {
@@ -262,6 +264,7 @@ Result<Loaded<Config>> load_with(const Program<Config>& program, const Inputs& i
     return make_error(ErrorCode::kInvalidArgument, join_lines(loader.errors));
   }
   loaded.warnings = std::move(loader.warnings);
+  loaded.replaced = std::move(loader.replaced);
   return loaded;
 }
 

@@ -89,13 +89,12 @@ void Server::tell(const config::Reread& reread) {
 }
 
 std::optional<std::string> Server::new_invalid_value(
-    const std::vector<std::string>& warnings) const {
-  // Such a warning reads: FILE:LINE: key "K" has the value "V": WHY; using W
-  for (const std::string& warning : warnings) {
-    const std::size_t key = warning.find(": key \""), substitute = warning.rfind("; using ");
-    if (key == std::string::npos || substitute == std::string::npos) continue;
-    const auto is_same = [&](const std::string& old) { return old.ends_with(warning.substr(key)); };
-    if (std::ranges::none_of(warnings_at_start_, is_same)) return warning.substr(0, substitute);
+    const std::vector<config::ReplacedValue>& replaced) const {
+  for (const config::ReplacedValue& now : replaced) {
+    const auto is_same = [&](const config::ReplacedValue& old) {
+      return old.key == now.key && old.value == now.value;
+    };
+    if (std::ranges::none_of(replaced_at_start_, is_same)) return now.problem;
   }
   return std::nullopt;
 }

@@ -58,7 +58,7 @@ class Server {
     tell(loaded->warnings);
     const std::string host = loaded->config.*address;
     for (bool is_first = true;; is_first = false) {
-      warnings_at_start_ = loaded->warnings;
+      replaced_at_start_ = loaded->replaced;
       auto app = make_app(std::move(loaded->config));
       if (const auto started = start(*app); !started) {
         return fail(cause_of_failed_start(started.error()), started.error().message);
@@ -100,7 +100,7 @@ class Server {
   void read_again(App& app, const Result<config::Loaded<Config>>& loaded) const {
     if constexpr (requires { app.reread(loaded->config); }) {
       if (!loaded) return tell_not_read(loaded.error().message);
-      if (const auto mistake = new_invalid_value(loaded->warnings)) return tell_not_read(*mistake);
+      if (const auto mistake = new_invalid_value(loaded->replaced)) return tell_not_read(*mistake);
       tell(loaded->warnings);
       const Result<config::Reread> reread = app.reread(loaded->config);
       if (!reread) return tell_not_read(reread.error().message);
@@ -116,7 +116,8 @@ class Server {
   void tell(const std::vector<std::string>& warnings) const;
   static void tell(const config::Reread& reread);
   // A start replaces an invalid value, but a typo must not reset a setting of a running server.
-  std::optional<std::string> new_invalid_value(const std::vector<std::string>& warnings) const;
+  std::optional<std::string> new_invalid_value(
+      const std::vector<config::ReplacedValue>& replaced) const;
   static void tell_not_read(const std::string& why);
   void say_ready(const std::string& address, std::uint16_t port) const;
   // The process ends by SIGALRM then, or as process 1 with status 142, whatever its threads do. 0
@@ -127,7 +128,8 @@ class Server {
   const std::string name_;
   CLI::App command_line_;
   config::Inputs inputs_;
-  std::vector<std::string> flag_warnings_, warnings_at_start_;
+  std::vector<std::string> flag_warnings_;
+  std::vector<config::ReplacedValue> replaced_at_start_;
   bool print_config_ = false;
 };
 
