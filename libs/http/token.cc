@@ -17,8 +17,11 @@ Result<Tokens> follow_tokens(const std::string& path) {
   if (path.empty()) return Tokens();
   return Tokens::from({path}, [path]() -> Result<std::vector<std::string>> {
     auto lines = secrets::read_lines(path);
+    if (!lines) return lines;
+    // HTTP removes trailing blanks from a header value, so a token cannot end with one.
+    for (std::string& line : *lines) line.erase(line.find_last_not_of(" \t") + 1);
     const auto is_short = [](const std::string& line) { return line.size() < kCharactersMin; };
-    if (lines && std::ranges::any_of(*lines, is_short)) {
+    if (std::ranges::any_of(*lines, is_short)) {
       return make_error(ErrorCode::kInvalidArgument,
                         path + ": expected a token of at least 16 characters on each line");
     }

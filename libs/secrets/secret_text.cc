@@ -22,7 +22,9 @@ Result<std::vector<std::string>> read_lines(const std::string& path) {
   const auto text = decode_text(std::move(bytes).str());
   if (!text) return make_error(text.error().code, path + ": " + text.error().message);
   std::vector<std::string> lines = split_lines(*text);
-  std::erase(lines, "");
+  std::erase_if(lines, [](const std::string& line) {
+    return line.find_first_not_of(" \t") == std::string::npos;
+  });
   if (lines.empty()) return make_error(ErrorCode::kInvalidArgument, path + " is empty");
   return lines;
 }

@@ -9,7 +9,7 @@
 
 namespace gantry::secrets {
 
-// The lines of a file that are not empty; there is at least one. A program shows the first line and
+// The lines of a file that are not blank; there is at least one. A program shows the first line and
 // accepts all of them, so a new secret can be introduced step by step.
 Result<std::vector<std::string>> read_lines(const std::string& path);
 

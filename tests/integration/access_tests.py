@@ -115,7 +115,7 @@ def positions(context):
 @test("access.http-wants-the-token")
 def http_token(context):
     token = context.work / "token"
-    token.write_text("of-the-operators\n")
+    token.write_text("of-the-operators \n  \n")
     names = NameServer(context)
     group = Group(context, f"httpTokenFile={token}", f"namesrvAddr={names.address}")
     group.start()

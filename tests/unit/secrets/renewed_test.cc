@@ -31,6 +31,11 @@ class RenewedTest : public testing::Test, private Clock {
   std::int64_t steady_us() const override { return now_us; }
 };
 
+TEST_F(RenewedTest, ABlankLineIsNoSecret) {
+  std::ofstream(path) << " \t\nwith a blank \n  \n";
+  EXPECT_EQ(follow().value().get(), Lines{"with a blank "});
+}
+
 TEST_F(RenewedTest, FollowsItsFileOncePerInterval) {
   std::ofstream(path) << "old";
   const auto lines = follow().value();
