@@ -67,7 +67,7 @@ void check_names(const BrokerConfig& config, std::vector<std::string>& errors) {
                      std::string(expected));
   };
   check("bindAddress", config.bind_address, is_ip_address(config.bind_address), "an IP address");
-  constexpr std::string_view kName = "a name without blanks, '/' or '@'";
+  constexpr std::string_view kName = "a name without blanks, '/', '@' or non-ASCII characters";
   check("brokerName", config.broker_name, is_plain_name(config.broker_name), kName);
   check("brokerClusterName", config.broker_cluster_name, is_plain_name(config.broker_cluster_name),
         kName);

@@ -9,8 +9,7 @@
 namespace gantry::config {
 namespace {
 
-// The natural lines of a text, each with its line end.
-std::vector<std::string_view> split_lines(std::string_view text) {
+std::vector<std::string_view> lines_with_endings(std::string_view text) {
   std::vector<std::string_view> lines;
   while (!text.empty()) {
     std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
@@ -96,7 +95,7 @@ Result<std::string> set_value(std::string_view text, Syntax syntax, std::string_
   } else {
     append_property(line, key, value);
   }
-  const auto lines = split_lines(text);
+  const auto lines = lines_with_endings(text);
   const auto last_of_key = std::ranges::find(entries->rbegin(), entries->rend(), key, &Entry::key);
   auto range = std::pair(lines.size(), lines.size());
   if (last_of_key != entries->rend()) {

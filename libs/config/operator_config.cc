@@ -47,8 +47,9 @@ void check_operator(OperatorConfig& config, std::vector<std::string>& errors,
   std::set<std::string_view> names;
   for (const std::string& name : config.broker_names) {
     if (is_plain_name(name) && names.insert(name).second) continue;
-    errors.push_back("key \"brokerNames\" has the value \"" + name +
-                     "\": expected names without blanks, '/' and '@', each once");
+    errors.push_back(
+        "key \"brokerNames\" has the value \"" + name +
+        "\": expected names without blanks, '/', '@' or non-ASCII characters, each once");
   }
   for (const std::string& leaving : config.leaving_brokers) {
     const std::size_t middle = leaving.find('=');

@@ -224,6 +224,7 @@ TEST(BrokerConfig, values_are_checked_beyond_their_type) {
   EXPECT_EQ(mistake("namesrvAddr=[::1]:9876"), "accepted");
   EXPECT_THAT(mistake("namesrvAddr=::1:9876"), HasSubstr("expected host:port"));
   EXPECT_THAT(mistake("brokerName=a b"), HasSubstr("expected a name without blanks"));
+  EXPECT_THAT(mistake("brokerClusterName=集群"), HasSubstr("non-ASCII"));
   EXPECT_THAT(mistake("brokerClusterName=a/b"), HasSubstr("expected a name without blanks"));
   EXPECT_THAT(mistake("deleteWhen=04;24"), HasSubstr("has the value \"24\": expected hours"));
   EXPECT_THAT(mistake("deleteWhen=004"), HasSubstr("expected hours from 00 to 23"));

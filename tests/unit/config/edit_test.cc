@@ -22,6 +22,11 @@ TEST(Edit, properties_keep_comments_and_order) {
   EXPECT_EQ(in_properties("a=1\r\nb=2\r\n", "b", "9"), "a=1\r\nb=9\n");
 }
 
+TEST(Edit, properties_with_cr_line_endings) {
+  EXPECT_EQ(in_properties("a=1\r# c\rb=2\rc=3\r", "b", "9"), "a=1\r# c\rb=9\nc=3\r");
+  EXPECT_EQ(in_properties("a=1\r", "b", "9"), "a=1\rb=9\n");
+}
+
 TEST(Edit, properties_replace_all_lines_of_a_continued_value) {
   EXPECT_EQ(in_properties("a=1;\\\n  2;\\\n  3\n# c\nb=2\n", "a", "9"), "a=9\n# c\nb=2\n");
 }
