@@ -12,7 +12,7 @@ from harness.group import Group
 from harness.limited import Innocent, ask_for_route, assert_within_memory, little, peak_bytes, produce_and_consume
 from harness.namesrv import NameServer
 from harness.runner import test
-from harness.transactions import transactional
+from harness.transactions import NO_CHECKS, transactional
 from harness.wait import until
 from limit_tests import sent_as_far_as_taken
 from request_limit_tests import registration
@@ -89,7 +89,7 @@ def read_state(broker):
 def everything_at_once(name, *fills):
     @test(f"limits.everything-at-once-{name}")
     def run(context):
-        broker = context.broker("mappedFileSizeCommitLog=67108864", "transactionCheckInterval=1h", inside=little(context))
+        broker = context.broker("mappedFileSizeCommitLog=67108864", NO_CHECKS, inside=little(context))
         broker.start()
         broker.create_topic(LONG_TOPIC, 20)
         broker.create_topic("Large", 1)
@@ -136,7 +136,7 @@ everything_at_once("with-small-entries", fill_with_small_entries)
 def broker_set(context):
     """With full tables and buffers, a leader sends its state to a member that has full tables and buffers too, and serves
     a backup. That member does not vote, so that the test does not depend on who leads on a busy machine."""
-    group = Group.of_one(context, "mappedFileSizeCommitLog=67108864", "fileReservedTime=0", "transactionCheckInterval=1h",
+    group = Group.of_one(context, "mappedFileSizeCommitLog=67108864", "fileReservedTime=0", NO_CHECKS,
                          inside=lambda: little(context))
     late = group.add_empty()
     group.start()
@@ -174,7 +174,7 @@ def broker_set(context):
 @test("limits.large-messages-that-wait-in-the-log")
 def large_and_waiting(context):
     """The broker reads them by itself before it deletes their files."""
-    broker = context.broker("mappedFileSizeCommitLog=67108864", "fileReservedTime=1", "transactionCheckInterval=1h",
+    broker = context.broker("mappedFileSizeCommitLog=67108864", "fileReservedTime=1", NO_CHECKS,
                             "timerMaxDelaySec=86400", inside=little(context))
     broker.start()
     broker.create_topic("Large", 1)

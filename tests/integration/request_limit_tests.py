@@ -15,7 +15,7 @@ from harness.broker import pull_ext, send_ext
 from harness.limited import MEMORY, Innocent, ask_for_route, assert_within_memory, little, peak_bytes, produce_and_consume
 from harness.namesrv import NameServer
 from harness.runner import test
-from harness.transactions import transactional
+from harness.transactions import NO_CHECKS, transactional
 from harness.wait import until
 from wire import remoting
 
@@ -262,7 +262,7 @@ def crowded_pulls(context):
 
 @test("limits.locks-and-open-transactions-in-all")
 def kept(context):
-    broker = context.broker("transactionCheckInterval=1h", inside=little(context))
+    broker = context.broker(NO_CHECKS, inside=little(context))
     broker.start()
     broker.create_topic("Half", 1)
     half = send_ext("Half", 0, remoting.properties_text(transactional("KEY", "greedy")))

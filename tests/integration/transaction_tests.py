@@ -6,13 +6,12 @@ import time
 from harness.broker import create_topic, pull, read_queue, send_ext
 from harness.group import Group
 from harness.runner import test
-from harness.transactions import COMMIT, ROLLBACK, Half, Producer
+from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Half, Producer
 from harness.wait import until
 from wire import remoting
 from apache_store_tests import ApacheHere
 
 CHECKS = ["transactionTimeOut=0", "transactionCheckInterval=200"]
-NO_CHECKS = ["transactionCheckInterval=1h"]
 
 
 def bodies(broker, topic, queues=4):
@@ -28,7 +27,7 @@ def bodies(broker, topic, queues=4):
 @test("transaction.a-body-that-looks-like-a-record-is-neither-resumed-nor-sent-back")
 def forged(context):
     """Its properties would bypass every check of a message that is sent."""
-    broker = context.broker(*NO_CHECKS)
+    broker = context.broker(NO_CHECKS)
     broker.start()
     real, fake = "T" * 26, "TRANS_CHECK_MAX_TIME_TOPIC"
     with broker.connect() as c:
@@ -56,7 +55,7 @@ def forged(context):
 
 @test("transaction.outcomes-count-once")
 def once(context):
-    broker = context.broker(*NO_CHECKS)
+    broker = context.broker(NO_CHECKS)
     broker.start()
     broker.create_topic("Once")
     with Producer(broker.address) as producer:
@@ -156,7 +155,7 @@ def refused(context):
 @test("transaction.kill-9-under-load")
 def killed(context):
     """Whatever a killed broker has answered is so afterwards; what it has not answered happened once or not at all."""
-    broker = context.broker(*NO_CHECKS)
+    broker = context.broker(NO_CHECKS)
     rng = random.Random(11)
     visible, maybe, never, left = set(), set(), set(), []
     for number in range(min(context.options.rounds, 6)):
@@ -193,7 +192,7 @@ def killed(context):
 @test("transaction.retention-loses-no-message")
 def retention(context):
     """A half message whose file is deleted is given up before: its message is kept."""
-    broker = context.broker(*NO_CHECKS, "fileReservedTime=0")
+    broker = context.broker(NO_CHECKS, "fileReservedTime=0")
     broker.start()
     broker.create_topic("Retained")
     with Producer(broker.address) as producer:
@@ -250,7 +249,7 @@ def next_leader(context):
 @test("transaction.the-leader-is-killed-again-and-again")
 def killed_leaders(context):
     """Outcomes are sent until one is answered; each message is published once or never, on every member."""
-    group = Group(context, *NO_CHECKS)
+    group = Group(context, NO_CHECKS)
     group.start()
     group.leader().create_topic("Again")
     rng = random.Random(5)
@@ -296,7 +295,7 @@ def newest_places(broker, halves):
 @test("apache-store.open-transactions-there-and-back")
 def apache_store(context):
     """Open ones stay open and ended ones ended, from RocketMQ to here, back, and here again."""
-    ours = context.broker("mappedFileSizeCommitLog=67108864", *NO_CHECKS)
+    ours = context.broker("mappedFileSizeCommitLog=67108864", NO_CHECKS)
     apache = ApacheHere(context.work)
     try:
         apache.start()

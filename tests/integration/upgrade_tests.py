@@ -6,6 +6,7 @@ import time
 from harness.broker import BINARIES, Load, StartError, read_queue, send_ext
 from harness.rolling import ON_THE_WAY, RollingSet
 from harness.runner import test
+from harness.transactions import NO_CHECKS
 from stranger_tests import attack, everything, terms_of
 
 
@@ -154,7 +155,7 @@ def was_away(context):
 @test("upgrade.members-join-a-mixed-set")
 def join(context):
     """With empty stores, so that each release takes the state from a leader of the other one."""
-    rolling = RollingSet(context, "fileReservedTime=0", "mappedFileSizeCommitLog=1048576")
+    rolling = RollingSet(context, "fileReservedTime=0", "mappedFileSizeCommitLog=1048576", NO_CHECKS)
     group = rolling.group
     group.leader().create_topic("Filler")
     filler = Load(group.leader(), "Filler", size=4000)

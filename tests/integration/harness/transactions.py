@@ -8,6 +8,8 @@ from wire import remoting
 from wire.framework import send_ext
 
 COMMIT, ROLLBACK = 8, 12
+# Checks start when the wall clock is a multiple of the interval, and discard transactions older than fileReservedTime.
+NO_CHECKS = f"transactionCheckInterval={2**42}"
 Half = namedtuple("Half", "position offset body")
 
 
