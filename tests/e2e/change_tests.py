@@ -102,8 +102,7 @@ def sets():
         until("a leader to move", lambda: managed.events(PREFIX, "LeaderMoved"), detail=mq.status, interval=1)
         until("leaders on two nodes", lambda: leader_of("broker-0")["node"] != leader_of("broker-1")["node"], interval=1)
         until("the status of the new leaders", lambda: mq.status()["members"] == "6/6", detail=mq.status, interval=1)
-        # The leader's Service has no endpoint for a moment after a transfer, and the tool does not retry.
-        until("the topic", lambda: gantry("topic", "create", "leaving", "--broker", "broker-1", check=False).returncode == 0)
+        gantry("topic", "create", "leaving", "--broker", "broker-1")
         gantry("produce", "leaving", text_in="one\ntwo\n")
 
         mq.edit({"broker": {"sets": 1}})
