@@ -139,10 +139,12 @@ gantry_library(NAME broker_app
     messaging/pop/pop_service.cc
     messaging/pop/retry_policy.cc
     messaging/pull/held_pulls.cc
+    messaging/pull/missing.cc
     messaging/pull/pull_result.cc
     messaging/pull/pull_rules.cc
     messaging/pull/pull_service.cc
     messaging/pull/queue_reader.cc
+    messaging/pull/read_plan.cc
     messaging/query/find_messages.cc
     messaging/query/tag_queries.cc
     messaging/retention/retention.cc

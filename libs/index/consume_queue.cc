@@ -13,6 +13,7 @@ namespace {
 constexpr std::size_t kWriteBackEntries = 4096;
 constexpr std::size_t kKeepEntries = 256;
 constexpr std::int64_t kScanEntries = 3000;  // a part of a file's 300,000
+constexpr std::int64_t kPrefetchEntries = 4096;
 constexpr std::size_t kEntry = ConsumeQueue::kEntryBytes;
 
 // The first of [from, to) for which pred is false, pred being true before and false after.
@@ -96,7 +97,18 @@ Result<bool> ConsumeQueue::lies_below(QueueOffset offset, LogPosition log_applie
 Result<QueueOffset> ConsumeQueue::end_of_whole(LogPosition log_applied) {
   const QueueOffset first(files_.front() / kEntryBytes);
   const QueueOffset limit((files_.back() + file_bytes_) / kEntryBytes);
-  return partition_point(first, limit, [&](QueueOffset i) { return lies_below(i, log_applied); });
+  // Doubling from the last file's start: each page that is read behind the end takes memory.
+  const auto is_below = [&](QueueOffset i) { return lies_below(i, log_applied); };
+  const QueueOffset last_file(files_.back() / kEntryBytes);
+  QueueOffset from = first;
+  for (std::int64_t step = 1; last_file + (step - 1) < limit; step *= 2) {
+    const QueueOffset probe = last_file + (step - 1);
+    const auto below = is_below(probe);
+    if (!below) return std::unexpected(below.error());
+    if (!*below) return partition_point(from, probe, is_below);
+    from = probe + 1;
+  }
+  return partition_point(from, limit, is_below);
 }
 
 // Behind what was synced anything may be there: zeros, whole entries, and such of which a part is
@@ -148,7 +160,7 @@ Result<void> ConsumeQueue::erase_behind_max(bool writes_lost) {
 // Only what is not zero is overwritten: the rest has no blocks yet, and the disk may be full. What
 // was not synced may be there in pieces after a power cut; else entries have no gap.
 Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool writes_lost) {
-  std::string bytes(64 << 10, '\0');
+  std::string bytes(writes_lost ? 64 << 10 : 4 << 10, '\0');
   while (at < file_bytes_) {
     const auto want = static_cast<std::size_t>(
         std::min<std::int64_t>(file_bytes_ - at, static_cast<std::int64_t>(bytes.size())));
@@ -199,6 +211,51 @@ void ConsumeQueue::append(QueueOffset offset, const QueueEntry& entry) {
 }
 
 Result<std::size_t> ConsumeQueue::read(QueueOffset from, std::span<QueueEntry> out) {
+  return read(from, out, true);
+}
+
+Result<std::size_t> ConsumeQueue::try_read(QueueOffset from, std::span<QueueEntry> out) {
+  const auto [warm_from, warm_to] = prefetched_;
+  if (from < warm_from || from >= warm_to || from >= tail_start_) return read(from, out, false);
+  return read(from, out.first(std::min(out.size(), static_cast<std::size_t>(warm_to - from))),
+              true);
+}
+
+ConsumeQueue::Prefetch ConsumeQueue::prefetch(QueueOffset from) const {
+  const std::int64_t in_file = from.v % entries_per_file();
+  return {.path = path_of((from.v - in_file) * kEntryBytes),
+          .at = in_file * kEntryBytes,
+          .from = from,
+          .to = from + std::min(kPrefetchEntries, entries_per_file() - in_file)};
+}
+
+void ConsumeQueue::Prefetch::run(io::FileSystem& fs) const {
+  const auto file = fs.open(path, io::OpenMode::kRead);
+  if (!file) return;
+  std::string bytes(static_cast<std::size_t>(to - from) * kEntry, '\0');
+  ignore_result((*file)->read_at(at, bytes), "the read that follows reports it");
+}
+
+Result<void> ConsumeQueue::read_file(QueueOffset from, std::span<char> out, bool may_wait) {
+  const std::int64_t at = from.v * kEntryBytes;
+  const auto busy = [] { return make_error(ErrorCode::kBusy, "not in memory"); };
+  // Opening a file may also wait for the disk.
+  if (!may_wait && (open_start_ != at - at % file_bytes_ || open_.use() == nullptr)) return busy();
+  const auto file = file_for(at, false);
+  if (!file) return std::unexpected(file.error());
+  if (!may_wait) {
+    const auto bytes = (*file)->try_read_at(at - open_start_, out);
+    if (!bytes || *bytes != out.size()) return busy();
+    return {};
+  }
+  const auto bytes = (*file)->read_at(at - open_start_, out);
+  if (!bytes) return std::unexpected(bytes.error());
+  if (*bytes == out.size()) return {};
+  return make_error(ErrorCode::kCorrupt,
+                    fmt::format("{} is shorter than {} bytes", (*file)->path(), file_bytes_));
+}
+
+Result<std::size_t> ConsumeQueue::read(QueueOffset from, std::span<QueueEntry> out, bool may_wait) {
   if (from < min_ || from >= max_) return std::size_t{0};
   std::size_t count = 0;
   if (from < tail_start_) {
@@ -211,14 +268,7 @@ Result<std::size_t> ConsumeQueue::read(QueueOffset from, std::span<QueueEntry> o
       const QueueOffset at = from + static_cast<std::int64_t>(count);
       const auto n = static_cast<std::size_t>(
           std::min<std::int64_t>(want - static_cast<std::int64_t>(count), kEntriesAtOnce));
-      auto file = file_for(at.v * kEntryBytes, false);
-      if (!file) return std::unexpected(file.error());
-      const auto bytes = (*file)->read_at(at.v * kEntryBytes - open_start_, {buffer, n * kEntry});
-      if (!bytes) return std::unexpected(bytes.error());
-      if (*bytes < n * kEntry) {
-        return make_error(ErrorCode::kCorrupt,
-                          fmt::format("{} is shorter than {} bytes", (*file)->path(), file_bytes_));
-      }
+      GANTRY_TRY(read_file(at, {buffer, n * kEntry}, may_wait));
       for (std::size_t i = 0; i < n; ++i) out[count++] = QueueEntry::decode(buffer + i * kEntry);
     }
     if (count < out.size() && from + static_cast<std::int64_t>(count) == tail_start_) {
@@ -374,6 +424,7 @@ void ConsumeQueue::free_written() {
 }
 
 void ConsumeQueue::relax() {
+  prefetched_ = {};
   if (dirty() || !unsynced_.empty()) return;
   free_written();
   open_.close();

@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -51,6 +52,18 @@ class ConsumeQueue {
   // Entries from `from` on, up to out.size(), all inside [min, max); may return fewer at a file's
   // end. 0 when `from` is outside.
   Result<std::size_t> read(QueueOffset from, std::span<QueueEntry> out);
+  // The same, but kBusy instead of waiting for the disk: then run prefetch() and ask again.
+  Result<std::size_t> try_read(QueueOffset from, std::span<QueueEntry> out);
+  // Brings entries into the page cache. run() is for any thread; prefetched() follows it.
+  struct Prefetch {
+    std::string path;
+    std::int64_t at = 0;
+    QueueOffset from, to;
+
+    void run(io::FileSystem& fs) const;
+  };
+  Prefetch prefetch(QueueOffset from) const;
+  void prefetched(const Prefetch& done) { prefetched_ = {done.from, done.to}; }
   Result<QueueEntry> at(QueueOffset offset);
   // The first and the last entry that lead to a message; nullopt: there is none.
   Result<std::optional<QueueEntry>> first();
@@ -77,6 +90,8 @@ class ConsumeQueue {
   Result<void> destroy();
 
  private:
+  Result<std::size_t> read(QueueOffset from, std::span<QueueEntry> out, bool may_wait);
+  Result<void> read_file(QueueOffset from, std::span<char> out, bool may_wait);
   Result<io::File*> file_for(std::int64_t byte_offset, bool create);
   std::string path_of(std::int64_t start) const;
   void mark_unsynced(std::int64_t start);
@@ -102,6 +117,9 @@ class ConsumeQueue {
   std::vector<std::int64_t> unsynced_;  // those of files_ that were written since the last sync
   bool directory_unsynced_ = false;
   bool directory_inherited_ = false;  // an earlier start may not have synced what it made there
+
+  // These entries are probably cached, which not every file system can tell.
+  std::pair<QueueOffset, QueueOffset> prefetched_;
 
   QueueOffset min_, max_, next_;
   QueueOffset written_;     // entries below are in the files

@@ -133,6 +133,11 @@ std::vector<std::int32_t> QueueStore::queue_ids(std::string_view topic) const {
   return ids;
 }
 
+std::size_t QueueStore::width(std::string_view topic) const {
+  const auto it = topics_.find(topic);
+  return it == topics_.end() ? 0 : it->second.by_id.size();
+}
+
 std::vector<std::string> QueueStore::topics() const {
   std::vector<std::string> names;
   for (const auto& [name, queues] : topics_) names.push_back(name);

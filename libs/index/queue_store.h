@@ -38,6 +38,8 @@ class QueueStore {
   ConsumeQueue& get(std::string_view topic, std::int32_t queue_id);  // makes it if needed
   // Queue ids of a topic that have a queue, ascending.
   std::vector<std::int32_t> queue_ids(std::string_view topic) const;
+  // One more than the highest of these ids.
+  std::size_t width(std::string_view topic) const;
   std::vector<std::string> topics() const;
   void for_each(
       const std::function<void(std::string_view topic, std::int32_t queue_id, ConsumeQueue&)>& fn);

@@ -36,6 +36,10 @@ class File {
   // As read_at, but nullopt instead of waiting for the disk, or if the file system cannot tell.
   virtual Result<std::optional<std::size_t>> try_read_at(std::int64_t offset,
                                                          std::span<char> out) = 0;
+  // Later reads through this handle load only the pages that they ask for.
+  virtual void disable_read_ahead() {}
+  // Starts loading a range into the page cache. Waits only if the disk's request queue is full.
+  virtual void start_loading(std::int64_t /*offset*/, std::int64_t /*size*/) {}
   // True: nothing but zeros follow `offset`, which is known without reading them.
   virtual bool is_hole_from(std::int64_t /*offset*/) { return false; }
   // fdatasync. Of concurrent calls on one File only one hears of a failure: see reopen().

@@ -132,6 +132,16 @@ class PosixFile final : public File {
     return io_error("read", path_, errno);
   }
 
+  void disable_read_ahead() override { ::posix_fadvise(fd_, 0, 0, POSIX_FADV_RANDOM); }
+
+  void start_loading(std::int64_t offset, std::int64_t bytes) override {
+    // The kernel shortens a request to the device's read-ahead size, whose default is this.
+    constexpr std::int64_t kStepBytes = 128 << 10;
+    for (std::int64_t done = 0; done < bytes; done += kStepBytes) {
+      ::posix_fadvise(fd_, offset + done, std::min(kStepBytes, bytes - done), POSIX_FADV_WILLNEED);
+    }
+  }
+
   bool is_hole_from(std::int64_t offset) override {
     return ::lseek(fd_, offset, SEEK_DATA) < 0 && errno == ENXIO;
   }

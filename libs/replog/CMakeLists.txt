@@ -12,9 +12,11 @@ gantry_library(NAME replog
     log_following.cc
     log_range.cc
     log_reader.cc
+    log_reading.cc
     log_start.cc
     recovery_scan.cc
     replica.cc
+    run_reader.cc
     snapshot_inbox.cc
     snapshot_sender.cc
     store_clock.cc

@@ -41,6 +41,7 @@
 #include "replog/log_range.h"
 #include "replog/log_reader.h"
 #include "replog/recovery_scan.h"
+#include "replog/run_reader.h"
 #include "replog/store_clock.h"
 #include "replog/tail_cache.h"
 #include "replog/write_mark.h"
@@ -220,6 +221,9 @@ class Log final : public CommandLog, private runtime::TurnHook {
   // *would_block: not in memory; fetch() it and ask again.
   Result<protocol::RecordView> read_record(LogPosition position, std::size_t size,
                                            bool* would_block);
+  // The same for a record that is followed by others up to `run_end`, which will be read next.
+  // Reads nothing outside that run. *would_block: fetch() the record or its runs.
+  Result<protocol::RecordView> read_in_run(Run record, LogPosition run_end, bool* would_block);
   // A hint that this record will be read soon. It only concerns the caches of the processor.
   void prefetch(LogPosition position, std::size_t size) const;
   // The same without knowing the size. `missing`: what to fetch() if it is not in memory (kBusy).
@@ -234,6 +238,11 @@ class Log final : public CommandLog, private runtime::TurnHook {
   std::optional<std::int64_t> find_store_time_ms(LogPosition position,
                                                  std::optional<Missing>* missing) const;
   void fetch(LogPosition position, std::size_t size, LogReader::Retry retry);
+  void fetch(RunsToFetch runs, LogReader::Retry retry);
+  // Runs `work` on the thread that waits for the disk, then posts `then`.
+  void run_cold(std::move_only_function<void()> work, LogReader::Retry then) {
+    reader_->run_cold(std::move(work), std::move(then));
+  }
   // As find_record, but waits for the disk; for tools and tests.
   Result<std::string> read_record_blocking(LogPosition position);
   // Bytes as they are in the files; blocks. For start and for upkeep.
@@ -269,7 +278,6 @@ class Log final : public CommandLog, private runtime::TurnHook {
     Durations commits;  // of what this member wrote as leader, a turn at a time, until applied
   };
   Stats stats() const;
-  const LogReader& reader() const { return *reader_; }
   const TailCache& tail_cache() const { return cache_; }
   // Instead of LogOptions::tail_cache_bytes. What is not written and applied stays in any case.
   void limit_tail_cache(std::size_t bytes_max);
@@ -277,6 +285,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
  private:
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
                                      std::optional<Missing>* missing) const;
+  void open_readers();
   void on_turn_end() override;
   Result<void> roll(AppendKind kind);
   void write_pending();
@@ -308,6 +317,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   std::unique_ptr<HardStateFile> hard_state_;
   std::unique_ptr<CheckpointFile> checkpoint_;
   std::unique_ptr<LogReader> reader_;
+  std::unique_ptr<RunReader> runs_;
   std::unique_ptr<Flusher> flusher_;
   std::unique_ptr<runtime::Timer> flush_timer_;
   TailCache cache_;

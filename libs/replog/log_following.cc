@@ -77,7 +77,7 @@ Result<void> Log::restart_at(LogPosition begin, EpochTable epochs) {
   GANTRY_TRY(files_->restart_at(begin));
   cache_.cut(LogPosition(0));
   zero_ahead_.cut(LogPosition(0));
-  reader_ = std::make_unique<LogReader>(loop_, *files_, options_.block_cache_bytes);
+  open_readers();
   epochs_ = std::move(epochs);
   end_ = written_ = durable_ = sync_asked_ = committed_ = applied_ = begin;
   return make_room(begin);

@@ -123,6 +123,28 @@ Result<std::string_view> LogReader::read(LogPosition position, std::size_t size,
   return std::string_view(joined_);
 }
 
+bool LogReader::has(LogPosition position, std::size_t size) const {
+  const LogPosition end = position + static_cast<std::int64_t>(size);
+  while (position < end) {
+    const BlockPlace place = place_of(position);
+    const auto found = blocks_.find(place.number);
+    position = std::min(place.end, end);
+    if (found == blocks_.end() || std::cmp_less(found->second->valid, position - place.start)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+void LogReader::run_cold(std::move_only_function<void()> work, Retry then) {
+  cold_->post(
+      [this, owner = lifetime_.watch(), work = std::move(work), then = std::move(then)]() mutable {
+        if (stopping_) return;
+        work();
+        if (then) loop_.post(owner.guard(std::move(then)));
+      });
+}
+
 void LogReader::fetch(LogPosition position, std::size_t size, LogPosition written, Retry retry) {
   fetches_.push_back({position, size, written, cuts_, std::move(retry)});
   start_fetches();

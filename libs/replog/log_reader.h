@@ -40,6 +40,10 @@ class LogReader {
   // once the reader is gone). An I/O error may pass, so it is never reported as a corrupt record:
   // `retry` comes after a pause, and read() returns kWouldBlock again.
   void fetch(LogPosition position, std::size_t size, LogPosition written, Retry retry);
+  // Whether read() finds the range in the cache of blocks.
+  bool has(LogPosition position, std::size_t size) const;
+  // Runs `work` on the cold-read thread, then posts `then` (not once the reader is gone).
+  void run_cold(std::move_only_function<void()> work, Retry then = {});
   // Forgets blocks below a position (retention), or with bytes at and beyond it (a cut).
   void forget_below(LogPosition position);
   void forget_from(LogPosition position);

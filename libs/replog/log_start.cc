@@ -152,7 +152,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   const std::int64_t known_ms = last_checkpoint() ? last_checkpoint()->last_store_time_ms : 0;
   if (last_store_time_ms_ == 0) last_store_time_ms_ = known_ms;
   store_clock_.recovered(kept_ms.value_or(known_ms));
-  reader_ = std::make_unique<LogReader>(loop_, *files_, options_.block_cache_bytes);
+  open_readers();
   result.committed = applied_;
   result.memberships.commit(applied_);
   result.scan = std::move(*scan);

@@ -64,8 +64,8 @@ void LiteLeases::go_on(Round round) {
   const PullResult read = reader_.read(next.of.topic, next.offset, 1, 1);
   if (read.missing) {
     if (++round.fetches > kFetchesMax) return go_on_later(std::move(round));
-    return context_.storage.log().fetch(
-        read.missing->position, read.missing->size,
+    return fetch_missing(
+        context_, *read.missing,
         lifetime_.guard([this, round = std::move(round)]() mutable { go_on(std::move(round)); }));
   }
   const auto record = protocol::decode_record(read.records);

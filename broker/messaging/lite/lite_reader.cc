@@ -52,7 +52,7 @@ bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, 
     std::optional<replog::Log::Missing> missing;
     const auto record = log.find_record(position, &missing);
     if (missing) {
-      result.missing = PullResult::Missing{missing->position, missing->size};
+      result.missing = *missing;
       result.next_begin = offset;
       return false;
     }
@@ -75,7 +75,7 @@ void LiteReader::gather(std::uint32_t max_messages, std::int64_t max_bytes, cons
     const auto record = log.find_record(way_.back(), &missing);
     if (missing) {
       if (result.messages > 0) break;  // the next read begins with it
-      result.missing = PullResult::Missing{missing->position, missing->size};
+      result.missing = *missing;
       return;
     }
     ++result.next_begin;

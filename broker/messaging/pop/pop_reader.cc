@@ -88,7 +88,7 @@ struct PopReader::Pass {
   }
   bool full() const { return messages_left() == 0 || bytes_left() <= 0; }
   // What is found before what is missing goes out first.
-  void miss(const PullResult::Missing& missing) {
+  void miss(const Missing& missing) {
     missed = true;
     if (batch.messages == 0) outcome.missing = missing;
   }
@@ -201,8 +201,8 @@ PopReader::Outcome PopReader::read_sources(const PopRequest& request, const Mess
     if (sources[looked].kind != PopTopic::kItself && pass.redeliveries_left == 0) continue;
     pass.missed = false;
     read_queue(sources[looked], pass);
-    // A lite topic has its turn later.
-    if (pass.outcome.missing || (pass.missed && !request.lite_consumer.empty())) break;
+    // Later sources may have a lower priority. A lite topic has its turn later.
+    if (pass.missed) break;
   }
   batch.is_cut_short = pass.budget.is_spent();
   if (!request.lite_consumer.empty()) look_later(pass, std::span(sources).subspan(looked));

@@ -24,7 +24,7 @@ class PopReader {
 
   struct Outcome {
     // Not in memory: fetch it and look again. Nothing was found before it.
-    std::optional<PullResult::Missing> missing;
+    std::optional<Missing> missing;
     // There may be more than was found: look again soon.
     bool more = false;
     // Those that cannot be read any more.

@@ -132,7 +132,7 @@ void PopService::execute(HeldPop pop) {
     // Or the next look would begin at the same place, which may have left the memory by then.
     return note_progress(std::move(found.gone), std::move(batch),
                          [this, pop = std::move(pop), missing = *found.missing]() mutable {
-                           fetch(std::move(pop), missing);
+                           fetch(std::move(pop), std::move(missing));
                          });
   }
   if (pop.request.only_asks) {
@@ -185,12 +185,12 @@ void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
   }));
 }
 
-void PopService::fetch(HeldPop pop, const PullResult::Missing& missing) {
+void PopService::fetch(HeldPop pop, Missing missing) {
   if (context_.clock.steady_us() / 1000 - kFetchOnMs > pop.deadline_ms) {
     return answer(pop, ResponseCode::kPollingTimeout);
   }
-  context_.storage.log().fetch(
-      missing.position, missing.size,
+  fetch_missing(
+      context_, std::move(missing),
       lifetime_.guard([this, pop = std::move(pop)]() mutable { execute(std::move(pop)); }));
 }
 

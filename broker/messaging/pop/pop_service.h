@@ -92,7 +92,7 @@ class PopService final : private storage::CommitObserver {
   std::vector<state::PopStep> begin_takes(std::vector<state::PopStep> steps, const PopBatch& batch);
   void note_progress(std::vector<state::PopStep> gone, PopBatch batch,
                      std::move_only_function<void()> done);
-  void fetch(HeldPop pop, const PullResult::Missing& missing);
+  void fetch(HeldPop pop, Missing missing);
   void hold(HeldPop pop, bool more);
   void hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied);
   void land(const PopBatch& batch);

@@ -9,6 +9,7 @@
 
 #include "base/shared_bytes.h"
 #include "base/types.h"
+#include "broker/messaging/pull/missing.h"
 
 namespace gantry::broker {
 
@@ -35,12 +36,8 @@ struct PullResult {
   bool lagging = false;              // reads from what is not in memory any more
   std::int64_t oldest_store_ms = 0;  // of the first message
 
-  // Not in memory: fetch this range of the log, then read again from `next_begin`: what lies before
-  // is not wanted. Nothing else is set.
-  struct Missing {
-    LogPosition position;
-    std::size_t size = 0;
-  };
+  // Fetch this, then read again from `next_begin`: the messages before it are not wanted. Nothing
+  // else is set.
   std::optional<Missing> missing;
 };
 

@@ -101,7 +101,7 @@ void PullService::commit_offset(const PullRequest& request) {
   }
 }
 
-void PullService::fetch(HeldPull pull, const PullResult::Missing& missing) {
+void PullService::fetch(HeldPull pull, Missing missing) {
   if (!may_stall(pull)) return;
   auto fetched = [this, pull = std::move(pull)]() mutable {
     // At once if possible, because what was fetched may soon leave the cache.
@@ -109,7 +109,7 @@ void PullService::fetch(HeldPull pull, const PullResult::Missing& missing) {
     pull.stall = nullptr;
     backlog_.add(std::move(pull));
   };
-  context_.storage.log().fetch(missing.position, missing.size, std::move(fetched));
+  fetch_missing(context_, std::move(missing), std::move(fetched));
 }
 
 void PullService::execute(HeldPull pull, Pass pass) {
@@ -139,7 +139,7 @@ void PullService::execute(HeldPull pull, Pass pass) {
       return pull.done({.code = ResponseCode::kSystemBusy});
     }
     pull.read_from = result.next_begin;
-    return fetch(std::move(pull), *result.missing);
+    return fetch(std::move(pull), *std::move(result.missing));
   }
   pull.futile_fetches = 0;
   // Nothing was wanted up to the end: the next pull begins there.

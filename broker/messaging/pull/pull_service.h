@@ -39,7 +39,7 @@ class PullService final : private storage::CommitObserver {
 
   bool has_backlog(const PullRequest& request) const;
   void commit_offset(const PullRequest& request);
-  void fetch(HeldPull pull, const PullResult::Missing& missing);
+  void fetch(HeldPull pull, Missing missing);
   void execute(HeldPull pull, Pass pass);
   void answer(HeldPull& pull, const PullResult& result, protocol::ResponseCode code);
   void count_answer(const HeldPull& pull, const PullResult& result);

@@ -20,10 +20,27 @@ constexpr Logger kLog("pull");
 // A second read shows that the filter leaves out much.
 constexpr std::size_t kEntriesAtFirst = 64, kEntriesPerRead = 256;
 constexpr std::size_t kEntriesAhead = 4;  // the records of a queue lie far apart
-constexpr std::size_t kPrefetchBytes = 256 << 10;
+// After a miss, the records for this many more requests are read ahead.
+constexpr std::size_t kRequestsAhead = 8, kEntriesToPlan = 1024;
 constexpr std::size_t kReservedBytesMax = 512 << 10;
 
 }  // namespace
+
+// One read of a queue, and how far it has come.
+struct QueueReader::Walk {
+  std::string_view topic;
+  std::int32_t queue_id = 0;
+  index::ConsumeQueue& queue;
+  std::uint32_t max_messages = 0;
+  std::int64_t max_bytes = 0;
+  const MessageFilter& filter;
+  ReadPlan plan;
+  PullResult& result;  // next_begin is the entry that is next
+  ReadLimits limits{};
+  std::int64_t scanned = 0;
+  bool has_matched = false;
+  LogPosition run_end{};
+};
 
 QueueReader::QueueReader(MessagingContext& context)
     : context_(context), memory_bytes_(runtime::process_limits().memory_bytes), lites_(context) {
@@ -35,10 +52,10 @@ bool QueueReader::lagging(LogPosition position) const {
          in_memory_bytes(context_.config, memory_bytes_);
 }
 
-QueueReader::Limits QueueReader::limits(bool behind, std::uint32_t max_messages,
-                                        std::int64_t max_bytes) const {
+ReadLimits QueueReader::limits(bool behind, std::uint32_t max_messages,
+                               std::int64_t max_bytes) const {
   const config::BrokerConfig& c = context_.config;
-  Limits l;
+  ReadLimits l;
   l.bytes =
       behind ? c.max_transfer_bytes_on_message_in_disk : c.max_transfer_bytes_on_message_in_memory;
   l.count = static_cast<std::uint32_t>(behind ? c.max_transfer_count_on_message_in_disk
@@ -48,7 +65,7 @@ QueueReader::Limits QueueReader::limits(bool behind, std::uint32_t max_messages,
   return l;
 }
 
-PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, Limits most,
+PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, ReadLimits most,
                                    const MessageFilter& filter, FilterBudget& budget) {
   PullResult result =
       lites_.read(queue, offset, most.count, most.bytes, [&](const protocol::RecordView& record) {
@@ -116,8 +133,16 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
     result.status = PullStatus::kOffsetOverflowBadly;
     result.next_begin = queue->max();
   } else {
-    gather(*queue, offset, static_cast<std::uint32_t>(std::max(1, max_messages)), max_bytes, filter,
-           budget, result);
+    result.next_begin = offset;
+    Walk walk{.topic = topic,
+              .queue_id = queue_id,
+              .queue = *queue,
+              .max_messages = static_cast<std::uint32_t>(std::max(1, max_messages)),
+              .max_bytes = max_bytes,
+              .filter = filter,
+              .plan = ReadPlan(filter, context_.storage.queues().width(topic)),
+              .result = result};
+    gather(walk, budget);
   }
   return result;
 }
@@ -141,99 +166,101 @@ void QueueReader::share(PullResult& result) {
   records_.reserve(std::min(size + size / 8, kReservedBytesMax));
 }
 
-void QueueReader::gather(index::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
-                         std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
-                         PullResult& result) {
-  replog::Log& log = context_.storage.log();
+void QueueReader::gather(Walk& walk, FilterBudget& budget) {
+  PullResult& result = walk.result;
   records_.clear();
   result.status = PullStatus::kNoMatchedMessage;
-  Limits limit = limits(false, max_messages, max_bytes);
+  walk.limits = limits(false, walk.max_messages, walk.max_bytes);
   const std::int64_t scan_max = std::max<std::int64_t>(
-      context_.config.max_filter_message_size / index::ConsumeQueue::kEntryBytes, limit.count);
-  std::int64_t scanned = 0;
-  QueueOffset at = offset;
-  bool first_entry = true;
-  while (scanned < scan_max && result.messages < limit.count) {
-    const std::size_t want = std::min(scanned == 0 ? kEntriesAtFirst : kEntriesPerRead,
-                                      static_cast<std::size_t>(scan_max - scanned));
-    const auto count = queue.read(at, {entries_.data(), want});
-    if (!count) {
+      context_.config.max_filter_message_size / index::ConsumeQueue::kEntryBytes,
+      walk.limits.count);
+  while (walk.scanned < scan_max && result.messages < walk.limits.count) {
+    const std::size_t want = std::min(walk.scanned == 0 ? kEntriesAtFirst : kEntriesPerRead,
+                                      static_cast<std::size_t>(scan_max - walk.scanned));
+    const auto count = walk.queue.try_read(result.next_begin, {entries_.data(), want});
+    if (count) {
+      if (*count > 0 && gather_from({entries_.data(), *count}, walk, budget)) continue;
+    } else if (count.error().code != ErrorCode::kBusy) {
       static RateLimit rate(10000);
       kLog.error(rate, "reading a consume queue failed: {}", count.error().message);
       if (result.messages == 0) result.status = PullStatus::kOffsetFoundNull;
-      break;
+    } else if (result.messages == 0) {
+      result.missing = MissingEntries{std::string(walk.topic), walk.queue_id,
+                                      walk.queue.prefetch(result.next_begin)};
     }
-    if (*count == 0) break;
-    bool full = false;
-    for (std::size_t i = 0; i < *count; ++i) {
-      const index::QueueEntry& entry = entries_[i];
-      if (i + kEntriesAhead < *count) {
-        const index::QueueEntry& soon = entries_[i + kEntriesAhead];
-        if (!soon.blank() && filter.matches(soon.tags_code)) {
-          log.prefetch(soon.position, static_cast<std::size_t>(soon.size));
-        }
+    break;
+  }
+  result.records = records_;
+}
+
+bool QueueReader::gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudget& budget) {
+  PullResult& result = walk.result;
+  for (; !entries.empty(); entries = entries.subspan(1), ++result.next_begin, ++walk.scanned) {
+    if (entries.size() > kEntriesAhead && walk.plan.wants(entries[kEntriesAhead])) {
+      const index::QueueEntry& soon = entries[kEntriesAhead];
+      context_.storage.log().prefetch(soon.position, static_cast<std::size_t>(soon.size));
+    }
+    const index::QueueEntry& entry = entries.front();
+    if (!walk.plan.wants(entry)) {
+      budget.spend_on_look();
+      continue;
+    }
+    if (!std::exchange(walk.has_matched, true)) {
+      result.lagging = lagging(entry.position);
+      walk.limits = limits(result.lagging, walk.max_messages, walk.max_bytes);
+    }
+    const bool is_too_long = std::ssize(records_) + entry.size > walk.limits.bytes;
+    if (result.messages >= walk.limits.count || (result.messages > 0 && is_too_long) ||
+        (walk.scanned > 0 && budget.is_spent())) {
+      return false;
+    }
+    bool would_block = false;
+    const auto record = record_of(entries, walk, &would_block);
+    if (would_block) {
+      // Otherwise the response has what is there, and the next request starts at this entry.
+      if (result.messages == 0) result.missing = to_fetch(entries, walk);
+      return false;
+    }
+    if (!record) {
+      // Deleted meanwhile or damaged: there is nothing to hand out at this offset.
+      if (record.error().code == ErrorCode::kNotFound && result.messages == 0) {
+        result.status = PullStatus::kMessageWasRemoving;
       }
-      if (entry.blank() || !filter.matches(entry.tags_code)) {
-        budget.spend_on_look();
-        ++at;
-        ++scanned;
-        continue;
-      }
-      if (first_entry) {
-        first_entry = false;
-        result.lagging = lagging(entry.position);
-        limit = limits(result.lagging, max_messages, max_bytes);
-      }
-      const auto size = static_cast<std::int64_t>(entry.size);
-      const bool is_too_long = static_cast<std::int64_t>(records_.size()) + size > limit.bytes;
-      if (result.messages >= limit.count || (result.messages > 0 && is_too_long) ||
-          (scanned > 0 && budget.is_spent())) {
-        full = true;
-        break;
-      }
-      bool would_block = false;
-      const auto record =
-          log.read_record(entry.position, static_cast<std::size_t>(entry.size), &would_block);
-      if (would_block) {
-        if (result.messages > 0) {
-          full = true;  // answer with what is there; the next pull starts at the missing one
-          break;
-        }
-        // The following entries are wanted too: bring them along.
-        LogPosition end = entry.position + size;
-        for (std::size_t k = i + 1; k < *count && k < i + limit.count; ++k) {
-          if (entries_[k].blank() ||
-              entries_[k].position - entry.position > static_cast<std::int64_t>(kPrefetchBytes))
-            break;
-          end = entries_[k].position + entries_[k].size;
-        }
-        result.missing =
-            PullResult::Missing{entry.position, static_cast<std::size_t>(end - entry.position)};
-        result.next_begin = at;
-        return;
-      }
-      ++at;
-      ++scanned;
-      if (!record) {
-        // Deleted meanwhile or damaged: there is nothing to hand out at this offset.
-        if (record.error().code == ErrorCode::kNotFound && result.messages == 0) {
-          result.status = PullStatus::kMessageWasRemoving;
-        }
-        continue;
-      }
-      if (!filter.matches_properties(record->properties, budget)) {
-        budget.spend_on_record(record->bytes.size());
-        continue;
-      }
+    } else if (!walk.filter.matches_properties(record->properties, budget)) {
+      budget.spend_on_record(record->bytes.size());
+    } else {
       if (result.messages == 0) result.oldest_store_ms = record->store_timestamp_ms;
       storage::append_served(records_, *record);
       ++result.messages;
       result.status = PullStatus::kFound;
     }
-    if (full) break;
   }
-  result.next_begin = at;
-  result.records = records_;
+  return true;
+}
+
+Result<protocol::RecordView> QueueReader::record_of(ReadPlan::Entries entries, Walk& walk,
+                                                    bool* would_block) {
+  replog::Log& log = context_.storage.log();
+  const replog::Run record{entries.front().position,
+                           static_cast<std::size_t>(entries.front().size)};
+  if (log.in_memory(record.position)) {
+    return log.read_record(record.position, record.size, would_block);
+  }
+  if (record.position >= walk.run_end || record.end() > walk.run_end) {
+    const ReadLimits left{.bytes = walk.limits.bytes - std::ssize(records_),
+                          .count = walk.limits.count - walk.result.messages};
+    const auto end = walk.plan.run_end(entries, left);
+    if (!end) return log.read_record(record.position, record.size, would_block);
+    walk.run_end = *end;
+  }
+  return log.read_in_run(record, walk.run_end, would_block);
+}
+
+Missing QueueReader::to_fetch(ReadPlan::Entries entries, const Walk& walk) const {
+  std::vector<index::QueueEntry> more(kEntriesToPlan);
+  more.resize(walk.queue.try_read(walk.result.next_begin, more).value_or(0));
+  if (more.size() > entries.size()) entries = more;
+  return walk.plan.to_fetch(entries, walk.limits, kRequestsAhead * walk.max_messages);
 }
 
 }  // namespace gantry::broker

@@ -12,6 +12,7 @@
 #include "broker/messaging/lite/lite_reader.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_result.h"
+#include "broker/messaging/pull/read_plan.h"
 
 namespace gantry::broker {
 
@@ -30,17 +31,16 @@ class QueueReader {
 
  private:
   bool is_worth_sharing(const PullResult& result) const;
-  struct Limits {
-    std::int64_t bytes = 0;
-    std::uint32_t count = 0;
-  };
-  void gather(index::ConsumeQueue& queue, QueueOffset offset, std::uint32_t max_messages,
-              std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
-              PullResult& result);
-  PullResult read_light(std::string_view queue, QueueOffset offset, Limits most,
+  struct Walk;
+  void gather(Walk& walk, FilterBudget& budget);
+  // False: the response is complete, or something has to be fetched.
+  bool gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudget& budget);
+  Result<protocol::RecordView> record_of(ReadPlan::Entries entries, Walk& walk, bool* would_block);
+  Missing to_fetch(ReadPlan::Entries entries, const Walk& walk) const;
+  PullResult read_light(std::string_view queue, QueueOffset offset, ReadLimits most,
                         const MessageFilter& filter, FilterBudget& budget);
   bool lagging(LogPosition position) const;
-  Limits limits(bool lagging, std::uint32_t max_messages, std::int64_t max_bytes) const;
+  ReadLimits limits(bool lagging, std::uint32_t max_messages, std::int64_t max_bytes) const;
 
   MessagingContext& context_;
   std::int64_t memory_bytes_;

@@ -35,16 +35,27 @@ class LogFile final : public io::File {
       return io_error();
     }
     if (rig_.cold) ++(rig_.on_shard() ? rig_.blocking_reads : rig_.cold_reads);
+    rig_.read_bytes += std::ssize(out);
     return real_->read_at(offset, out);
   }
   Result<std::optional<std::size_t>> try_read_at(std::int64_t offset,
                                                  std::span<char> out) override {
     if (fails()) return io_error();
     if (rig_.cold) return std::optional<std::size_t>{};
+    ++rig_.cached_reads;
+    rig_.read_bytes += std::ssize(out);
     return real_->try_read_at(offset, out);
   }
   Result<void> sync() override { return real_->sync(); }
-  Result<std::unique_ptr<io::File>> reopen() override { return real_->reopen(); }
+  Result<std::unique_ptr<io::File>> reopen() override {
+    auto file = real_->reopen();
+    if (!file) return file;
+    return std::make_unique<LogFile>(rig_, *std::move(file));
+  }
+  void start_loading(std::int64_t /*offset*/, std::int64_t size) override {
+    EXPECT_FALSE(rig_.on_shard());
+    rig_.announced_bytes += size;
+  }
   Result<void> allocate(std::int64_t size) override {
     if (rig_.full) return make_error(ErrorCode::kDiskFull, path() + ": No space left on device");
     return real_->allocate(size);
@@ -128,7 +139,8 @@ void BrokerRig::stop() {
 void BrokerRig::restart_cold() {
   restart();
   files.blocking_reads = 0;
-  files.cold_reads = 0;
+  files.cold_reads = files.cached_reads = 0;
+  files.read_bytes = files.announced_bytes = 0;
   files.cold = true;
 }
 

@@ -38,11 +38,14 @@ class MovedClock final : public Clock {
 // The machine's files, except for what the test says.
 class RigFileSystem final : public io::FileSystem {
  public:
-  std::atomic<bool> cold{false};        // nothing of the log is in the page cache
-  std::atomic<int> blocking_reads{0};   // of the log, on the broker's shard, while cold
-  std::atomic<int> cold_reads{0};       // of the log, on another thread, while cold
-  std::atomic<bool> reads_fail{false};  // of the first log file, with an I/O error
-  std::atomic<int> failed_reads{0};     // on another thread
+  std::atomic<bool> cold{false};                 // nothing of the log is in the page cache
+  std::atomic<int> blocking_reads{0};            // of the log, on the broker's shard, while cold
+  std::atomic<int> cold_reads{0};                // of the log, on another thread, while cold
+  std::atomic<int> cached_reads{0};              // of the log, from the page cache
+  std::atomic<std::int64_t> read_bytes{0};       // of the log, in any of these ways
+  std::atomic<std::int64_t> announced_bytes{0};  // of the log, with start_loading()
+  std::atomic<bool> reads_fail{false};           // of the first log file, with an I/O error
+  std::atomic<int> failed_reads{0};              // on another thread
   std::atomic<double> disk_used{0.1};
   std::atomic<bool> full{false};  // for new files of the log
 

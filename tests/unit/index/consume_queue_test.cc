@@ -35,6 +35,49 @@ TEST(ConsumeQueue, ServesFromMemoryAndFromFiles) {
   EXPECT_EQ(q.max(), QueueOffset(300));
 }
 
+TEST(ConsumeQueue, TryReadNeedsAPrefetchForAFileThatIsClosedOrNotCached) {
+  testing::PowerCutFileSystem fs;
+  ConsumeQueue written(fs, "/cq/T/0", kFileBytes);
+  for (int i = 0; i < 250; ++i) written.append(QueueOffset(i), entry(i * 50));
+  ASSERT_TRUE(written.write_back());
+  ConsumeQueue q(fs, "/cq/T/0", kFileBytes);
+  ASSERT_TRUE(q.load(LogPosition(0), LogPosition(1'000'000), false));
+  q.append(QueueOffset(250), entry(250 * 50));
+  std::vector<QueueEntry> out(8);
+  const auto is_busy = [&](int offset) {
+    const auto n = q.try_read(QueueOffset(offset), out);
+    return !n && n.error().code == ErrorCode::kBusy;
+  };
+  ASSERT_TRUE(q.at(QueueOffset(0)));  // opens the first file
+  EXPECT_FALSE(is_busy(10));
+  EXPECT_TRUE(is_busy(110));
+  fs.cold = [] { return true; };
+  EXPECT_TRUE(is_busy(10));
+  EXPECT_FALSE(is_busy(250));
+
+  const auto prefetch = q.prefetch(QueueOffset(110));
+  prefetch.run(fs);
+  q.prefetched(prefetch);
+  ASSERT_EQ(q.try_read(QueueOffset(196), out), 4U);
+  EXPECT_EQ(out[3].position, LogPosition(199 * 50));
+  EXPECT_TRUE(is_busy(109));
+  EXPECT_TRUE(is_busy(200));
+}
+
+TEST(ConsumeQueue, ACleanLoadFindsTheEndAtEveryPosition) {
+  for (int applied = 1; applied <= 300; ++applied) {
+    testing::MemoryFileSystem fs;
+    ConsumeQueue written(fs, "/cq/T/0", kFileBytes);
+    for (int i = 0; i < 300; ++i) written.append(QueueOffset(i), entry(i * 50));
+    ASSERT_TRUE(written.write_back());
+    for (const int log_end : {applied * 50, 1'000'000}) {  // the first load erases the rest
+      ConsumeQueue q(fs, "/cq/T/0", kFileBytes);
+      ASSERT_TRUE(q.load(LogPosition(0), LogPosition(log_end), false));
+      ASSERT_EQ(q.max(), QueueOffset(applied));
+    }
+  }
+}
+
 TEST(ConsumeQueue, FilesAreRocketMqs) {
   testing::MemoryFileSystem fs;
   ConsumeQueue q(fs, "/cq/T/0", kFileBytes);
