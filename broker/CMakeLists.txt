@@ -22,6 +22,7 @@ gantry_library(NAME broker_app
     control/admin/move_offsets.cc
     control/admin/queue_contents.cc
     control/admin/runtime_info.cc
+    control/admin/summaries.cc
     control/admin/topic_admin.cc
     control/admin/user_admin.cc
     control/registration/address_server.cc

@@ -55,6 +55,7 @@ gantry_library(NAME cli
     common/group_data.cc
     common/places.cc
     common/progress.cc
+    common/summary_source.cc
     common/table.cc
     common/text.cc
     common/topic_data.cc

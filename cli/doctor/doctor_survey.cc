@@ -7,6 +7,7 @@
 #include "cli/common/broker_set.h"
 #include "cli/common/group_data.h"
 #include "cli/common/runtime_info.h"
+#include "cli/common/summary_source.h"
 #include "cli/common/topic_data.h"
 #include "config/source.h"
 
@@ -41,16 +42,15 @@ class Surveyor {
             "NameServer " + address);
     }
     for (const BrokerNode& node : nodes) survey_.brokers.push_back(broker(node));
-    if (const auto topics = collect_topics(context_, leaders_); known(topics, "topics")) {
-      for (const auto& [name, listed] : *topics) {
-        if (!listed.system) survey_.topics.push_back(topic(name, listed));
-      }
-    }
-    if (const auto groups = collect_groups(context_, leaders_); known(groups, "groups")) {
-      for (const auto& [name, info] : *groups) {
-        if (!is_system_group(name)) survey_.groups.push_back(group(name, info));
-      }
-    }
+    auto topics = collect_topics(context_, leaders_);
+    if (!known(topics, "topics")) topics = TopicMap();
+    std::erase_if(*topics, [](const auto& entry) { return entry.second.system; });
+    auto groups = collect_groups(context_, leaders_);
+    if (!known(groups, "groups")) groups = GroupMap();
+    std::erase_if(*groups, [](const auto& entry) { return is_system_group(entry.first); });
+    for (const BrokerNode& leader : leaders_) add_source(leader, *topics, *groups);
+    for (const auto& [name, listed] : *topics) survey_.topics.push_back(topic(name, listed));
+    for (const auto& [name, info] : *groups) survey_.groups.push_back(group(name, info));
     return std::move(survey_);
   }
 
@@ -86,30 +86,56 @@ class Surveyor {
     return facts;
   }
 
+  void add_source(const BrokerNode& leader, const TopicMap& topics, const GroupMap& groups) {
+    std::vector<std::string> topic_names, group_names;
+    for (const auto& [name, listed] : topics) {
+      const auto is_here = [&](const auto& broker) { return broker.first == leader.name; };
+      if (std::ranges::any_of(listed.brokers, is_here)) topic_names.push_back(name);
+    }
+    for (const auto& [name, info] : groups) {
+      if (std::ranges::count(info.brokers, leader.name, &BrokerNode::name) > 0) {
+        group_names.push_back(name);
+      }
+    }
+    sources_.try_emplace(leader.name, context_, leader.address, std::move(topic_names),
+                         std::move(group_names), true);
+  }
+
   TopicFacts topic(const std::string& name, const ListedTopic& listed) {
     TopicFacts facts{.name = name, .uneven_by_design = listed.config.message_type() == "PRIORITY"};
     facts.attributes = listed.config.attributes;
     for (const auto& [set, config] : listed.brokers) {
       facts.unreadable_queues += std::max(0, config.write_queue_nums - config.read_queue_nums);
-      const BrokerNode& leader = *std::ranges::find(leaders_, set, &BrokerNode::name);
-      const auto stats = context_.broker(leader.address).topic_stats(name);
-      if (!known(stats, "topic " + name)) continue;
-      for (const auto& [queue, offsets] : stats->offset_table) {
-        facts.messages.push_back(offsets.max_offset - offsets.min_offset);
-        first_offsets_[queue] = offsets.min_offset;
+      auto summary = sources_.at(set).topic(name);
+      if (!known(summary, "topic " + name)) continue;
+      for (std::size_t i = 0; i < summary->max_offsets.size(); ++i) {
+        facts.messages.push_back(summary->max_offsets[i] - summary->min_offsets[i]);
       }
+      first_offsets_[{set, name}] = std::move(summary->min_offsets);
     }
     return facts;
   }
 
   GroupFacts group(const std::string& name, const GroupInfo& info) {
     GroupFacts facts{.name = name};
-    const auto members = collect_members(context_, name, info.brokers);
+    std::vector<protocol::GroupSummary> summaries;
+    std::vector<BrokerNode> with_members, without_summary;
+    for (const BrokerNode& leader : info.brokers) {
+      const auto summary = sources_.at(leader.name).group(name);
+      if (!summary || summary->online) with_members.push_back(leader);
+      summary ? summaries.push_back(*summary) : without_summary.push_back(leader);
+    }
+    const auto members = collect_members(context_, name, with_members);
     if (!known(members, "group " + name)) return facts;
     facts.members = members->members;
     // Such consumers keep their offsets themselves.
     if (members->model == protocol::MessageModel::kBroadcasting) return facts;
-    for (const BrokerNode& leader : info.brokers) {
+    for (const protocol::GroupSummary& summary : summaries) {
+      facts.lag += summary.retained_lag;
+      facts.missed += summary.missed;
+      if (summary.oldest_ms > 0) add_unconsumed(facts, summary.oldest_ms);
+    }
+    for (const BrokerNode& leader : without_summary) {
       const auto stats = collect_stats(context_, name, "", {leader});
       if (!known(stats, "group " + name)) continue;
       for (const auto& [queue, offsets] : stats->offset_table)
@@ -120,21 +146,29 @@ class Surveyor {
 
   void add_backlog(GroupFacts& facts, const BrokerNode& leader, const protocol::MessageQueue& queue,
                    const protocol::OffsetWrapper& offsets) {
-    const std::int64_t next = std::max(offsets.consumer_offset, first_offsets_[queue]);
+    const std::vector<std::int64_t>& firsts = first_offsets_[{leader.name, queue.topic}];
+    const auto id = static_cast<std::size_t>(queue.queue_id);
+    const std::int64_t next =
+        std::max(offsets.consumer_offset, id < firsts.size() ? firsts[id] : 0);
     // An offset of 0 also stands for a group that has not begun with the queue.
     if (offsets.consumer_offset > 0) facts.missed += next - offsets.consumer_offset;
     if (next >= offsets.broker_offset) return;
     facts.lag += offsets.lag(next);
     const auto oldest = context_.broker(leader.address).pull(queue, next, 1);
     if (!known(oldest, "group " + facts.name) || oldest->messages.empty()) return;
-    facts.waiting_ms = std::max(facts.waiting_ms, context_.env.clock.wall_ms() -
-                                                      oldest->messages.front().store_timestamp_ms);
+    add_unconsumed(facts, oldest->messages.front().store_timestamp_ms);
+  }
+
+  void add_unconsumed(GroupFacts& facts, std::int64_t store_ms) const {
+    facts.waiting_ms = std::max(facts.waiting_ms, context_.env.clock.wall_ms() - store_ms);
   }
 
   Context& context_;
   Survey survey_;
-  std::vector<BrokerNode> leaders_;  // that answer
-  protocol::MessageQueueMap<std::int64_t> first_offsets_;
+  std::vector<BrokerNode> leaders_;                            // that answer
+  std::map<std::string, SummarySource, std::less<>> sources_;  // by broker set
+  // By broker set and topic, then by queue id.
+  std::map<std::pair<std::string, std::string>, std::vector<std::int64_t>> first_offsets_;
 };
 
 }  // namespace

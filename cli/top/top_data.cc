@@ -41,6 +41,15 @@ std::vector<typename Map::value_type*> in_asking_order(Map& all) {
   return entries;
 }
 
+template <class Entries>
+std::vector<std::string> names_at(const std::string& broker, const Entries& entries) {
+  std::vector<std::string> names;
+  for (const auto* entry : entries) {
+    if (std::ranges::count(entry->second.brokers, broker) > 0) names.push_back(entry->first);
+  }
+  return names;
+}
+
 }  // namespace
 
 Outcome TopData::refresh(std::chrono::milliseconds budget) {
@@ -54,13 +63,18 @@ Outcome TopData::refresh(std::chrono::milliseconds budget) {
   }
   const auto topics = in_asking_order(topics_);
   const auto groups = in_asking_order(groups_);
+  Sources sources;
+  for (const auto& [set, leader] : leaders_) {
+    sources.try_emplace(set, context_, leader.address, names_at(set, topics), names_at(set, groups),
+                        false);
+  }
   for (std::size_t i = 0; i < std::max(topics.size(), groups.size()); ++i) {
     if (now_us() - begin_us >= std::chrono::microseconds(budget).count() ||
         context_.env.stop.stop_requested()) {
       break;
     }
-    if (i < topics.size()) look(topics[i]->first, topics[i]->second);
-    if (i < groups.size()) look(groups[i]->first, groups[i]->second);
+    if (i < topics.size()) look(topics[i]->first, topics[i]->second, sources);
+    if (i < groups.size()) look(groups[i]->first, groups[i]->second, sources);
   }
   return {};
 }
@@ -123,18 +137,18 @@ Outcome TopData::refresh_names() {
 }
 
 // With a broker missing, the numbers stay as they were: a part of them would look like a change.
-void TopData::look(const std::string& name, Topic& topic) {
+void TopData::look(const std::string& name, Topic& topic, Sources& sources) {
   topic.asked_us = now_us();
   std::int64_t end = 0;
   std::int64_t messages = 0;
   for (const std::string& broker : topic.brokers) {
-    const auto leader = leaders_.find(broker);
-    if (leader == leaders_.end()) return;
-    const auto stats = context_.broker(leader->second.address).topic_stats(name);
-    if (!stats) return;
-    for (const auto& [queue, offsets] : stats->offset_table) {
-      end += offsets.max_offset;
-      messages += offsets.max_offset - offsets.min_offset;
+    const auto source = sources.find(broker);
+    if (source == sources.end()) return;
+    const auto summary = source->second.topic(name);
+    if (!summary) return;
+    for (std::size_t i = 0; i < summary->max_offsets.size(); ++i) {
+      end += summary->max_offsets[i];
+      messages += summary->max_offsets[i] - summary->min_offsets[i];
     }
   }
   if (topic.end_us > 0) {
@@ -147,16 +161,23 @@ void TopData::look(const std::string& name, Topic& topic) {
   topic.end_us = topic.asked_us;
 }
 
-void TopData::look(const std::string& name, Group& group) {
+void TopData::look(const std::string& name, Group& group, Sources& sources) {
   group.asked_us = now_us();
-  std::vector<BrokerNode> leaders;
+  GroupRow row{.group = name};
   for (const std::string& broker : group.brokers) {
-    const auto leader = leaders_.find(broker);
-    if (leader == leaders_.end()) return;
-    leaders.push_back(leader->second);
+    const auto source = sources.find(broker);
+    if (source == sources.end()) return;
+    if (const auto summary = source->second.group(name)) {
+      row.lag += summary->lag;
+      row.out_per_s += summary->consume_tps;
+      continue;
+    }
+    const auto stats = collect_stats(context_, name, "", {leaders_.at(broker)});
+    if (!stats) return;
+    row.lag += total_lag(*stats);
+    row.out_per_s += stats->consume_tps;
   }
-  const auto stats = collect_stats(context_, name, "", leaders);
-  if (stats) group.row = {name, total_lag(*stats), stats->consume_tps};
+  group.row = std::move(row);
 }
 
 std::vector<TopicRow> TopData::topics() const {

@@ -15,6 +15,7 @@
 
 #include "cli/common/context.h"
 #include "cli/common/failure.h"
+#include "cli/common/summary_source.h"
 
 namespace gantry::cli {
 
@@ -69,8 +70,9 @@ class TopData {
   void refresh_sets(const std::vector<BrokerNode>& nodes);
   void ask_leader(SetRow& set);
   Outcome refresh_names();
-  void look(const std::string& name, Topic& topic);
-  void look(const std::string& name, Group& group);
+  using Sources = std::map<std::string, SummarySource, std::less<>>;  // by broker set
+  void look(const std::string& name, Topic& topic, Sources& sources);
+  void look(const std::string& name, Group& group, Sources& sources);
 
   Context& context_;
   std::vector<SetRow> sets_;

@@ -20,6 +20,7 @@
 #include "protocol/kv_table.h"
 #include "protocol/message_queue.h"
 #include "protocol/subscription_group_config.h"
+#include "protocol/summaries.h"
 #include "protocol/timer_bodies.h"
 #include "protocol/topic_config.h"
 #include "protocol/topic_stats_table.h"
@@ -58,6 +59,8 @@ class Broker {
   Result<protocol::TopicConfig> topic_config(std::string_view topic);
   Result<std::map<std::string, protocol::TopicConfig, std::less<>>> topic_configs();
   Result<protocol::TopicStatsTable> topic_stats(std::string_view topic);
+  // Gantry only.
+  Result<protocol::Summaries> summaries(const protocol::SummariesHeader& wanted);
   Result<std::vector<std::string>> system_topics();
   Result<std::vector<std::string>> groups_of_topic(std::string_view topic);
 

@@ -60,6 +60,10 @@ Result<protocol::TopicStatsTable> Broker::topic_stats(std::string_view topic) {
   return ask_body<protocol::TopicStatsTable>(topic_request(RequestCode::kGetTopicStatsInfo, topic));
 }
 
+Result<protocol::Summaries> Broker::summaries(const protocol::SummariesHeader& wanted) {
+  return ask_body<protocol::Summaries>(make_request(RequestCode::kGetSummaries, wanted));
+}
+
 Result<std::vector<std::string>> Broker::system_topics() {
   auto list = ask_body<protocol::TopicList>(
       Command::request(protocol::to_int(RequestCode::kGetSystemTopicListFromBroker)));

@@ -172,6 +172,8 @@ enum class RequestCode : std::int32_t {
   kAskMember = 290005,
   // Gantry's own, for brokers with more topics than one registration should carry.
   kRegisterPart = 290006,
+  // Gantry's own, for tools that survey all topics and groups.
+  kGetSummaries = 290007,
 };
 
 enum class ResponseCode : std::int32_t {
@@ -584,6 +586,8 @@ inline constexpr std::array kRequestCodes = {
     RequestCodeInfo{RequestCode::kAskMember, "GANTRY_ASK_MEMBER", HandlerSide::kBroker,
                     CodePriority::kP2},
     RequestCodeInfo{RequestCode::kRegisterPart, "GANTRY_REGISTER_PART", HandlerSide::kNameServer,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kGetSummaries, "GANTRY_GET_SUMMARIES", HandlerSide::kBroker,
                     CodePriority::kP2},
 };
 

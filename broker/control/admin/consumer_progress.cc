@@ -14,8 +14,8 @@ namespace gantry::broker {
 namespace {
 
 // Adds all read queues of `topic` as `group` sees them.
-void add_topic(BrokerContext& context, LogLookup& lookup, const std::string& group,
-               const std::string& topic, protocol::ConsumeStats& stats) {
+void add_topic(BrokerContext& context, const std::string& group, const std::string& topic,
+               protocol::ConsumeStats& stats) {
   const auto* config = context.storage.proposals().find_topic(topic);
   if (config == nullptr) return;
   for (std::int32_t id = 0; id < config->read_queue_nums; ++id) {
@@ -30,11 +30,6 @@ void add_topic(BrokerContext& context, LogLookup& lookup, const std::string& gro
     if (taken != nullptr && taken->begin().v == entry.consumer_offset) {
       entry.pull_offset = taken->next().v;
       entry.acknowledged = taken->next() - taken->begin() - std::ssize(taken->leases());
-    }
-    if (entry.consumer_offset > 0) {
-      entry.last_timestamp_ms =
-          store_time_at(context, lookup, topic, id, QueueOffset(entry.consumer_offset - 1))
-              .value_or(0);
     }
   }
   stats.consume_tps +=
@@ -77,10 +72,22 @@ std::vector<std::string> topics_consumed(const BrokerContext& context, const std
   return topics;
 }
 
+protocol::ConsumeStats offsets_of(BrokerContext& context, const std::string& group,
+                                  const std::vector<std::string>& topics) {
+  protocol::ConsumeStats stats;
+  for (const std::string& topic : topics) add_topic(context, group, topic, stats);
+  return stats;
+}
+
 protocol::ConsumeStats progress(BrokerContext& context, LogLookup& lookup, const std::string& group,
                                 const std::vector<std::string>& topics) {
-  protocol::ConsumeStats stats;
-  for (const std::string& topic : topics) add_topic(context, lookup, group, topic, stats);
+  protocol::ConsumeStats stats = offsets_of(context, group, topics);
+  for (auto& [queue, entry] : stats.offset_table) {
+    if (entry.consumer_offset <= 0) continue;
+    const QueueOffset last(entry.consumer_offset - 1);
+    entry.last_timestamp_ms =
+        store_time_at(context, lookup, queue.topic, queue.queue_id, last).value_or(0);
+  }
   return stats;
 }
 

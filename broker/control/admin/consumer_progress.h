@@ -18,6 +18,9 @@ namespace gantry::broker {
 // Where the group has offsets; of a group that is online, only what it still subscribes to.
 std::vector<std::string> topics_consumed(const BrokerContext& context, const std::string& group);
 
+protocol::ConsumeStats offsets_of(BrokerContext& context, const std::string& group,
+                                  const std::vector<std::string>& topics);
+// The same with the store times of the last consumed messages.
 protocol::ConsumeStats progress(BrokerContext& context, LogLookup& lookup, const std::string& group,
                                 const std::vector<std::string>& topics);
 // `ordered`: only topics whose messages are in order.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Consumers and producers: who is connected (codes 203, 204, 328), how far groups are (208, 303,
-// 317), moving their offsets (222, 308, 314, 43, 45).
+// 317, 290007), moving their offsets (222, 308, 314, 43, 45).
 #include <fmt/core.h>
 
 #include <array>
@@ -9,6 +9,7 @@
 #include "broker/control/admin/consumer_progress.h"
 #include "broker/control/admin/group_admin.h"
 #include "broker/control/admin/move_offsets.h"
+#include "broker/control/admin/summaries.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/client/client_manager.h"
@@ -95,6 +96,26 @@ void on_broker_consume_stats(BrokerContext& context, Exchange& exchange,
   });
 }
 
+void on_summaries(BrokerContext& context, Exchange& exchange,
+                  const protocol::SummariesHeader& header) {
+  // Split as for the permission check.
+  const auto topics = needs::names_in(header.topics, ';');
+  const auto groups = needs::names_in(header.groups, ';');
+  if (std::max(topics.size(), groups.size()) > protocol::SummariesHeader::kNamesMax) {
+    return exchange.reply(ResponseCode::kSystemError, Cause::kRequestTooLarge,
+                          fmt::format("a request may name at most {0} topics and {0} groups",
+                                      protocol::SummariesHeader::kNamesMax));
+  }
+  using Names = std::vector<std::string>;
+  answer_from_log(
+      context, exchange,
+      [&context, topics = Names(topics.begin(), topics.end()),
+       groups = Names(groups.begin(), groups.end()),
+       with_ages = header.with_ages](LogLookup& lookup) {
+        return body_response(summarize(context, lookup, topics, groups, with_ages).to_json());
+      });
+}
+
 void on_time_span(BrokerContext& context, Exchange& exchange,
                   const protocol::GroupTopicHeader& header) {
   answer_from_log(context, exchange,
@@ -149,6 +170,9 @@ constexpr auto kRows = std::to_array<Row>({
                                          needs::group<"consumerGroup", access::kGet>>)}),
     a_list({RequestCode::kGetBrokerConsumeStats, typed<on_broker_consume_stats>,
             anybody_serves(needs::cluster<access::kGet>)}),
+    {RequestCode::kGetSummaries, typed<on_summaries>,
+     anybody_serves(needs::all_of<needs::each_topic<"topics", ';', access::kGet>,
+                                  needs::each_group<"groups", ';', access::kGet>>)},
     {RequestCode::kQueryConsumeTimeSpan, typed<on_time_span>,
      anybody_serves(
          needs::all_of<needs::topic<"topic", access::kGet>, needs::group<"group", access::kGet>>)},

@@ -71,13 +71,14 @@ std::span<const Row> offset_requests();       // 14, 15, 29 to 32
 std::span<const Row> query_requests();        // 12, 33, 321
 std::span<const Row> topic_requests();  // 17, 18, 21, 202, 215, 300, 305, 306, 316, 351, 513, 5002
 std::span<const Row> group_requests();  // 200, 201, 207, 225, 343, 345, 352, 353, 5003
-std::span<const Row> consumer_requests();  // 43, 45, 203, 204, 208, 222, 303, 308, 314, 317, 328
-std::span<const Row> relayed_requests();   // questions for one client (223, 307, 309)
-std::span<const Row> broker_requests();    // 25, 26, 28, 315, 329, 907
-std::span<const Row> user_requests();      // 3001 to 3010
-std::span<const Row> grpc_requests();      // 290001
-std::span<const Row> backup_requests();    // 290003, 290004
-std::span<const Row> member_requests();    // 290005
+// 43, 45, 203, 204, 208, 222, 303, 308, 314, 317, 328, 290007
+std::span<const Row> consumer_requests();
+std::span<const Row> relayed_requests();  // questions for one client (223, 307, 309)
+std::span<const Row> broker_requests();   // 25, 26, 28, 315, 329, 907
+std::span<const Row> user_requests();     // 3001 to 3010
+std::span<const Row> grpc_requests();     // 290001
+std::span<const Row> backup_requests();   // 290003, 290004
+std::span<const Row> member_requests();   // 290005
 
 // For a handler that is a method of a part of the broker.
 template <auto Part, auto Method>

@@ -106,7 +106,8 @@ TEST_F(AccessTest, AUserWithoutRulesMayOnlyDoWhatConcernsNobody) {
   start();
   const Fields every_name = {{"topic", "T"},         {"b", "T"},         {"parentTopic", "T"},
                              {"consumerGroup", "G"}, {"group", "G"},     {"groupName", "G"},
-                             {"srcGroup", "G"},      {"destGroup", "G"}, {"compareGroup", "G"}};
+                             {"srcGroup", "G"},      {"destGroup", "G"}, {"compareGroup", "G"},
+                             {"topics", "T"}};
   const std::map<int, std::string> bodies = {
       {18, R"({"topicConfigList":[{"topicName":"T"}]})"},
       {34, R"({"clientID":"c","consumerDataSet":[{"groupName":"G"}]})"},

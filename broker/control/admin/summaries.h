@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// The offsets of many topics and the lag of many groups at once. A pass of look_up(). Log shard
+// only.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "broker/common/log_lookup.h"
+#include "broker/control/context.h"
+#include "protocol/summaries.h"
+
+namespace gantry::broker {
+
+// Reads the log only `with_ages`.
+protocol::Summaries summarize(BrokerContext& context, LogLookup& lookup,
+                              const std::vector<std::string>& topics,
+                              const std::vector<std::string>& groups, bool with_ages);
+
+}  // namespace gantry::broker
