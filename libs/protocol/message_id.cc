@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <array>
 #include <chrono>
 
 #include "base/bytes.h"
@@ -11,20 +12,26 @@ namespace gantry::protocol {
 namespace {
 
 constexpr char kHex[] = "0123456789ABCDEF";
+constexpr std::size_t kIpDigitsMax = 32;
 
-void append_hex(std::string& out, const void* data, std::size_t size) {
-  const auto* p = static_cast<const unsigned char*>(data);
-  for (std::size_t i = 0; i < size; ++i) {
-    out.push_back(kHex[p[i] >> 4]);
-    out.push_back(kHex[p[i] & 15]);
+// `digits` is even.
+void put_hex(char* out, std::uint64_t value, int digits) {
+  static constexpr auto kPairs = [] {
+    std::array<std::array<char, 2>, 256> pairs{};
+    for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i] = {kHex[i >> 4], kHex[i & 15]};
+    return pairs;
+  }();
+  for (int i = digits - 2; i >= 0; i -= 2, value >>= 8) {
+    std::memcpy(out + i, kPairs[value & 255].data(), 2);
   }
 }
 
-void put_hex(char* out, std::uint64_t value, int digits) {
-  for (int i = digits - 1; i >= 0; --i) {
-    out[i] = kHex[value & 15];
-    value >>= 4;
+// Returns the end of the digits.
+char* put_ip(char* out, const RecordHost& host) {
+  for (std::size_t at = 0; at < (host.v6 ? 16U : 4U); at += 4, out += 8) {
+    put_hex(out, load_be<std::uint32_t>(host.ip.data() + at), 8);
   }
+  return out;
 }
 
 int hex_value(char c) {
@@ -37,11 +44,11 @@ int hex_value(char c) {
 }  // namespace
 
 void append_message_id(std::string& out, const RecordHost& host, LogPosition position) {
-  append_hex(out, host.ip.data(), host.v6 ? 16 : 4);
-  const std::size_t at = out.size();
-  out.resize(at + 24);
-  put_hex(out.data() + at, static_cast<std::uint32_t>(host.port), 8);
-  put_hex(out.data() + at + 8, static_cast<std::uint64_t>(position.v), 16);
+  char id[kIpDigitsMax + 24];
+  char* const port = put_ip(id, host);
+  put_hex(port, static_cast<std::uint32_t>(host.port), 8);
+  put_hex(port + 8, static_cast<std::uint64_t>(position.v), 16);
+  out.append(id, static_cast<std::size_t>(port + 24 - id));
 }
 
 std::string message_id(const RecordHost& host, LogPosition position) {
@@ -76,7 +83,8 @@ Result<DecodedMessageId> decode_message_id(std::string_view id) {
 
 UniqueIdGenerator::UniqueIdGenerator(const RecordHost& host, std::uint32_t pid,
                                      std::uint32_t random) {
-  append_hex(text_, host.ip.data(), host.v6 ? 16 : 4);
+  char ip[kIpDigitsMax];
+  text_.assign(ip, put_ip(ip, host));
   const std::size_t at = text_.size();
   time_at_ = at + 12;
   text_.resize(at + 24);

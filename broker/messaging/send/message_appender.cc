@@ -145,7 +145,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
   index::ConsumeQueue& queue = context_.storage.queues().get(message.topic, message.queue_id);
   fields.position = place->position;
   fields.queue_offset = queue.next();
-  fields.store_timestamp_ms = log.store_time_ms();
+  fields.store_timestamp_ms = message.store_ms ? *message.store_ms : log.store_time_ms();
   protocol::encode_record(fields, place->data);
   log.publish(*place);
   queue.take_next();

@@ -33,6 +33,8 @@ struct OutgoingMessage {
   std::string_view lite{};          // the lite topic that it is for; empty: none
   std::string_view light_queues{};  // valid names with commas between them; they override `lite`
   replog::AppendKind kind = replog::AppendKind::kMessage;
+  // The log's store time, if the caller has read it since the last record of anybody else.
+  std::optional<std::int64_t> store_ms{};
 };
 
 // A stored message as one that is stored again: as its sender made it, without topic, queue and

@@ -347,7 +347,8 @@ std::expected<Sent, Refusal> MessageSender::send_batch(const SendRequest& send,
   if (!items)
     return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage, items.error().message);
   const std::string topic_name = topic.topic_name;
-  const Target target{topic_name, choose_queue(send, topic)};
+  Target target{topic_name, choose_queue(send, topic)};
+  target.store_ms = context_.storage.log().store_time_ms();
   message_ids_.clear();
   Sent sent;
   sent.queue_id = target.queue_id;
@@ -396,7 +397,8 @@ std::expected<Appended, Refusal> MessageSender::append(const SendRequest& send,
                                 .properties = properties_,
                                 .type = target.type,
                                 .lite = lite,
-                                .light_queues = light_queues};
+                                .light_queues = light_queues,
+                                .store_ms = target.store_ms};
   const auto appended =
       out_ms > 0 ? context_.timers->append(message, out_ms) : context_.appender->append(message);
   if (!appended) return std::unexpected(put_failure(appended.error()));

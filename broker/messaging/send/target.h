@@ -16,6 +16,7 @@ struct Target {
   std::string_view topic;
   std::int32_t queue_id = 0;
   MessageType type = MessageType::kNormal;
+  std::optional<std::int64_t> store_ms{};  // shared by the messages of a batch
 };
 
 // To the schedule topic, until the time of this delay level is over.
