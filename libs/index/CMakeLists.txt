@@ -13,6 +13,7 @@ gantry_library(NAME index
     key_index_runs.cc
     key_index_worker.cc
     open_files.cc
+    queue_bounds_file.cc
     queue_store.cc
     queue_view.cc
     tag_search.cc

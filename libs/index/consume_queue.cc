@@ -60,6 +60,24 @@ Result<void> ConsumeQueue::load(LogPosition log_begin, LogPosition log_applied, 
   return trim(log_begin);
 }
 
+void ConsumeQueue::restore(const SavedQueue& saved) {
+  directory_inherited_ = true;
+  for (std::int32_t i = 0; i < saved.file_count; ++i) {
+    files_.push_back(saved.first_file + i * file_bytes_);
+  }
+  min_ = saved.min;
+  max_ = next_ = written_ = tail_start_ = saved.max;
+}
+
+std::optional<SavedQueue> ConsumeQueue::save() const {
+  const auto count = static_cast<std::int32_t>(files_.size());
+  if (count == 0 || file_failed_ || dirty() || unsynced() ||
+      files_.back() - files_.front() != (count - 1) * file_bytes_) {
+    return std::nullopt;
+  }
+  return SavedQueue{.file_count = count, .first_file = files_.front(), .min = min_, .max = max_};
+}
+
 // Where a file is missing, the queue begins behind it if that part is older than what the log will
 // bring again; else it ends there, and the missing file comes again with all that followed it.
 Result<void> ConsumeQueue::keep_one_run(LogPosition log_applied) {
@@ -249,8 +267,9 @@ Result<void> ConsumeQueue::read_file(QueueOffset from, std::span<char> out, bool
     return {};
   }
   const auto bytes = (*file)->read_at(at - open_start_, out);
+  if (bytes && *bytes == out.size()) return {};
+  file_failed_ = true;
   if (!bytes) return std::unexpected(bytes.error());
-  if (*bytes == out.size()) return {};
   return make_error(ErrorCode::kCorrupt,
                     fmt::format("{} is shorter than {} bytes", (*file)->path(), file_bytes_));
 }
@@ -355,7 +374,10 @@ Result<io::File*> ConsumeQueue::file_for(std::int64_t byte_offset, bool create) 
     directory_unsynced_ = true;
   }
   auto file = fs_.open(path_of(start), known ? io::OpenMode::kReadWrite : io::OpenMode::kCreate);
-  if (!file) return std::unexpected(file.error());
+  if (!file) {
+    file_failed_ = true;
+    return std::unexpected(file.error());
+  }
   if (!known) {
     GANTRY_TRY((*file)->truncate(file_bytes_));
     files_.insert(std::ranges::upper_bound(files_, start), start);
@@ -379,7 +401,9 @@ Result<void> ConsumeQueue::remove_file(std::int64_t start) {
     open_start_ = -1;
   }
   std::erase(unsynced_, start);
-  return fs_.remove(path_of(start));
+  auto removed = fs_.remove(path_of(start));
+  if (!removed) file_failed_ = true;
+  return removed;
 }
 
 Result<void> ConsumeQueue::write_back() {

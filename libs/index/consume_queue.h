@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "base/types.h"
 #include "index/open_files.h"
+#include "index/queue_bounds_file.h"
 #include "index/queue_entry.h"
 #include "index/queue_view.h"
 #include "io/file_system.h"
@@ -34,6 +35,11 @@ class ConsumeQueue {
   // `writes_lost`: of such entries pieces may be there, and some behind zeros (the machine went
   // down).
   Result<void> load(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
+  // Instead of load(), with what save() gave at a clean stop. Opens no file.
+  void restore(const SavedQueue& saved);
+  // Without the id. nullopt: only load() can tell what the files hold.
+  std::optional<SavedQueue> save() const;
+  bool has_files() const { return !files_.empty(); }
 
   QueueOffset min() const { return min_; }
   QueueOffset max() const { return max_; }  // committed
@@ -115,6 +121,7 @@ class ConsumeQueue {
   std::int64_t open_start_ = -1;     // of the file in open_
   OpenFile open_;
   std::vector<std::int64_t> unsynced_;  // those of files_ that were written since the last sync
+  bool file_failed_ = false;            // one could not be opened, read or removed
   bool directory_unsynced_ = false;
   bool directory_inherited_ = false;  // an earlier start may not have synced what it made there
 

@@ -16,7 +16,7 @@ namespace {
 
 constexpr Logger kLog("queues");
 
-constexpr std::int32_t kQueueIdMax = 65535;
+constexpr std::string_view kBoundsFileName = "gantry.bounds";  // no topic name has a dot
 constexpr std::size_t kRemovedAtOnceMax = 32;  // queues; each takes up to 1 ms on a busy disk
 
 std::optional<std::int32_t> parse_queue_id(std::string_view name) {
@@ -48,22 +48,70 @@ Result<void> QueueStore::load(LogPosition log_begin, LogPosition log_applied, bo
   if (fs_.exists(trash_directory()).value_or(false)) {
     GANTRY_TRY(fs_.remove_recursively(trash_directory()));
   }
+  const StoreStamp stamp{log_begin, log_applied, file_bytes_};
+  const auto saved = take_saved_bounds(stamp);
+  if (!saved) return std::unexpected(saved.error());
   const auto topics = fs_.list(directory_);
   if (!topics) return std::unexpected(topics.error());
   for (const io::DirectoryEntry& topic : *topics) {
     if (!topic.is_directory) continue;
-    const auto queues = fs_.list(directory_ + "/" + topic.name);
-    if (!queues) return std::unexpected(queues.error());
-    for (const io::DirectoryEntry& queue : *queues) {
-      const auto id = parse_queue_id(queue.name);
-      if (!queue.is_directory || !id) continue;
-      ConsumeQueue& loaded = get(topic.name, *id);
-      GANTRY_TRY(loaded.load(log_begin, log_applied, writes_lost));
-      if (loaded.unsynced()) unsynced_.push_back(&loaded);
+    if (const auto known = saved->find(topic.name); known != saved->end() && !writes_lost) {
+      for (const SavedQueue& queue : known->second) get(topic.name, queue.id).restore(queue);
+    } else {
+      GANTRY_TRY(load_topic(topic.name, stamp, writes_lost));
     }
   }
   appended_ = durable_ = log_applied;
   return {};
+}
+
+Result<void> QueueStore::load_topic(const std::string& topic, const StoreStamp& stamp,
+                                    bool writes_lost) {
+  const auto queues = fs_.list(directory_ + "/" + topic);
+  if (!queues) return std::unexpected(queues.error());
+  for (const io::DirectoryEntry& queue : *queues) {
+    const auto id = parse_queue_id(queue.name);
+    if (!queue.is_directory || !id) continue;
+    ConsumeQueue& loaded = get(topic, *id);
+    GANTRY_TRY(loaded.load(stamp.log_begin, stamp.log_applied, writes_lost));
+    if (loaded.unsynced()) unsynced_.push_back(&loaded);
+  }
+  return {};
+}
+
+std::string QueueStore::bounds_path() const {
+  return fmt::format("{}/{}", directory_, kBoundsFileName);
+}
+
+// The file is gone for good before any queue changes.
+Result<SavedTopics> QueueStore::take_saved_bounds(const StoreStamp& stamp) {
+  const auto bytes = io::read_file(fs_, bounds_path());
+  if (!bytes && bytes.error().code == ErrorCode::kNotFound) return SavedTopics();
+  GANTRY_TRY(fs_.remove(bounds_path()));
+  GANTRY_TRY(fs_.sync_directory(directory_));
+  auto saved = bytes ? decode_queue_bounds(stamp, *bytes) : std::nullopt;
+  if (saved) return *std::move(saved);
+  kLog.info("{} is outdated or damaged: all queue files are read", bounds_path());
+  return SavedTopics();
+}
+
+// A topic is left out if one of its queues is in doubt.
+Result<void> QueueStore::save_bounds(LogPosition log_begin, LogPosition log_applied) {
+  if (queue_count_ < kSavedQueuesMin) return {};
+  SavedTopics topics;
+  for (const auto& [name, queues] : topics_) {
+    std::vector<SavedQueue> saved;
+    bool is_certain = true;
+    for (std::size_t id = 0; is_certain && id < queues.by_id.size(); ++id) {
+      if (!queues.by_id[id] || !queues.by_id[id]->has_files()) continue;
+      const auto queue = queues.by_id[id]->save();
+      is_certain = queue.has_value();
+      if (queue) saved.emplace_back(*queue).id = static_cast<std::int32_t>(id);
+    }
+    if (is_certain) topics.emplace(name, std::move(saved));
+  }
+  return io::write_file_atomically(
+      fs_, bounds_path(), encode_queue_bounds({log_begin, log_applied, file_bytes_}, topics));
 }
 
 void QueueStore::forget() {

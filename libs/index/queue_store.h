@@ -27,8 +27,11 @@ class QueueStore {
   QueueStore(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
              std::size_t open_files_max = 0);
 
-  // Loads every queue on disk; see ConsumeQueue::load.
+  // Loads every queue on disk; see ConsumeQueue::load. Uses and removes what save_bounds() wrote.
   Result<void> load(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
+  // At a clean stop, after the last sync. Fewer queues than kSavedQueuesMin load quickly anyway.
+  static constexpr std::size_t kSavedQueuesMin = 256;
+  Result<void> save_bounds(LogPosition log_begin, LogPosition log_applied);
   // Forgets what is in memory and loads again.
   Result<void> reload(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
   // Deletes everything on disk and in memory, to be rebuilt from the log.
@@ -94,6 +97,9 @@ class QueueStore {
     std::vector<std::unique_ptr<ConsumeQueue>> by_id;
   };
   void forget();
+  std::string bounds_path() const;
+  Result<SavedTopics> take_saved_bounds(const StoreStamp& stamp);
+  Result<void> load_topic(const std::string& topic, const StoreStamp& stamp, bool writes_lost);
   std::string trash_directory() const { return directory_ + ".removed"; }
   Result<void> move_to_trash(const std::string& directory);
   std::string queue_directory(std::string_view topic, std::int32_t queue_id) const;

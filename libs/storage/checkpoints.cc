@@ -154,7 +154,12 @@ Result<void> Checkpoints::take_last() {
   upkeep_.reset();  // finishes a running one
   auto work = begin(true);
   if (!work) return std::unexpected(work.error());
-  return run(*work);
+  GANTRY_TRY(run(*work));
+  if (const auto saved = parts_.queues.save_bounds(parts_.log->begin(), work->queues.up_to);
+      !saved) {
+    kLog.warn("the next start will read all queue files: {}", saved.error().message);
+  }
+  return {};
 }
 
 void Checkpoints::abandon() {
