@@ -34,14 +34,17 @@ void TailCache::publish(std::size_t size) { chunks_.back().used += size; }
 
 const TailCache::Chunk* TailCache::find(LogPosition position) const {
   if (chunks_.empty() || position < chunks_.front().start) return nullptr;
+  const auto holds = [position](const Chunk& chunk) {
+    return position >= chunk.start &&
+           position - chunk.start < static_cast<std::int64_t>(chunk.used);
+  };
   // Readers are mostly near the end.
-  const Chunk& last = chunks_.back();
-  if (position >= last.start) {
-    return position < last.start + static_cast<std::int64_t>(last.used) ? &last : nullptr;
-  }
-  auto it = std::ranges::upper_bound(chunks_, position, {}, &Chunk::start);
-  const Chunk& chunk = *std::prev(it);
-  return position < chunk.start + static_cast<std::int64_t>(chunk.used) ? &chunk : nullptr;
+  if (holds(chunks_.back())) return &chunks_.back();
+  // Chunks are mostly of the standard size, and nearly full.
+  const auto guess = static_cast<std::size_t>(position - chunks_.front().start) / kChunkBytes;
+  if (guess < chunks_.size() && holds(chunks_[guess])) return &chunks_[guess];
+  const Chunk& chunk = *std::prev(std::ranges::upper_bound(chunks_, position, {}, &Chunk::start));
+  return holds(chunk) ? &chunk : nullptr;
 }
 
 std::string_view TailCache::at(LogPosition position) const {
