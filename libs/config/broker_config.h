@@ -28,7 +28,7 @@ enum class FlushDiskType { kAsyncFlush, kSyncFlush };
 enum class BrokerRole { kAsyncMaster, kSyncMaster, kSlave };
 
 enum class MessageRequestMode { kPull, kPop };
-enum class MetricsExporter { kDisable, kGrpcOtlp, kProm, kLog };
+enum class MetricsExporter { kDisable, kGrpcOtlp, kProm, kLogLines };
 
 struct BrokerConfig {
   // Identity and network.
