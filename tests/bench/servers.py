@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 from driver import target
@@ -110,3 +111,26 @@ def resident_mb(server, peak=False, process=None):
     """Memory of the broker, without its NameServer, or of another of its processes."""
     status = Path(f"/proc/{(process or server.restartable).child.pid}/status").read_text(encoding="ascii")
     return next(int(line.split()[1]) for line in status.splitlines() if line.startswith("VmHWM" if peak else "VmRSS")) / 1024
+
+
+class Baseline(Gantry):
+    """Gantry from the programs of another commit."""
+
+    def __init__(self, work, baseline, *settings):
+        super().__init__(work, *settings)
+        self.name, self.programs = baseline
+
+    def broker_command(self):
+        (program, *arguments), environment = super().broker_command()
+        return [str(self.programs / Path(program).name), *arguments], environment
+
+
+def gantries(options, *settings):
+    """Makers for started(): this build, and the baseline if there is one."""
+    makers = [lambda work: Gantry(work, *settings)]
+    return makers + ([lambda work: Baseline(work, options.baseline, *settings)] if options.baseline else [])
+
+
+def cpu_seconds(pid):
+    """Of all threads so far, ended ones included."""
+    return time.clock_gettime(~pid << 3 | 2)  # clock_getcpuclockid(3)

@@ -25,7 +25,8 @@ usage: ./dev COMMAND [ARG...]
   sim [ARG...]     broker sets in a simulated, failing world: --seeds N [--seed S] [--fresh N] [--logs];
                    --mistakes [--only REGEX]: whether it finds mistakes that are planted
   bench [ARG...]   measure beside Apache RocketMQ and write docs/benchmarks.md; --quick: only show that it works;
-                   --only PART: comparison, latency, quiet, greedy, security, scale, startup, shard or grpc
+                   --only PART: cpu, instructions, replay, topics, comparison, latency, quiet, greedy, security, scale,
+                   startup, shard or grpc; --baseline NAME=FOLDER: also measure the programs of another commit
   bench sets [...] the same for broker sets of three, beside DLedger: docs/benchmarks-sets.md; --quick
   image [TAG]      container images gantry/broker, namesrv, sidecar, operator, cli, cluster-operator (TAG: dev) with Docker;
                    --built [TAG] takes the programs of build/release, for tests; --reproduce [TAG] builds twice

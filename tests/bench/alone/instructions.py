@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Instructions per message, counted by callgrind. They do not depend on the machine's load."""
+
+import re
+import subprocess
+
+import load
+import markdown
+from driver import install
+from servers import gantries, started
+
+CASES = {
+    "single sends": ("produce", "Single", "--size", 128, "--inflight", 64),
+    "sends in batches of 32": ("produce", "Batched", "--size", 128, "--batch", 32, "--inflight", 8),
+    "pulls": ("consume", "Batched"),
+    "POP and acknowledgement": ("pop", "Batched", "--connections", 16),
+}
+
+
+def _under_callgrind(make):
+    def make_counted(work):
+        server = make(work)
+        command, environment = server.broker_command()
+        tool = ["valgrind", "--tool=callgrind", f"--callgrind-out-file={work}/callgrind"]
+        server.broker_command = lambda: ([*tool, *command], environment)
+        return server
+
+    return make_counted
+
+
+def _count(server, count):
+    def control(action):
+        subprocess.run(["callgrind_control", action, str(server.restartable.child.pid)], check=True, capture_output=True)
+
+    for topic in ("Single", "Batched"):
+        load.create_topic(server, topic)
+    found = []
+    for number, arguments in enumerate(CASES.values(), 1):
+        control("--zero")
+        messages = load.bench(server, *arguments, "--count", count)["messages"]
+        control("--dump")
+        dump = (server.work / f"callgrind.{number}").read_text(errors="replace")
+        found.append(int(re.search(r"^totals: (\d+)", dump, re.MULTILINE)[1]) / messages)
+    return found
+
+
+def measure(options):
+    install.need_tool("valgrind", "valgrind")
+    columns = {}
+    for make in gantries(options):
+        with started(_under_callgrind(make)) as (server,):
+            columns[server.name] = _count(server, 5_000 if options.quick else 50_000)
+    rows = [[case, *(f"{column[index]:,.0f}" for column in columns.values())] for index, case in enumerate(CASES)]
+    text = "Instructions outside the kernel per message of 128 B, counted by callgrind. Consumers read from the tail cache."
+    return "\n\n".join(("## Instructions per message", text, markdown.table(["case", *columns], rows)))
