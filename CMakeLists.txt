@@ -4,6 +4,7 @@ project(gantry VERSION 0.2.0 LANGUAGES CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GantryOptions)
+include(GantryOptimize)
 include(GantryDependencies)
 include(GantryPrecompiled)
 include(GantryUnity)

@@ -41,7 +41,7 @@ COPY . .
 # Processes that compile at once; 0: as many as there are CPUs.
 ARG JOBS=0
 ARG ARCH=amd64
-RUN preset=release; \
+RUN preset=shipped; \
     [ "$ARCH" = amd64 ] || preset=release-$ARCH; \
     cmake --preset "$preset" -B build/release -DGANTRY_TESTS=OFF > /dev/null; \
     ninja -C build/release products -j "$([ "$JOBS" = 0 ] && nproc || echo "$JOBS")"

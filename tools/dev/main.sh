@@ -15,8 +15,8 @@ usage: ./dev COMMAND [ARG...]
   run [ARG...]     build, then run a NameServer and a broker in one process (gantry up ARG...);
                    in a container if this is neither Debian 12 nor 13
   build [PRESET [TARGET...]]
-                   build the programs -> build/PRESET/bin: release (default), dev (clang with sanitizers), tsan;
-                   TARGET: something else, "all" with every test
+                   build the programs -> build/PRESET/bin: release (default), dev (clang with sanitizers), tsan,
+                   shipped (as in images and packages); TARGET: something else, "all" with every test
   test             the tests for every change
   test full        every suite that is not only for releases, and lint
   test SUITE...    only these suites; ./dev test --list names them
@@ -28,6 +28,7 @@ usage: ./dev COMMAND [ARG...]
                    --only PART: cpu, instructions, replay, topics, comparison, latency, quiet, greedy, security, scale,
                    startup, shard or grpc; --baseline NAME=FOLDER: also measure the programs of another commit
   bench sets [...] the same for broker sets of three, beside DLedger: docs/benchmarks-sets.md; --quick
+  profile          record the profile with which images and packages are optimised -> cmake/profiles
   image [TAG]      container images gantry/broker, namesrv, sidecar, operator, cli, cluster-operator (TAG: dev) with Docker;
                    --built [TAG] takes the programs of build/release, for tests; --reproduce [TAG] builds twice
                    and compares the layers; --arch arm64 [TAG] builds for arm64 (TAG: dev-arm64) and starts them with qemu
@@ -70,13 +71,15 @@ case "${1:-help}" in
   bench)
     shift
     install_for_tests
-    build release gantry gantry-broker gantry-namesrv bench_programs
+    build shipped gantry gantry-broker gantry-namesrv bench_programs
+    export GANTRY_BIN_DIR=$root/build/shipped/bin
     if [ "${1:-}" = sets ]; then
       shift
       exec tests/bench/sets/run "$@"
     fi
     exec tests/bench/alone/run "$@"
     ;;
+  profile) install_for_tests; exec "$here/profile.sh" ;;
   e2e) shift; install_for_tests; exec "$root/tests/e2e/run" "$@" ;;
   image) shift; exec "$here/image.sh" "$@" ;;
   package) install_for_tests; exec "$here/package.sh" ;;

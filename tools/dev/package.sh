@@ -9,12 +9,12 @@ cd "$here/../.."
 programs=(gantry gantry-broker gantry-namesrv)
 out=build/package
 
-build release "${programs[@]}"
-version=$(build/release/bin/gantry --version | cut -d' ' -f2)
+build shipped "${programs[@]}"
+version=$(build/shipped/bin/gantry --version | cut -d' ' -f2)
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}
 rm -rf "$out"
 mkdir -p "$out"
-for name in "${programs[@]}"; do tools/package/deb build/release "$version" "$out" "$name"; done
-tools/package/tarball build/release "$version" "$out" "${programs[@]}"
+for name in "${programs[@]}"; do tools/package/deb build/shipped "$version" "$out" "$name"; done
+tools/package/tarball build/shipped "$version" "$out" "${programs[@]}"
 (cd "$out" && sha256sum gantry* > SHA256SUMS)
 du -h "$out"/*

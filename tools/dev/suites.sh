@@ -7,7 +7,7 @@
 quick_suites=(dev compat corpora unit sim java processes)
 # e2e mostly waits, so the other build trees are compiled beside it.
 full_suites=(dev compat corpora unit timed sim seeds integration clients smoke e2e managed sanitized fuzz races upgrade lint)
-other_suites=(interop interop-set interop-proxy packages source debian-13 container)
+other_suites=(shipped interop interop-set interop-proxy packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
 prepare_quick_suites() {
@@ -43,6 +43,7 @@ suite_timed() {
 }
 suite_seeds() { build release raft_sim && run_ctest release -L fresh --verbose; }
 suite_integration() { build release products && tests/integration/run; }
+suite_shipped() { build shipped products && GANTRY_BIN_DIR=$PWD/build/shipped/bin tests/integration/run; }
 suite_interop() { build release products && tests/interop/run --target gantry; }
 suite_interop-set() { build release products && tests/interop/run --target gantry-set; }
 behind_apaches_proxy() { tests/interop/run --target gantry-proxy --client grpc; }
