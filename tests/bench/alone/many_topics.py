@@ -15,7 +15,7 @@ from wire.framework import send_ext
 
 QUEUES = 8
 WINDOW = 200
-TOOLS = {"`gantry doctor`": ("doctor",), "`gantry top --once`, also a refresh of the console": ("top", "--once")}
+TOOLS = {"`gantry doctor`": ("doctor",), "`gantry top --once`": ("top", "--once")}
 
 
 def _call_all(connection, requests):
