@@ -55,11 +55,14 @@ class SpecialBytes {
   }
 
   // The first position at or after `from`, dropping those before.
-  [[gnu::always_inline]] char* pop_from(const char* from) {
-    char* at = pop();
-    while (at < from) [[unlikely]]
-      at = pop();
-    return at;
+  [[gnu::always_inline]] char* pop_from(char* from) {
+    if (from - block_ >= std::ptrdiff_t{kJsonBlock}) [[unlikely]] {
+      block_ = from;
+      mask_ = load_mask(block_, end_, readable_end_);
+    } else if (from > block_) {
+      mask_ &= ~std::uint64_t{0} << (from - block_);
+    }
+    return pop();
   }
 
  private:
@@ -122,6 +125,13 @@ class HeaderParser {
       skip_space();
     return true;
   }
+  // Moves past `text` if it comes next.
+  [[gnu::always_inline]] bool take(std::string_view text) {
+    if (end_ - p_ < std::ssize(text) || std::memcmp(p_, text.data(), text.size()) != 0)
+      return false;
+    p_ += text.size();
+    return true;
+  }
   // After a member or element: ',' (more follows) or `close`.
   bool next_or_close(char close, bool& more);
   bool next_or_close_slow(char close, bool& more);
@@ -133,7 +143,8 @@ class HeaderParser {
   // A string, number or boolean as text; null as nullopt.
   bool parse_scalar(std::optional<std::string_view>& text);
 
-  bool parse_member(std::string_view key);
+  bool parse_member();
+  bool parse_value_of(std::string_view key);
   bool parse_int(std::int32_t& value);
   bool parse_int_slow(std::int32_t& value);
   bool parse_language();
@@ -272,7 +283,7 @@ bool HeaderParser::parse_scalar(std::optional<std::string_view>& text) {
 }
 
 // A whole number of 32 bits.
-inline bool HeaderParser::parse_int(std::int32_t& value) {
+[[gnu::always_inline]] inline bool HeaderParser::parse_int(std::int32_t& value) {
   constexpr std::ptrdiff_t kSafeDigits = 9;
   const char* p = p_;
   std::int32_t parsed = 0;
@@ -289,6 +300,7 @@ inline bool HeaderParser::parse_int(std::int32_t& value) {
 
 // Every other form: signs, ten digits, space behind; like Java also as a string; null is 0.
 bool HeaderParser::parse_int_slow(std::int32_t& value) {
+  skip_space();
   const char* const at = p_;
   std::string_view text;
   bool whole = true;
@@ -311,6 +323,7 @@ bool HeaderParser::parse_int_slow(std::int32_t& value) {
 }
 
 bool HeaderParser::parse_language() {
+  skip_space();
   if (peek() == '"') {
     std::string_view name;
     if (!parse_string(name)) return false;
@@ -325,6 +338,7 @@ bool HeaderParser::parse_language() {
 
 bool HeaderParser::parse_ext_fields() {
   out_.ext.clear();
+  skip_space();
   if (peek() == 'n') {
     std::string_view null_text;
     const char* const at = p_;
@@ -409,7 +423,7 @@ bool HeaderParser::skip_container(int depth) {
   return true;
 }
 
-bool HeaderParser::parse_member(std::string_view key) {
+bool HeaderParser::parse_value_of(std::string_view key) {
   switch (key.size()) {
     case 4:
       if (key == "code") return parse_int(out_.code);
@@ -434,6 +448,19 @@ bool HeaderParser::parse_member(std::string_view key) {
   return skip_value(1);
 }
 
+inline bool HeaderParser::parse_member() {
+  // The members as clients write them. Comparing the text is cheaper than finding its strings.
+  if (take(R"("code":)")) return parse_int(out_.code);
+  if (take(R"("flag":)")) return parse_int(out_.flag);
+  if (take(R"("opaque":)")) return parse_int(out_.opaque);
+  if (take(R"("version":)")) return parse_int(out_.version);
+  if (take(R"("serializeTypeCurrentRPC":"JSON")")) return true;
+  if (take(R"("language":)")) return parse_language();
+  if (take(R"("extFields":)")) return parse_ext_fields();
+  std::string_view key;
+  return parse_string(key) && expect(':', "expected ':'") && parse_value_of(key);
+}
+
 bool HeaderParser::parse() {
   if (std::string_view(p_, end_).starts_with(kBom)) p_ += kBom.size();
   skip_space();
@@ -442,10 +469,7 @@ bool HeaderParser::parse() {
     ++p_;
   } else {
     for (bool more = true; more;) {
-      std::string_view key;
-      if (!parse_string(key)) return false;
-      if (!expect(':', "expected ':'")) return false;
-      if (!parse_member(key)) return false;
+      if (!parse_member()) return false;
       if (!next_or_close('}', more)) return false;
     }
   }

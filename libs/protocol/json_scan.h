@@ -39,6 +39,7 @@ inline std::uint64_t json_special_mask(const char* p) {
   const __m128i quote = _mm_set1_epi8('"');
   const __m128i backslash = _mm_set1_epi8('\\');
   const __m128i space = _mm_set1_epi8(0x20);
+#pragma GCC unroll 4
   for (unsigned i = 0; i < kJsonBlock; i += 16) {
     const __m128i c = _mm_loadu_si128(reinterpret_cast<const __m128i*>(p + i));
     // The comparison is signed: bytes from 0x80 up are negative, hence also below the space.

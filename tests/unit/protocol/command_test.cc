@@ -75,6 +75,18 @@ TEST(CommandDecode, HeaderOfACppClientWithNumbersAndNewline) {
   EXPECT_FALSE(view.ext.find("none"));
 }
 
+TEST(CommandDecode, SpaceMayFollowEveryColon) {
+  std::string frame =
+      frame_of(R"({"code": 310, "extFields": {"a": "b"}, "flag": 2, "language": "GO", "opaque":)"
+               "\n\t7"
+               R"(, "serializeTypeCurrentRPC": "JSON", "version": "401"})");
+  CommandView view;
+  ASSERT_TRUE(decode_text(frame, view));
+  EXPECT_EQ(std::tuple(view.code, view.flag, view.language, view.opaque, view.version),
+            std::tuple(310, 2, Language::kGo, 7, 401));
+  EXPECT_EQ(texts(view.ext), std::vector<std::string>{"a=b"});
+}
+
 TEST(CommandDecode, MissingMembersHaveDefaults) {
   std::string frame = frame_of("{}");
   CommandView view;
