@@ -2,11 +2,17 @@
 // Message properties as text: name 0x01 value 0x02 name 0x01 value 0x02 … Parsed lazily, as views.
 #pragma once
 
+#include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#if defined(__SSE2__)
+#include <emmintrin.h>
+#endif
 
 namespace gantry::protocol {
 
@@ -60,10 +66,45 @@ struct Property {
   std::string_view value;
 };
 
+#if defined(__SSE2__)
+inline constexpr std::size_t kPropertyBlock = 16;
+
+// for_each_property() for a text of at least one block. Entries are too short for memchr() to pay.
+template <class Fn>
+void for_each_property_by_blocks(std::string_view text, Fn& fn) {
+  const char* name = text.data();
+  const char* name_end = nullptr;
+  const auto finish_entry = [&](const char* end) {
+    if (name_end != nullptr)
+      fn(std::string_view(name, name_end), std::string_view(name_end + 1, end));
+    name_end = nullptr;
+  };
+  for (std::size_t at = 0; at < text.size(); at += kPropertyBlock) {
+    const std::size_t from = std::min(at, text.size() - kPropertyBlock);  // the last one overlaps
+    const __m128i block = _mm_loadu_si128(reinterpret_cast<const __m128i*>(text.data() + from));
+    const __m128i up_to_2 = _mm_cmpeq_epi8(_mm_min_epu8(block, _mm_set1_epi8(2)), block);
+    auto found = static_cast<unsigned>(_mm_movemask_epi8(up_to_2)) >> (at - from);
+    for (; found != 0; found &= found - 1) {
+      const char* const separator = text.data() + at + std::countr_zero(found);
+      if (*separator == '\x02') {
+        finish_entry(separator);
+        name = separator + 1;
+      } else if (*separator == '\x01' && name_end == nullptr) {
+        name_end = separator;
+      }
+    }
+  }
+  finish_entry(text.data() + text.size());
+}
+#endif
+
 // Calls fn(name, value) for each entry, in order; entries without 0x01 are skipped, a missing final
 // 0x02 is accepted.
 template <class Fn>
 void for_each_property(std::string_view text, Fn&& fn) {
+#if defined(__SSE2__)
+  if (text.size() >= kPropertyBlock) return for_each_property_by_blocks(text, fn);
+#endif
   while (!text.empty()) {
     const std::size_t end = text.find('\x02');
     const std::string_view entry = text.substr(0, end);

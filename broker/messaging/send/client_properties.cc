@@ -84,6 +84,11 @@ void note(Seen& seen, std::string_view name, std::string_view value, std::size_t
 
 Seen copy_allowed(std::string_view text, std::string& out) {
   Seen seen;
+  // Neighbouring entries are copied together.
+  std::string_view kept;
+  const auto copy_kept = [&] {
+    if (!kept.empty()) out.append(kept).push_back('\x02');
+  };
   protocol::for_each_property(text, [&](std::string_view name, std::string_view value) {
     // RocketMQ drops entries with an empty value when it writes the text anew.
     if (name.empty() || value.empty()) return;
@@ -91,10 +96,14 @@ Seen copy_allowed(std::string_view text, std::string& out) {
       if (name == property::kLiteQueue) seen.result.light_queues = value;
       return;
     }
-    note(seen, name, value, out.size() + name.size() + 1);
-    out.append(name.data(), name.size() + 1 + value.size());  // the whole entry
-    out.push_back('\x02');
+    if (kept.empty() || name.data() - kept.data() != std::ssize(kept) + 1) {
+      copy_kept();
+      kept = name;
+    }
+    kept = {kept.data(), value.data() + value.size()};
+    note(seen, name, value, out.size() + kept.size() - value.size());
   });
+  copy_kept();
   return seen;
 }
 

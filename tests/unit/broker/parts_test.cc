@@ -57,6 +57,14 @@ TEST_F(ClientPropertiesTest, ClientsCannotSayWhatIsOurs) {
   EXPECT_EQ(protocol::find_property(out_, "CLUSTER"), "Cluster");
 }
 
+TEST_F(ClientPropertiesTest, EntriesAroundDroppedOnesStayInOrder) {
+  const auto p = rewrite(
+      "x\x01y\x02z\x01z\x02POP_CK\x01y\x02no value\x02k\x01v\x02\x02UNIQ_KEY\x01u1\x02l\x01w");
+  EXPECT_EQ(p.uniq_key, "u1");
+  EXPECT_EQ(out_, "x\x01y\x02z\x01z\x02k\x01v\x02UNIQ_KEY\x01u1\x02l\x01w\x02" +
+                      std::string(broker_.text()));
+}
+
 TEST_F(ClientPropertiesTest, ReservedNamesOfAnyLengthAreDropped) {
   for (std::string name = "__GANTRY"; name.size() < 32; name += 'X') {
     rewrite(name + "\x01x\x02");
