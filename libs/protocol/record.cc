@@ -177,6 +177,17 @@ Result<RecordView> decode_record(std::string_view bytes) {
   return record;
 }
 
+bool is_plain_record(std::string_view bytes, LogPosition position) {
+  constexpr std::size_t kPreparedOffsetAt = 76;
+  constexpr std::int32_t kV6 = sys_flag::kBornHostV6 | sys_flag::kStoreHostV6;
+  const char* const p = bytes.data();
+  return bytes.size() >= kRecordBytesMin && load_be<std::uint32_t>(p) == bytes.size() &&
+         load_be<std::uint32_t>(p + 4) == kRecordMagicV1 &&
+         load_be<std::int64_t>(p + kPhysicalOffsetAt) == position.v &&
+         (load_be<std::int32_t>(p + kSysFlagAt) & kV6) == 0 &&
+         load_be<std::int64_t>(p + kPreparedOffsetAt) == 0;
+}
+
 Result<void> verify_checksum(const RecordView& record, ChecksumPolicy policy) {
   if (policy == ChecksumPolicy::kBodyCrc) {
     const std::uint32_t crc = crc32_masked(record.body);

@@ -85,6 +85,10 @@ struct RecordView {
 // bytes and the record's own total; checks no checksum. kCorrupt says what does not fit.
 Result<RecordView> decode_record(std::string_view bytes);
 
+// Whether `bytes` say that they are the whole record at `position`, with IPv4 hosts and no
+// preparedTransactionOffset. Much cheaper than decoding, for bytes that need no verification.
+bool is_plain_record(std::string_view bytes, LogPosition position);
+
 enum class ChecksumPolicy : std::uint8_t {
   kBodyCrc,         // a record of Apache RocketMQ: the body's CRC counts
   kRecordChecksum,  // a record of Gantry: the checksum property must be there and be last

@@ -32,6 +32,7 @@ class MessageFilter {
   bool matches(std::int64_t tags_code) const {
     return all_ || std::ranges::binary_search(codes_, static_cast<std::int32_t>(tags_code));
   }
+  bool needs_properties() const { return sql_ != nullptr; }
   bool matches_properties(std::string_view properties, FilterBudget& budget) const {
     if (sql_ == nullptr) return true;
     budget.spend_ns(sql_->cost_ns(properties));

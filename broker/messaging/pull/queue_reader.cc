@@ -214,6 +214,10 @@ bool QueueReader::gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudge
         (walk.scanned > 0 && budget.is_spent())) {
       return false;
     }
+    if (result.messages > 0 && !walk.filter.needs_properties() && copy_cached(entry)) {
+      ++result.messages;
+      continue;
+    }
     bool would_block = false;
     const auto record = record_of(entries, walk, &would_block);
     if (would_block) {
@@ -235,6 +239,18 @@ bool QueueReader::gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudge
       result.status = PullStatus::kFound;
     }
   }
+  return true;
+}
+
+bool QueueReader::copy_cached(const index::QueueEntry& entry) {
+  const replog::Log& log = context_.storage.log();
+  const std::string_view bytes =
+      log.tail_cache().at(entry.position).substr(0, static_cast<std::size_t>(entry.size));
+  if (entry.position < log.begin() || entry.position + entry.size > log.committed() ||
+      !protocol::is_plain_record(bytes, entry.position)) {
+    return false;
+  }
+  records_.append(bytes);
   return true;
 }
 

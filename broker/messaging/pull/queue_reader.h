@@ -35,6 +35,8 @@ class QueueReader {
   void gather(Walk& walk, FilterBudget& budget);
   // False: the response is complete, or something has to be fetched.
   bool gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudget& budget);
+  // Appends a record from the tail cache without decoding it. False: it needs the general path.
+  bool copy_cached(const index::QueueEntry& entry);
   Result<protocol::RecordView> record_of(ReadPlan::Entries entries, Walk& walk, bool* would_block);
   Missing to_fetch(ReadPlan::Entries entries, const Walk& walk) const;
   PullResult read_light(std::string_view queue, QueueOffset offset, ReadLimits most,

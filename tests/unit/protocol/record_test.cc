@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <random>
+#include <sstream>
 
 #include "base/bytes.h"
 #include "base/crc32.h"
@@ -102,6 +103,24 @@ TEST(Record, LongTopicsAndIpv6Hosts) {
   EXPECT_EQ(r->sys_flag & sys_flag::kStoreHostV6, 0);
 }
 
+TEST(Record, IsPlainOnlyIfWholeAtItsPositionAndWithoutAStep) {
+  const std::string bytes = encoded(sample());
+  const LogPosition at = sample().position;
+  EXPECT_TRUE(is_plain_record(bytes, at));
+  EXPECT_FALSE(is_plain_record(bytes, at + 1));
+  EXPECT_FALSE(is_plain_record(bytes + "x", at));
+  EXPECT_FALSE(is_plain_record(bytes.substr(0, bytes.size() - 1), at));
+  EXPECT_FALSE(is_plain_record({}, at));
+  for (const bool v6 : {false, true}) {
+    for (const std::int64_t step : {std::int64_t{1}, std::int64_t{1} << 62}) {
+      RecordFields fields = sample();
+      fields.prepared_transaction_offset = step;
+      if (v6) fields.born_host = *RecordHost::parse("2001:db8::1", 1);
+      EXPECT_FALSE(is_plain_record(encoded(fields), at));
+    }
+  }
+}
+
 TEST(Record, EveryFlippedByteIsFound) {
   const std::string bytes = encoded(sample());
   for (std::size_t i = 0; i < bytes.size(); ++i) {
@@ -147,6 +166,25 @@ TEST(Properties, FindingAndParsingAgreeWithAWalkOverAllEntries) {
     for (const char* name : {"", "a", "b", "ab", "aaa", "\xE1"}) {
       ASSERT_EQ(find_property(text, name), walked.find(name)) << "round " << round;
     }
+  }
+}
+
+TEST(Properties, AWalkSplitsAtEverySeparatorWhereverItFallsInABlock) {
+  constexpr std::string_view kBytes("aaab\x00\x01\x01\x02\x03\x81\x82", 11);
+  using Entries = std::vector<std::pair<std::string, std::string>>;
+  std::mt19937 random(2);
+  for (int round = 0; round < 20'000; ++round) {
+    std::vector<char> bytes(random() % 70);
+    for (char& byte : bytes) byte = kBytes[random() % kBytes.size()];
+    Entries expected, walked;
+    std::istringstream stream(std::string(bytes.begin(), bytes.end()));
+    for (std::string entry; std::getline(stream, entry, '\x02');) {
+      const std::size_t at = entry.find('\x01');
+      if (at != std::string::npos) expected.emplace_back(entry.substr(0, at), entry.substr(at + 1));
+    }
+    for_each_property({bytes.data(), bytes.size()},
+                      [&](auto name, auto value) { walked.emplace_back(name, value); });
+    ASSERT_EQ(walked, expected) << "round " << round;
   }
 }
 
