@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The server's CPU time per message. Unlike throughput, it does not depend on a load generator that shares the CPUs."""
 
+import collections
 import itertools
+import os
 import statistics
 from typing import NamedTuple
 
@@ -48,51 +50,56 @@ def _pop(server, topic, count):
     load.bench(server, "pop", topic, "--connections", 16, "--group", f"pop-{next(GROUPS)}", "--count", count)
 
 
-def _round(server, number, options):
-    """Nanoseconds per message, by row."""
+def _costs(server, case, topic, options):
+    """Nanoseconds per message for one case and the reads that follow it, by row."""
     pid = server.process.pid if isinstance(server, Limit) else server.restartable.child.pid
 
     def cost(work, *arguments):
         before = cpu_seconds(pid)
-        work(server, *arguments)
+        work(server, topic, *arguments)
         return 1e9 * (cpu_seconds(pid) - before) / arguments[-1]
 
-    found = {}
-    for index, case in enumerate(CASES):
-        if case.batch > 1 and isinstance(server, Nats):
-            continue
-        topic, count = f"t{number}x{index}", case.count // (100 if options.quick else 1)
-        if case.batch == 1 and isinstance(server, Peer | Apache):
-            count //= 8
-        if not isinstance(server, Peer | Limit):
-            load.create_topic(server, topic)
-        found[case.name] = cost(_send, topic, case, count)
-        if isinstance(server, Nats):
-            found[CASES[1].then_read] = cost(_read, topic, count)
-        elif case.then_read and not isinstance(server, Limit):
-            found[case.then_read] = cost(_read, topic, count)
-        if index == 1 and not isinstance(server, Peer | Limit):
-            found[POPS] = cost(_pop, topic, count // 20)
+    if case.batch > 1 and isinstance(server, Nats):
+        return {}
+    count = case.count // (100 if options.quick else 1)
+    if case.batch == 1 and isinstance(server, Peer | Apache):
+        count //= 8
+    is_rocketmq = not isinstance(server, Peer | Limit)
+    if is_rocketmq:
+        load.create_topic(server, topic)
+    found = {case.name: cost(_send, case, count)}
+    if isinstance(server, Nats):
+        found[CASES[1].then_read] = cost(_read, count)
+    elif case.then_read and not isinstance(server, Limit):
+        found[case.then_read] = cost(_read, count)
+    if case is CASES[1] and is_rocketmq:
+        found[POPS] = cost(_pop, count // 20)
     return found
 
 
-def _medians(make, options):
-    """The first round warms the server up."""
-    with started(make) as (server,):
-        rounds = [_round(server, number, options) for number in range(1 + options.rounds)][1:]
-    medians = {row: statistics.median(one[row] for one in rounds) for row in rounds[0]}
-    print(f"  {server.name}: " + "; ".join(f"{row} {ns:,.0f} ns" for row, ns in medians.items()), flush=True)
-    return server.name, medians
+def _medians(servers, options):
+    """By server and row. The servers take turns in each case, and the first round warms them up."""
+    samples = {server.name: collections.defaultdict(list) for server in servers}
+    for number in range(1 + options.rounds):
+        for index, case in enumerate(CASES):
+            for server in servers[:: 1 if number % 2 else -1]:
+                os.sync()  # so that no server is slowed by the write-back of another
+                for row, ns in _costs(server, case, f"t{number}x{index}", options).items():
+                    samples[server.name][row].append(ns)
+    for name, rows in samples.items():
+        print(f"  {name}: " + "; ".join(f"{row} {[round(ns) for ns in found]}" for row, found in rows.items()), flush=True)
+    return {name: {row: statistics.median(found[1:]) for row, found in rows.items()} for name, rows in samples.items()}
 
 
 def measure(options):
     peers = () if options.no_peers else (Apache, Kafka, Nats)
-    costs = dict(_medians(make, options) for make in (*gantries(options), *peers, Limit))
+    with started(*gantries(options), *peers, Limit) as servers:
+        costs = _medians(servers, options)
     by_row = {row: {name: of[row] for name, of in costs.items() if row in of} for row in ROWS}
     rows = [[row, *(f"{found[name]:,.0f}" if name in found else "–" for name in costs)] for row, found in by_row.items()]
     parts = [
         "## CPU time per message",
-        "The server's CPU time in nanoseconds, over all its threads. Each server runs alone, with eight queues or partitions, "
+        "The server's CPU time in nanoseconds, over all its threads. The servers take turns. Each has eight queues or partitions, "
         "and acknowledges without syncing. Kafka and NATS are driven by their own load tools. A batch has 128 messages of 128 B, "
         "or 16 of 1 KiB. Reads come from the page cache. RocketMQ's clients ask for 32 messages at a time, while Kafka sends "
         "whole batches without looking at them.",

@@ -6,6 +6,7 @@ import resource
 import signal
 import subprocess
 import time
+import urllib.request
 
 import markdown
 from driver import target
@@ -43,17 +44,35 @@ def _fill(server, topics, groups):
         _call_all(connection, [(15, fields, b"") for fields in commits])
 
 
+def _program(server):
+    return server.programs / "gantry" if hasattr(server, "programs") else target.program("gantry")
+
+
 def _tool_seconds(server, arguments):
     def spent():
         children = resource.getrusage(resource.RUSAGE_CHILDREN)
         return children.ru_utime + children.ru_stime + cpu_seconds(server.restartable.child.pid)
 
-    program = server.programs / "gantry" if hasattr(server, "programs") else target.program("gantry")
+    program = _program(server)
     before = spent()
     done = subprocess.run([program, "--namesrv", server.namesrv, "--json", *arguments], capture_output=True, check=False)
     if not done.stdout:
         raise SystemExit(f"gantry {arguments[0]} failed: {done.stderr.decode()}")
     return spent() - before
+
+
+def _overview_seconds(server):
+    command = [_program(server), "--namesrv", server.namesrv, "--json", "console", "--port", "0"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as console:
+        try:
+            address = json.loads(console.stdout.readline())["console"].partition("#")[0]
+            pids = (console.pid, server.restartable.child.pid)
+            before = sum(map(cpu_seconds, pids))
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"{address}api/top") as response:
+                response.read()
+            return sum(map(cpu_seconds, pids)) - before
+        finally:
+            console.terminate()
 
 
 def measure(options):
@@ -65,8 +84,9 @@ def measure(options):
             server.restart(signal.SIGTERM)
             start = cpu_seconds(server.restartable.child.pid)
             time.sleep(1)  # the registration ends
-            columns[server.name] = [start, *(_tool_seconds(server, arguments) for arguments in TOOLS.values())]
-    cases = ("start after a clean stop", *TOOLS)
+            tools = [_tool_seconds(server, arguments) for arguments in TOOLS.values()]
+            columns[server.name] = [start, *tools, _overview_seconds(server)]
+    cases = ("start after a clean stop", *TOOLS, "a refresh of the console's overview")
     rows = [[case, *(f"{column[index]:.2f}" for column in columns.values())] for index, case in enumerate(cases)]
     text = (
         f"CPU seconds of the broker and the tool together, with {topics:,} topics of {QUEUES} queues "
