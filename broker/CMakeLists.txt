@@ -82,6 +82,7 @@ gantry_library(NAME broker_app
     frontend/http/metrics_path.cc
     frontend/http/node_status.cc
     frontend/http/scrape.cc
+    frontend/http/tier_metrics.cc
     frontend/remoting/assignment_handlers.cc
     frontend/remoting/backup_handlers.cc
     frontend/remoting/broker_handlers.cc
@@ -105,6 +106,7 @@ gantry_library(NAME broker_app
     frontend/remoting/send_answers.cc
     frontend/remoting/send_fields.cc
     frontend/remoting/send_handlers.cc
+    frontend/remoting/tier_handlers.cc
     frontend/remoting/timer_handlers.cc
     frontend/remoting/topic_handlers.cc
     frontend/remoting/transaction_handlers.cc
@@ -166,6 +168,11 @@ gantry_library(NAME broker_app
     messaging/send/reply.cc
     messaging/send/target.cc
     messaging/send/topic_resolver.cc
+    messaging/tier/collection_plan.cc
+    messaging/tier/offloader.cc
+    messaging/tier/recovery_schedule.cc
+    messaging/tier/tiering.cc
+    messaging/tier/topic_expiry.cc
     messaging/transaction/apache_handover.cc
     messaging/transaction/check_rule.cc
     messaging/transaction/check_service.cc
@@ -173,7 +180,7 @@ gantry_library(NAME broker_app
     messaging/transaction/resume.cc
     messaging/transaction/transaction_ender.cc
     messaging/transaction/transactions.cc
-  DEPS access base errors client logging json metrics config io runtime filter protocol net remoting http grpc_server otlp raft_transport raft replog memory index state storage secrets tls
+  DEPS access backup base bucket errors client logging json metrics config io runtime filter protocol net remoting http grpc_server otlp raft_transport raft replog memory index state storage secrets tier tls
   LINK gantry_wire_proto)
 target_include_directories(gantry_broker_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_broker_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")

@@ -213,7 +213,8 @@ class Serving final : private storage::RoleObserver {
        assignment_requests(), transaction_requests(), timer_requests(),   client_requests(),
        lock_requests(),       offset_requests(),      query_requests(),   topic_requests(),
        group_requests(),      consumer_requests(),    relayed_requests(), broker_requests(),
-       user_requests(),       grpc_requests(),        backup_requests(),  member_requests()},
+       user_requests(),       grpc_requests(),        backup_requests(),  member_requests(),
+       tier_requests()},
       &lists_};
 };
 
@@ -320,7 +321,8 @@ Result<void> Serving::begin() {
   GANTRY_TRY(storage_->start(store_host_.value(), peers_.transport()));
   GANTRY_TRY(peers_.start());
   messaging_.start();
-  for (const auto* topic : storage_->state().topics().all()) warn_of_unsupported_attributes(*topic);
+  for (const auto* topic : storage_->state().topics().all())
+    warn_of_unsupported_attributes(context_, *topic);
   store_host_.look_up();
   registrar_.start();
   ground_.http.attach({context_, *server_, *context_.pulls, *context_.clients, reports_, peers_,
@@ -426,7 +428,9 @@ class BrokerApp::Impl {
   Result<void> start();
   void stop(const Interrupted& interrupted = {});
   Result<config::Reread> reread(config::BrokerConfig read);
-  int socket_threads() const { return count_socket_threads(config_); }
+  int optional_threads() const {
+    return count_socket_threads(config_) + (config_.tier_place.empty() ? 0 : Tiering::kThreads);
+  }
   std::uint16_t remoting_port() const { return serving_ ? serving_->remoting_port() : 0; }
   std::uint16_t grpc_port() const { return serving_ ? serving_->grpc_port() : 0; }
   std::uint16_t http_port() const { return http_ ? http_->port() : 0; }
@@ -560,7 +564,7 @@ void BrokerApp::stop(const Interrupted& interrupted) { impl_->stop(interrupted);
 Result<config::Reread> BrokerApp::reread(config::BrokerConfig read) {
   return impl_->reread(std::move(read));
 }
-int BrokerApp::socket_threads() const { return impl_->socket_threads(); }
+int BrokerApp::optional_threads() const { return impl_->optional_threads(); }
 std::uint16_t BrokerApp::remoting_port() const { return impl_->remoting_port(); }
 std::uint16_t BrokerApp::grpc_port() const { return impl_->grpc_port(); }
 std::uint16_t BrokerApp::http_port() const { return impl_->http_port(); }

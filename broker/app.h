@@ -36,7 +36,8 @@ struct BrokerSurroundings {
 
 class BrokerApp {
  public:
-  // At a time, at most. Besides, names that are looked up take one each, and see socket_threads().
+  // At a time, at most. Besides, names that are looked up take one each, and see
+  // optional_threads().
   static constexpr int kThreads = 25;
   // Everything acknowledged is kept by then, whatever hangs; the next start finds it.
   static constexpr std::chrono::seconds kStopMax{120};
@@ -46,8 +47,8 @@ class BrokerApp {
   BrokerApp(const BrokerApp&) = delete;
   BrokerApp& operator=(const BrokerApp&) = delete;
 
-  // How many threads only read and write sockets.
-  int socket_threads() const;
+  // The threads for sockets and for tiered storage, which depend on the configuration.
+  int optional_threads() const;
   // Blocks until the broker serves, or says what has to change. Any thread.
   Result<void> start();
   // Waits for that long. True: the stop is to be cut short.

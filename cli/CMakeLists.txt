@@ -80,11 +80,13 @@ gantry_library(NAME cli
     store/rocketmq_files.cc
     store/source_queues.cc
     store/store_commands.cc
+    tier/tier_check.cc
+    tier/tier_commands.cc
     top/top_command.cc
     top/top_data.cc
     top/top_view.cc
-  DEPS access backup base errors logging json config http io runtime protocol net client process replog index state storage membership_client
-       secrets tls broker_app namesrv_app
+  DEPS access backup base bucket errors logging json config http io runtime protocol net client process replog index state storage membership_client
+       secrets tier tls broker_app namesrv_app
   LINK CLI11::CLI11 yaml-cpp)
 if(GANTRY_SANITIZE)
   # Half of a build with sanitizers would go into the option parser and JSON.

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "errors/cause.h"
 #include "state/system_topics.h"
 
 namespace gantry::broker {
@@ -15,7 +16,7 @@ namespace {
 // A round's blocks have to stay in the reader's cache until the pass has seen them. Others read
 // too, so a block may be gone again: then it is fetched once more.
 constexpr std::size_t kRoundBytesMax = 2U << 20;
-constexpr int kFetchesMax = 5;
+constexpr int kFetchesMax = 5, kPieceFetchesMax = 20;
 
 }  // namespace
 
@@ -27,6 +28,11 @@ struct LogLookup::Round {
 
 std::optional<std::int64_t> LogLookup::store_time_ms(LogPosition position) {
   if (const auto known = times_.find(position); known != times_.end()) return known->second;
+  if (is_offloaded(position)) {
+    const auto bytes = offloaded_record(position);
+    if (!bytes) return std::nullopt;
+    return times_[position] = protocol::decode_record(*bytes)->store_timestamp_ms;
+  }
   std::optional<replog::Log::Missing> missing;
   const auto time_ms = log_.find_store_time_ms(position, &missing);
   if (missing && note(*missing)) return std::nullopt;
@@ -37,6 +43,11 @@ std::optional<std::int64_t> LogLookup::store_time_ms(LogPosition position) {
 std::optional<LogPosition> LogLookup::link(LogPosition position, std::string_view queue,
                                            ReadLink read) {
   if (const auto known = links_.find(position); known != links_.end()) return known->second;
+  if (is_offloaded(position)) {
+    const auto bytes = offloaded_record(position);
+    if (!bytes) return std::nullopt;
+    return links_[position] = read(queue, *protocol::decode_record(*bytes));
+  }
   std::optional<replog::Log::Missing> missing;
   const auto found = log_.find_record(position, &missing);
   if (missing && note(*missing)) return std::nullopt;
@@ -45,6 +56,11 @@ std::optional<LogPosition> LogLookup::link(LogPosition position, std::string_vie
 
 Result<std::string> LogLookup::record(LogPosition position) {
   if (const auto known = records_.find(position); known != records_.end()) return known->second;
+  if (is_offloaded(position)) {
+    auto bytes = offloaded_record(position);
+    if (bytes) records_.emplace(position, bytes);
+    return bytes;
+  }
   std::optional<replog::Log::Missing> missing;
   auto found = log_.find_record(position, &missing);
   if (missing && note(*missing)) return std::unexpected(found.error());
@@ -57,6 +73,44 @@ Result<std::string> LogLookup::record(LogPosition position) {
   return bytes;
 }
 
+Result<std::string> LogLookup::offloaded_record(LogPosition position) {
+  const auto found = history_->record_at(position);
+  if (found && found->block) return std::string(found->bytes());
+  if (found)
+    return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));
+  need(found.error());
+  return make_error(ErrorCode::kBusy, "not in memory");
+}
+
+std::optional<tier::MessagePlace> LogLookup::find_offloaded(Question question,
+                                                            const Search& search) {
+  if (use_ == HistoryUse::kNever) return std::nullopt;
+  if (const auto known = offloaded_.find(question); known != offloaded_.end()) return known->second;
+  const auto found = search(*history_);
+  if (!found) need(found.error());
+  // That there is none is not kept: more of the log may be offloaded before the next pass.
+  if (!found || !*found) return std::nullopt;
+  return offloaded_[std::move(question)] = **found;
+}
+
+bool LogLookup::need(const tier::Piece& piece) {
+  if (use_ == HistoryUse::kNever ||
+      (use_ == HistoryUse::kIfAvailable && !history_->cache().is_worth_waiting_for(piece))) {
+    return false;
+  }
+  if (pieces_.size() < tier::FetchCache::kThreads)
+    pieces_.try_emplace({piece.object, piece.extent.at}, piece);
+  return true;
+}
+
+void LogLookup::note_failure(const Error& error) {
+  if (use_ == HistoryUse::kRequired) {
+    failure_ = error;
+  } else {
+    use_ = HistoryUse::kNever;
+  }
+}
+
 bool LogLookup::note(const replog::Log::Missing& missing) {
   const auto fetched = fetched_.find(missing);
   if (fetched != fetched_.end() && fetched->second >= kFetchesMax) return false;
@@ -67,8 +121,9 @@ bool LogLookup::note(const replog::Log::Missing& missing) {
 void LogLookup::run(std::shared_ptr<Round> round) {
   LogLookup& lookup = round->lookup;
   lookup.missing_.clear();
+  lookup.pieces_.clear();
   round->pass(lookup);
-  if (lookup.complete()) return;
+  if (lookup.complete() || lookup.failure_) return;
   std::vector<replog::Log::Missing> now;
   std::size_t bytes = 0;
   for (const replog::Log::Missing& range : lookup.missing_) {
@@ -76,7 +131,17 @@ void LogLookup::run(std::shared_ptr<Round> round) {
     bytes += range.size + replog::LogReader::kBlockBytes;  // whole blocks are read
     now.push_back(range);
   }
-  round->waiting = now.size();
+  round->waiting = now.size() + lookup.pieces_.size();
+  for (const auto& [key, piece] : lookup.pieces_) {
+    if (++lookup.pieces_fetched_[key] > kPieceFetchesMax) {
+      lookup.note_failure(
+          {ErrorCode::kBusy, numbered(Cause::kBusy, "too many offloaded messages are being read")});
+    }
+    lookup.history_->cache().fetch(piece, [round](const Result<void>& fetched) {
+      if (!fetched) round->lookup.note_failure(fetched.error());
+      if (--round->waiting == 0) run(round);
+    });
+  }
   for (const replog::Log::Missing& range : now) {
     ++lookup.fetched_[range];
     lookup.log_.fetch(range.position, range.size, [round] {
@@ -85,8 +150,8 @@ void LogLookup::run(std::shared_ptr<Round> round) {
   }
 }
 
-void look_up(replog::Log& log, std::move_only_function<void(LogLookup&)> pass) {
-  LogLookup::run(std::make_shared<LogLookup::Round>(LogLookup(log), std::move(pass)));
+void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass) {
+  LogLookup::run(std::make_shared<LogLookup::Round>(std::move(lookup), std::move(pass)));
 }
 
 }  // namespace gantry::broker

@@ -14,22 +14,42 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 
 #include "base/result.h"
 #include "base/types.h"
 #include "replog/log.h"
+#include "tier/history.h"
 
 namespace gantry::broker {
 
 // A pass keeps copies of its records. Whoever reads many stops when they add up to this.
 inline constexpr std::size_t kLookupBytesMax = 1U << 20;
 
+// Whether a lookup waits for offloaded messages.
+enum class HistoryUse : std::uint8_t {
+  kNever,
+  kIfAvailable,  // the pass can do without them
+  kRequired,     // the pass must check failure()
+};
+
 class LogLookup {
  public:
-  explicit LogLookup(replog::Log& log) : log_(log) {}
+  LogLookup(replog::Log& log, tier::History* history, HistoryUse use)
+      : log_(log), history_(history), use_(use) {}
 
   // False: something was not in memory; the pass must have no effect, and comes again.
-  bool complete() const { return missing_.empty(); }
+  bool complete() const { return missing_.empty() && pieces_.empty() && !failure_; }
+  // The bucket has failed. This is the last pass, and it must fail its request.
+  const std::optional<Error>& failure() const { return failure_; }
+
+  // Has the piece fetched. False: this lookup does not wait for it.
+  bool need(const tier::Piece& piece);
+  // The message that `search` finds, which is kept under `question`. nullopt: there is none, this
+  // lookup does not wait for it, or it is not complete().
+  using Question = std::tuple<std::string, std::int32_t, std::string_view, std::int64_t>;
+  using Search = std::function<tier::Found<std::optional<tier::MessagePlace>>(tier::History&)>;
+  std::optional<tier::MessagePlace> find_offloaded(Question question, const Search& search);
 
   // Store time of the record there; nullopt: none, it cannot be read, or not complete().
   std::optional<std::int64_t> store_time_ms(LogPosition position);
@@ -43,13 +63,26 @@ class LogLookup {
   std::optional<LogPosition> link(LogPosition position, std::string_view queue, ReadLink read);
 
  private:
-  friend void look_up(replog::Log& log, std::move_only_function<void(LogLookup&)> pass);
+  friend void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
   struct Round;
   static void run(std::shared_ptr<Round> round);
   // Whether to fetch: a range that was fetched several times and is still not there cannot be read.
   bool note(const replog::Log::Missing& missing);
 
+  bool is_offloaded(LogPosition position) const {
+    return use_ != HistoryUse::kNever && position < log_.begin();
+  }
+  Result<std::string> offloaded_record(LogPosition position);
+  void note_failure(const Error& error);
+
   replog::Log& log_;
+  tier::History* history_;
+  HistoryUse use_;
+  std::optional<Error> failure_;
+  std::map<Question, tier::MessagePlace> offloaded_;
+  using PieceKey = std::pair<std::string, std::int64_t>;
+  std::map<PieceKey, tier::Piece> pieces_;  // that are missing
+  std::map<PieceKey, int> pieces_fetched_;
   std::map<LogPosition, std::optional<std::int64_t>> times_;
   std::map<LogPosition, std::optional<LogPosition>> links_;
   std::map<LogPosition, Result<std::string>> records_;
@@ -65,6 +98,10 @@ inline bool is_transient_failure(const Result<std::string>& record) {
 
 // Runs `pass` now, and again after each fetch, until it finds complete() to be true. Passes are
 // dropped when the log closes.
-void look_up(replog::Log& log, std::move_only_function<void(LogLookup&)> pass);
+void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
+// The same for the local log only.
+inline void look_up(replog::Log& log, std::move_only_function<void(LogLookup&)> pass) {
+  look_up(LogLookup(log, nullptr, HistoryUse::kNever), std::move(pass));
+}
 
 }  // namespace gantry::broker

@@ -77,6 +77,16 @@ inline std::size_t rate_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
+// For blocks and index pages that were fetched from the bucket.
+inline std::size_t history_cache_bytes(std::int64_t memory_bytes) {
+  return static_cast<std::size_t>(std::min<std::int64_t>(memory_bytes / 16, 1 << 30));
+}
+
+// For the segment that is being written.
+inline std::size_t segment_builder_bytes(std::int64_t memory_bytes) {
+  return static_cast<std::size_t>(std::min<std::int64_t>(memory_bytes / 8, 256 << 20));
+}
+
 // How far behind the end of the log messages count as being in memory.
 inline std::int64_t in_memory_bytes(const config::BrokerConfig& config, std::int64_t memory_bytes) {
   return memory_bytes / 100 * config.access_message_in_memory_max_ratio;

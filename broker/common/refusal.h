@@ -32,6 +32,11 @@ inline Refusal refusal_of(const Error& error) {
   return {protocol::ResponseCode::kSystemError, cause_of(error), error.message};
 }
 
+// For a read of offloaded messages that has failed. Clients try again.
+inline Refusal history_failure(const Error& error) {
+  return {protocol::ResponseCode::kSystemBusy, cause_of(error), error.message};
+}
+
 // Runs once, with nothing when it is done.
 using WhenDone = std::move_only_function<void(std::optional<Refusal>)>;
 

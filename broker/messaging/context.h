@@ -11,6 +11,10 @@
 #include "runtime/loop.h"
 #include "storage/storage.h"
 
+namespace gantry::tier {
+class History;
+}
+
 namespace gantry::broker {
 
 class BrokerStats;
@@ -26,7 +30,9 @@ class QueueLocks;
 class RecreatedTopics;
 class Retention;
 class TagQueries;
+class Tiering;
 class TimerDelivery;
+class TopicExpiry;
 class Transactions;
 
 struct MessagingContext {
@@ -55,6 +61,9 @@ struct MessagingContext {
   RecreatedTopics* recreated_topics = nullptr;
   Retention* retention = nullptr;
   TagQueries* tags = nullptr;
+  tier::History* history = nullptr;
+  Tiering* tiering = nullptr;
+  TopicExpiry* expiry = nullptr;
 };
 
 }  // namespace gantry::broker

@@ -38,6 +38,9 @@ Messaging::Messaging(MessagingContext& context) : context_(context) {
   context_.retention = &retention_;
   lites_.news.set_wake([this](const LiteConsumer& consumer) { return pops_.wake(consumer); });
   context_.tags = &tags_;
+  context_.history = &tiering_.history();
+  context_.tiering = &tiering_;
+  context_.expiry = &expiry_;
   context_.stats.set_system_topics([&storage = context_.storage](std::string_view topic) {
     return storage.system_topics().is_system_topic(topic);
   });
@@ -68,10 +71,12 @@ void Messaging::on_leading(Term /*term*/) {
   lites_.begin_term();
   pops_.begin();
   scheduler_.start();
+  tiering_.begin_term();
   retention_.run(false);  // a follower leaves the trim to its leader
 }
 
 void Messaging::on_following() {
+  tiering_.end_term();
   scheduler_.stop();
   transactions_.forget_pending();
   appender_.stop();
@@ -83,6 +88,8 @@ void Messaging::on_following() {
 void Messaging::leave() {
   scheduler_.stop();
   retention_.stop();
+  expiry_.stop();
+  tiering_.stop();
   pulls_.stop();
   pops_.stop();
   transactions_.leave();

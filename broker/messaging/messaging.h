@@ -22,6 +22,8 @@
 #include "broker/messaging/send/message_appender.h"
 #include "broker/messaging/send/message_returns.h"
 #include "broker/messaging/send/message_sender.h"
+#include "broker/messaging/tier/tiering.h"
+#include "broker/messaging/tier/topic_expiry.h"
 #include "broker/messaging/transaction/transactions.h"
 
 namespace gantry::broker {
@@ -60,9 +62,12 @@ class Messaging final : private storage::RoleObserver {
   PopService pops_{context_, scheduler_};
   PopLeftovers leftovers_{context_};
   LiteLeases lite_leases_{context_};
-  Retention retention_{context_, {&transactions_, &delays_, &timers_, &leftovers_, &lite_leases_}};
+  Retention retention_{
+      context_, {{&transactions_, &delays_, &timers_}, &timers_, {&leftovers_, &lite_leases_}}};
   RecreatedTopics recreated_topics_{context_};
   TagQueries tags_{context_};
+  TopicExpiry expiry_{context_, leftovers_, lite_leases_};
+  Tiering tiering_{context_};  // goes first, with the requests that wait for the bucket
 };
 
 }  // namespace gantry::broker

@@ -7,12 +7,15 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <ranges>
 #include <span>
 
 #include "backup/back_up.h"
+#include "backup/recovery_points.h"
 #include "backup/restore.h"
 #include "backup/series.h"
 #include "cli/commands/commands.h"
+#include "cli/common/bucket_pause.h"
 #include "cli/common/command_line.h"
 #include "cli/common/context.h"
 #include "cli/common/json_output.h"
@@ -22,6 +25,7 @@
 #include "cli/common/wait.h"
 #include "errors/cause.h"
 #include "net/connection.h"
+#include "tier/ownership.h"
 
 namespace gantry::cli {
 namespace {
@@ -44,14 +48,9 @@ struct RestoreOptions {
   std::string name;  // in a series
   std::vector<std::string> required;
   bool keeps_existing = false;
+  bool is_tier = false;  // the place is a tierPlace
+  std::string at;
 };
-
-backup::Pause pause_of(const Context& context) {
-  return [stop = context.env.stop](std::chrono::milliseconds time) {
-    sleep_until(stop, std::chrono::steady_clock::now() + time);
-    return !stop.stop_requested();
-  };
-}
 
 std::string bytes_text(std::int64_t bytes) { return format_bytes(static_cast<double>(bytes)); }
 
@@ -99,6 +98,11 @@ Result<backup::Manifest> back_up_set(Context& context, const BackupOptions& opti
   progress.clear();
   if (!done) return std::unexpected(done.error());
   for (const std::string& warning : done->warnings) context.warn(warning);
+  if (const auto tier = context.broker(*member).tier_status(); tier && tier->segment_count > 0) {
+    context.warn(
+        fmt::format("{}: the backup has only the local log, and refers to older messages in {}",
+                    set, tier->place));
+  }
   const std::int64_t bytes = done->manifest.log_bytes();
   context.env.out << (context.options.json
                           ? to_line({{"broker", set},
@@ -239,7 +243,42 @@ Result<std::string> place_to_restore(const Context& context, const RestoreOption
   return series.place_of(entry->name);
 }
 
+struct RestoreSource {
+  std::unique_ptr<backup::Archive> archive;
+  std::string manifest = backup::RestoreOptions().manifest;
+};
+
+// The newest one of the prefix's owner that was made by `until_ms`.
+Result<RestoreSource> find_recovery_point(const Context& context, const RestoreOptions& options,
+                                          backup::Archive& of_set, std::int64_t until_ms) {
+  const auto owner = tier::read_owner(of_set);
+  if (!owner) {
+    return make_error(owner.error().code, fmt::format("no tiered storage of {} was found: {}",
+                                                      options.set, owner.error().message));
+  }
+  auto archive = backup::open_archive(
+      fmt::format("{}{}{}/{}", options.place, options.place.ends_with('/') ? "" : "/", options.set,
+                  *owner),
+      backup::kRecoveryFolder, context.env.variable, pause_of(context));
+  if (!archive) return std::unexpected(archive.error());
+  const auto points = backup::list_recovery_points(**archive);
+  if (!points) return std::unexpected(points.error());
+  for (const backup::RecoveryPoint& point : *points | std::views::reverse) {
+    if (point.made_ms <= until_ms) return RestoreSource{*std::move(archive), point.manifest};
+  }
+  return make_error(ErrorCode::kNotFound, points->empty()
+                                              ? options.set + " has no recovery point"
+                                              : "the oldest recovery point is from " +
+                                                    format_time(points->front().made_ms));
+}
+
 Outcome run_restore(Context& context, const RestoreOptions& options) {
+  if (options.is_tier ? !options.name.empty() : !options.at.empty()) {
+    return bad_usage("--at needs --tier, and --name cannot be combined with it");
+  }
+  const auto until_ms =
+      options.at.empty() ? INT64_MAX : parse_time(options.at, context.env.clock.wall_ms());
+  if (!until_ms) return bad_usage("--at: " + until_ms.error().message);
   if (const auto valid = net::parse_host_port(options.raft_address);
       !valid && !options.raft_address.empty()) {
     return bad_usage("--raft-address: " + valid.error().message);
@@ -252,12 +291,15 @@ Outcome run_restore(Context& context, const RestoreOptions& options) {
   }
   const auto place = place_to_restore(context, options);
   if (!place) return backup_failure(place.error());
-  const auto archive =
-      backup::open_archive(*place, options.set, context.env.variable, pause_of(context));
+  auto archive = backup::open_archive(*place, options.set, context.env.variable, pause_of(context));
   if (!archive) return bad_usage(archive.error().message);
+  const auto source = options.is_tier ? find_recovery_point(context, options, **archive, *until_ms)
+                                      : RestoreSource{*std::move(archive)};
+  if (!source) return backup_failure(source.error());
   Progress progress(context.env);
-  const auto done = backup::restore(
-      **archive, {options.store, options.raft_address, shown_by(progress, context, options.set)});
+  const auto done = backup::restore(*source->archive,
+                                    {options.store, options.raft_address,
+                                     shown_by(progress, context, options.set), source->manifest});
   progress.clear();
   if (!done)
     return fail(exit_code_of(done.error().code), cause_of(done.error()), done.error().message);
@@ -327,6 +369,10 @@ void add_backup_commands(Command app, Context& context) {
       .type_name("NAME");
   command.add_option("--sets", restore->required, "Fail unless it has exactly these broker sets")
       .type_name("NAME");
+  command.add_flag("--tier", restore->is_tier,
+                   "The place is a tierPlace: restore its newest recovery point");
+  command.add_option("--at", restore->at, "With --tier, the last recovery point before this time")
+      .type_name("TIME");
   command.add_flag("--keep-existing", restore->keeps_existing,
                    "Succeed without restoring if the directory is not empty");
 }

@@ -163,7 +163,7 @@ void add_create(Command family, Context& context) {
       "  gantry topic create orders\n"
       "  gantry topic create orders --queues 16 --type fifo\n"
       "  gantry topic create orders --queues 32 --update      change an existing topic\n"
-      "  gantry topic create audit --attribute reserve.time=86400000\n",
+      "  gantry topic create audit --attribute reserve.time=24      keep messages for 24 hours\n",
       [&context, options] { return create_topic(context, *options); });
   command.add_option("topic", options->topic, "Name of the topic").required().type_name("TOPIC");
   command.add_option("-q,--queues", options->queues, "Queues on each broker")
@@ -402,10 +402,31 @@ Outcome delete_topic(Context& context, const DeleteOptions& options) {
   return {};
 }
 
+Outcome purge_topic(Context& context, const DeleteOptions& options) {
+  const auto masters = context.masters_of(options.topic);
+  if (!masters) return std::unexpected(masters.error());
+  if (auto agreed = confirm(context, options.yes,
+                            fmt::format("Delete all messages of topic {}?", options.topic));
+      !agreed) {
+    return agreed;
+  }
+  for (const BrokerNode& node : *masters) {
+    if (auto done = context.broker(node.address).purge_topic(options.topic); !done) {
+      return fail(done.error());
+    }
+  }
+  if (context.options.json) {
+    print_json(context, {{"topic", options.topic}, {"purged", true}});
+  } else {
+    context.env.out << fmt::format("Topic {} is purged.\n", options.topic);
+  }
+  return {};
+}
+
 }  // namespace
 
 void add_topic_commands(Command app, Context& context) {
-  Command family = add_family(app, "topic", "Create, list, describe and delete topics");
+  Command family = add_family(app, "topic", "Create, list, describe, purge and delete topics");
   add_create(family, context);
   add_list(family, context);
 
@@ -425,6 +446,13 @@ void add_topic_commands(Command app, Context& context) {
   remove.add_option("topic", options->topic, "Name of the topic").required().type_name("TOPIC");
   remove.add_option("--cluster", options->cluster, "Only in this cluster").type_name("NAME");
   remove.add_flag("-y,--yes", options->yes, "Skip the confirmation prompt");
+
+  Command purge =
+      add_command(family, context, "purge", "Delete a topic's messages, and keep the topic",
+                  "  gantry topic purge orders\n",
+                  [&context, options] { return purge_topic(context, *options); });
+  purge.add_option("topic", options->topic, "Name of the topic").required().type_name("TOPIC");
+  purge.add_flag("-y,--yes", options->yes, "Skip the confirmation prompt");
 }
 
 }  // namespace gantry::cli

@@ -197,7 +197,7 @@ Outcome up(Context& context, const UpOptions& options) {
   for (const std::string& warning : loaded->warnings) context.warn(warning);
   broker::BrokerApp broker(std::move(loaded->config), {.inputs = inputs});
   if (const auto enough =
-          process::check_threads(broker::BrokerApp::kThreads + broker.socket_threads());
+          process::check_threads(broker::BrokerApp::kThreads + broker.optional_threads());
       !enough) {
     return fail(ExitCode::kFailed, Cause::kSystemFailure, enough.error().message);
   }

@@ -27,12 +27,34 @@ constexpr std::int32_t kOldestTestedJava = 393;  // V4_9_0
 // The doctor also examines Apache RocketMQ, which has no such key.
 bool is_gantry(const BrokerFacts& broker) { return broker.settings.contains("raftListenPort"); }
 
+bool ignores_reserve_time(const BrokerFacts& broker) {
+  return is_gantry(broker) && !broker.tier &&
+         !is_true(value_of(broker.settings, "topicRetentionEnable"));
+}
+
+void check_tiering(const BrokerFacts& broker, const protocol::TierStatus& tier, Findings& out) {
+  constexpr double kPendingFilesMax = 4;
+  const std::string subject = "broker " + broker.node.address;
+  if (!tier.error.empty()) {
+    out.push_back({kProblem, "tier-failing", subject,
+                   fmt::format("Tiered storage is failing: {}.", tier.error),
+                   "Fix the bucket or its credentials before the local disk fills up."});
+  } else if (broker.node.master() &&
+             static_cast<double>(tier.pending_bytes) >
+                 kPendingFilesMax * number_of(broker.settings, "mappedFileSizeCommitLog")) {
+    out.push_back({kWarning, "tier-behind", subject,
+                   fmt::format("{} of its log wait for their upload.",
+                               format_bytes(static_cast<double>(tier.pending_bytes))),
+                   "Check the bandwidth to the bucket: gantry tier status"});
+  }
+}
+
 void check_attributes(const TopicFacts& topic, Findings& out) {
   for (const auto& [key, value] : topic.attributes) {
     if (const auto consequence = config::consequence_of_attribute(key, value)) {
       out.push_back({kWarning, "unsupported-setting", "topic " + topic.name,
                      fmt::format("{}={} is not supported. {}.", key, value, *consequence),
-                     "Remove the attribute, once nothing relies on it."});
+                     "Set topicRetentionEnable=true, or remove the attribute."});
     }
   }
 }
@@ -52,6 +74,7 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
                      "Remove the key, once nothing relies on it."});
     }
   }
+  if (broker.tier) check_tiering(broker, *broker.tier, out);
   const auto reaches = [&](std::string_view key) {
     const double limit = number_of(broker.settings, key);
     return limit > 0 && broker.disk_percent >= limit;
@@ -211,7 +234,7 @@ std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
   check_sets(survey.brokers, out);
   check_clocks(survey.brokers, out);
   for (const TopicFacts& topic : survey.topics) check_topic(topic, out);
-  if (std::ranges::any_of(survey.brokers, is_gantry)) {
+  if (std::ranges::any_of(survey.brokers, ignores_reserve_time)) {
     for (const TopicFacts& topic : survey.topics) check_attributes(topic, out);
   }
   for (const GroupFacts& group : survey.groups) check_group(group, patience_ms, out);

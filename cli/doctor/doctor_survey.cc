@@ -77,6 +77,10 @@ class Surveyor {
         for (const config::Entry& entry : *entries) facts.settings[entry.key] = entry.value;
       }
     }
+    if (facts.settings.contains("tierPlace")) {
+      auto tier = asked.tier_status();
+      if (known(tier, subject) && tier->enabled) facts.tier = *std::move(tier);
+    }
     if (!node.master()) return facts;
     leaders_.push_back(node);
     if (const std::string http(value_of(*info, "gantryHttpAddress")); !http.empty()) {

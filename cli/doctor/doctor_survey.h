@@ -13,6 +13,7 @@
 #include "cli/common/context.h"
 #include "membership_client/set_state.h"
 #include "protocol/client_connection.h"
+#include "protocol/tier_status.h"
 
 namespace gantry::cli {
 
@@ -23,6 +24,7 @@ struct BrokerFacts {
   std::optional<std::int64_t> clock_ahead_ms{};  // of our own clock, to about half a second
   std::map<std::string, std::string, std::less<>> settings{};
   std::optional<membership_client::SetState> set{};  // only leaders of Gantry tell it
+  std::optional<protocol::TierStatus> tier{};        // only with tiered storage
 };
 
 struct TopicFacts {

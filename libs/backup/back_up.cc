@@ -147,7 +147,9 @@ class Run {
     if (const auto checked = check_.add(position, bytes); !checked)
       GANTRY_TRY(note_damage(checked.error()));
     const Piece piece = Piece::of(position, bytes);
-    GANTRY_TRY(archive_.put(piece.name(), bytes));
+    // An interrupted run has copied the pieces up to the first one that is missing.
+    is_resuming_ = is_resuming_ && archive_.has(piece.name()).value_or(false);
+    if (!is_resuming_) GANTRY_TRY(archive_.put(piece.name(), bytes));
     result_.manifest.log.push_back(piece);
     result_.copied_bytes += piece.bytes;
     return {};
@@ -169,6 +171,7 @@ class Run {
   Source::Extent extent_;
   RecordCheck check_;
   BackedUp result_;
+  bool is_resuming_ = true;
   std::vector<Piece> unused_;  // once the new manifest is written
 };
 

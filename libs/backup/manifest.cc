@@ -10,8 +10,6 @@
 namespace gantry::backup {
 namespace {
 
-constexpr const char* kName = "manifest.json";
-
 bool is_whole(const Manifest& manifest) {
   constexpr std::int64_t kNumberMax = std::int64_t{1} << 60;
   const std::int64_t file_bytes = manifest.file_bytes;
@@ -63,22 +61,22 @@ Result<std::string> Piece::read(Archive& archive) const {
       fmt::format("the object {} of the backup is corrupt: its size or checksum is wrong", name()));
 }
 
-Result<Manifest> Manifest::read(Archive& archive) {
-  const auto text = archive.get(kName);
+Result<Manifest> Manifest::read(Archive& archive, const std::string& name) {
+  const auto text = archive.get(name);
   if (!text) return std::unexpected(text.error());
-  auto manifest = protocol::decode_body<Manifest>(kName, *text);
+  auto manifest = protocol::decode_body<Manifest>(name, *text);
   if (manifest && manifest->format != Manifest().format) {
     return make_error(
         ErrorCode::kUnsupported,
-        fmt::format("{} has format {}, which needs a newer release", kName, manifest->format));
+        fmt::format("{} has format {}, which needs a newer release", name, manifest->format));
   }
   if (!manifest || is_whole(*manifest)) return manifest;
   return make_error(ErrorCode::kCorrupt,
-                    fmt::format("{} is corrupt: its pieces do not form a complete log", kName));
+                    fmt::format("{} is corrupt: its pieces do not form a complete log", name));
 }
 
-Result<void> Manifest::write(Archive& archive) const {
-  if (is_whole(*this)) return archive.put(kName, protocol::encode_body(*this));
+Result<void> Manifest::write(Archive& archive, const std::string& name) const {
+  if (is_whole(*this)) return archive.put(name, protocol::encode_body(*this));
   return make_error(ErrorCode::kCorrupt,
                     "the data that the member sent does not form a complete log");
 }

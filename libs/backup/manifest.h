@@ -38,8 +38,8 @@ struct Manifest {
   std::int64_t log_bytes() const { return log.back().end() - log.front().position; }
 
   // kNotFound: there is no backup.
-  static Result<Manifest> read(Archive& archive);
-  Result<void> write(Archive& archive) const;
+  static Result<Manifest> read(Archive& archive, const std::string& name = "manifest.json");
+  Result<void> write(Archive& archive, const std::string& name = "manifest.json") const;
 };
 
 }  // namespace gantry::backup

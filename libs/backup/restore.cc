@@ -93,7 +93,7 @@ Result<Manifest> restore(Archive& archive, const RestoreOptions& options) {
   if (const auto entries = files.list(store); entries && !entries->empty()) {
     return make_error(ErrorCode::kConflict, store + " is not empty");
   }
-  auto manifest = Manifest::read(archive);
+  auto manifest = Manifest::read(archive, options.manifest);
   if (!manifest) return manifest;
   const std::string unfinished = store + ".gantry-restore";
   GANTRY_TRY(files.remove_recursively(unfinished));

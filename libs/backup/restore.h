@@ -14,6 +14,7 @@ struct RestoreOptions {
   std::string store;  // a directory that is missing or empty; it is made completely or not at all
   std::string raft_address;  // of the member; empty: it is noted when another member joins
   OnProgress on_progress;
+  std::string manifest = "manifest.json";
 };
 
 // kConflict: the directory is not empty.

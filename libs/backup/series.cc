@@ -64,10 +64,10 @@ Result<void> Series::write(const SeriesEntry& entry) const {
 Result<std::vector<SeriesEntry>> Series::list() const {
   const auto entries = catalog();
   if (!entries) return std::unexpected(entries.error());
-  const auto objects = (*entries)->list();
+  const auto objects = (*entries)->list("");
   if (!objects) return std::unexpected(objects.error());
   std::vector<SeriesEntry> all;
-  for (const std::string& object : *objects) {
+  for (const auto& [object, bytes] : *objects) {
     if (!object.ends_with(kEntrySuffix)) continue;
     const auto text = (*entries)->get(object);
     if (!text && text.error().code == ErrorCode::kNotFound) continue;  // pruned meanwhile
@@ -176,7 +176,7 @@ Result<void> Series::remove(SeriesEntry entry) const {
   for (const std::string& set : entry.sets) {
     const auto archive = open_archive(place_of(entry.name), set, variables_, pause_);
     if (!archive) return std::unexpected(archive.error());
-    GANTRY_TRY((*archive)->destroy());
+    GANTRY_TRY((*archive)->remove_folder(""));
   }
   const auto entries = catalog();
   if (!entries) return std::unexpected(entries.error());

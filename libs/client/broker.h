@@ -21,6 +21,7 @@
 #include "protocol/message_queue.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/summaries.h"
+#include "protocol/tier_status.h"
 #include "protocol/timer_bodies.h"
 #include "protocol/topic_config.h"
 #include "protocol/topic_stats_table.h"
@@ -56,6 +57,9 @@ class Broker {
   // Makes the topic or changes it to this. Attributes: `+key=value` sets, `-key` removes.
   Result<void> update_topic(const protocol::TopicConfig& config, std::string_view attributes);
   Result<void> delete_topic(std::string_view topic);
+  Result<void> purge_topic(std::string_view topic);
+  Result<protocol::TierStatus> tier_status(const protocol::TierStatusHeader& wanted = {});
+  Result<void> drop_segment(std::string_view upload);
   Result<protocol::TopicConfig> topic_config(std::string_view topic);
   Result<std::map<std::string, protocol::TopicConfig, std::less<>>> topic_configs();
   Result<protocol::TopicStatsTable> topic_stats(std::string_view topic);

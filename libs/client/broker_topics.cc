@@ -45,6 +45,20 @@ Result<void> Broker::delete_topic(std::string_view topic) {
   return {};
 }
 
+Result<void> Broker::purge_topic(std::string_view topic) {
+  GANTRY_TRY(ask(topic_request(RequestCode::kPurgeTopic, topic)));
+  return {};
+}
+
+Result<protocol::TierStatus> Broker::tier_status(const protocol::TierStatusHeader& wanted) {
+  return ask_body<protocol::TierStatus>(make_request(RequestCode::kGetTierStatus, wanted));
+}
+
+Result<void> Broker::drop_segment(std::string_view upload) {
+  GANTRY_TRY(ask(make_request(RequestCode::kDropSegment, protocol::DropSegmentHeader{upload})));
+  return {};
+}
+
 Result<protocol::TopicConfig> Broker::topic_config(std::string_view topic) {
   return ask_body<protocol::TopicConfig>(topic_request(RequestCode::kGetTopicConfig, topic));
 }

@@ -97,6 +97,11 @@ void check_names(const BrokerConfig& config, std::vector<std::string>& errors) {
         !config.set_removed_store_aside ||
             config.store_path_commit_log.starts_with(config.store_path_root_dir + '/'),
         "a directory inside storePathRootDir, because setRemovedStoreAside renames only that one");
+  const std::string& place = config.tier_place;
+  check("tierPlace", place,
+        place.empty() || place.starts_with('/') ||
+            (place.starts_with("s3://") && place.find_first_not_of('/', 3) == 5),
+        "s3://BUCKET/PREFIX or the absolute path of a directory");
   const auto delays = parse_delay_levels(config.message_delay_level);
   if (!delays) {
     check("messageDelayLevel", config.message_delay_level, false, delays.error().message);

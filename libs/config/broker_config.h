@@ -113,6 +113,15 @@ struct BrokerConfig {
   std::int64_t flush_interval_commit_log_ms = 500;
   std::int64_t sync_flush_timeout_ms = 5000;
   std::int64_t file_reserved_time_hours = 72;
+  bool topic_retention_enable = false;
+  std::string tier_place;  // empty: no tiered storage
+  std::int64_t tier_reserved_time_hours = 72;
+  std::int64_t tier_local_time_s = 21'600;
+  std::int64_t tier_local_bytes = 0;  // 0: no limit
+  std::int64_t tier_delete_after_s = 86'400;
+  std::int64_t tier_erase_within_s = 604'800;
+  std::int64_t tier_recovery_interval_s = 60;  // 0: no recovery points
+  bool tier_take_over = false;
   std::vector<std::string> delete_when = {"04"};  // hours of the day, "00" to "23"
   int disk_max_used_space_ratio = 75;             // percent; load limits it to 10..95, as RocketMQ
   int disk_space_clean_forcibly_ratio = 85;       // percent

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "config/broker_metrics_options.h"
+#include "config/broker_tier_options.h"
 #include "config/log_choices.h"
 
 namespace gantry::config {
@@ -793,6 +794,8 @@ constexpr auto kFixedKeys = std::to_array<FixedKey>({
     {"httpAddress", kOfTheMachine},
     {"raftSecretFile", kOfTheMachine},
     {"httpTokenFile", kOfTheMachine},
+    {"tierPlace", kOfTheMachine},
+    {"tierTakeOver", kOfTheMachine},
     {"tlsServerCertPath", kOfTheMachine},
     {"tlsServerKeyPath", kOfTheMachine},
     {"tlsClientTrustCertPath", kOfTheMachine},
@@ -803,6 +806,7 @@ constexpr auto kFixedKeys = std::to_array<FixedKey>({
 std::span<const Binding<BrokerConfig>> broker_bindings() {
   static const auto all = [] {
     std::vector<Binding<BrokerConfig>> rows(kRows.begin(), kRows.end());
+    std::ranges::copy(broker_tier_bindings(), std::back_inserter(rows));
     std::ranges::copy(broker_metrics_bindings(), std::back_inserter(rows));
     return rows;
   }();

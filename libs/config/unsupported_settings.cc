@@ -79,7 +79,7 @@ constexpr auto kSettings = std::to_array<UnsupportedSetting>({
     {"liteLagCountMetricsEnable", kNoLiteLag},
     {"liteLagLatencyMetricsEnable", kNoLiteLag},
     {"maxTopicLength", "Topic names have RocketMQ's default limit"},
-    {"messageStorePlugIn", "Store plug-ins are not loaded, so no message goes to a tiered store"},
+    {"messageStorePlugIn", "Store plug-ins are not loaded; tierPlace enables tiered storage"},
     {"metricsExporterType", "Metrics are not written to the log; scrape /metrics",
      "PROM;GRPC_OTLP"},
     {"metricsInDelta", "OTLP metrics are cumulative"},
@@ -131,8 +131,8 @@ std::optional<std::string_view> consequence_of(std::string_view key, std::string
 
 std::optional<std::string_view> consequence_of_attribute(std::string_view key,
                                                          std::string_view value) {
-  if (key != "reserve.time" || value == "-1") return std::nullopt;
-  return "Messages are kept for the broker's fileReservedTime";
+  if (key != "reserve.time" || value == "-1" || value == "0") return std::nullopt;
+  return "Without topicRetentionEnable or tierPlace, messages are kept for fileReservedTime";
 }
 
 }  // namespace gantry::config

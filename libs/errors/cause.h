@@ -83,6 +83,9 @@ enum class Cause : std::uint16_t {
   kSystemFailure = 505,
   kDamagedLog = 506,
   kForeignStore = 507,
+  kBucketFails = 508,
+  kForeignBucket = 509,
+  kDamagedSegment = 510,
 
   // Kubernetes
   kSpecRefused = 601,

@@ -41,6 +41,15 @@ Result<std::span<QueueEntry>> QueueView::read_before(QueueOffset end, std::span<
   return out;
 }
 
+Result<std::span<QueueEntry>> QueueView::read_from(QueueOffset from, std::span<QueueEntry> out) {
+  const std::int64_t per_file = content_.file_bytes / kEntrySize;
+  QueueOffset end = std::min(content_.max, from + std::ssize(out));
+  if (from < content_.written) {
+    end = std::min({end, content_.written, from + (per_file - from.v % per_file)});
+  }
+  return read_before(end, out.first(static_cast<std::size_t>(end - from)));
+}
+
 Result<void> QueueView::read_file(QueueOffset from, std::span<char> out) {
   const std::int64_t at = from.v * kEntrySize;
   const std::int64_t start = at - at % content_.file_bytes;

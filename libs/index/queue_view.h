@@ -35,6 +35,15 @@ class QueueView {
   // The entries before `end`, which must lie in (min, max]: as many as `out` holds and one file
   // has. Returns the part of `out` that they fill. kNotFound: their file has been deleted.
   Result<std::span<QueueEntry>> read_before(QueueOffset end, std::span<QueueEntry> out);
+  // The same for the entries from `from` on, which must lie in [min, max).
+  Result<std::span<QueueEntry>> read_from(QueueOffset from, std::span<QueueEntry> out);
+  // The next read opens the file again.
+  void close() {
+    file_.reset();
+    file_start_ = -1;
+    read_ = std::vector<char>();
+  }
+
   // The first message at or behind `position` in the log; max() if there is none.
   Result<QueueOffset> find(LogPosition position);
 

@@ -45,7 +45,7 @@ class Server {
 
   // From the configuration to the end of the process. `load` reads the configuration, again at each
   // SIGHUP. `make_app` makes the server of one: it has start(), stop() and `port`, kThreads, how
-  // many threads it may have at a time, socket_threads() if its configuration adds some,
+  // many threads it may have at a time, optional_threads() if its configuration adds some,
   // reread(config) if it can change while it runs, and kStopMax if the process is to end after that
   // time although its stop hangs; `address` is where that port is.
   template <class Load, class Config, class MakeApp, class Port>
@@ -80,7 +80,7 @@ class Server {
   template <class App>
   static Result<void> start(App& app) {
     int threads = App::kThreads;
-    if constexpr (requires { app.socket_threads(); }) threads += app.socket_threads();
+    if constexpr (requires { app.optional_threads(); }) threads += app.optional_threads();
     GANTRY_TRY(check_threads(threads));
     try {
       return app.start();

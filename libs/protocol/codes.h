@@ -174,6 +174,10 @@ enum class RequestCode : std::int32_t {
   kRegisterPart = 290006,
   // Gantry's own, for tools that survey all topics and groups.
   kGetSummaries = 290007,
+  // Gantry's own, for retention per topic and tiered storage.
+  kPurgeTopic = 290008,
+  kGetTierStatus = 290009,
+  kDropSegment = 290010,
 };
 
 enum class ResponseCode : std::int32_t {
@@ -588,6 +592,12 @@ inline constexpr std::array kRequestCodes = {
     RequestCodeInfo{RequestCode::kRegisterPart, "GANTRY_REGISTER_PART", HandlerSide::kNameServer,
                     CodePriority::kP2},
     RequestCodeInfo{RequestCode::kGetSummaries, "GANTRY_GET_SUMMARIES", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kPurgeTopic, "GANTRY_PURGE_TOPIC", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kGetTierStatus, "GANTRY_GET_TIER_STATUS", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kDropSegment, "GANTRY_DROP_SEGMENT", HandlerSide::kBroker,
                     CodePriority::kP2},
 };
 

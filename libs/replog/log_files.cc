@@ -188,6 +188,14 @@ std::shared_ptr<io::File> LogFiles::file_at(LogPosition position) const {
   return entry == nullptr ? nullptr : entry->file;
 }
 
+std::unique_ptr<const LogFiles> LogFiles::share(LogPosition from, LogPosition to) const {
+  std::unique_ptr<LogFiles> shared(new LogFiles(fs_, options_));
+  for (const Entry& entry : files_) {
+    if (entry.start < to && entry.start + file_bytes() > from) shared->files_.push_back(entry);
+  }
+  return shared;
+}
+
 std::vector<std::shared_ptr<io::File>> LogFiles::files_in(LogPosition from, LogPosition to) const {
   std::vector<std::shared_ptr<io::File>> result;
   for (const Entry& entry : files_) {

@@ -79,6 +79,9 @@ class LogFiles {
 
   // The file that holds `position`, for other threads; null outside.
   std::shared_ptr<io::File> file_at(LogPosition position) const;
+  // A log of the files that overlap [from, to), for reading on another thread. They stay readable
+  // after they have been deleted here.
+  std::unique_ptr<const LogFiles> share(LogPosition from, LogPosition to) const;
   // The files that overlap [from, to).
   std::vector<std::shared_ptr<io::File>> files_in(LogPosition from, LogPosition to) const;
 

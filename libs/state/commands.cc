@@ -300,6 +300,28 @@ EncodedCommand set_queue_ends_command(const CommandStamp& stamp, std::span<const
   return seal(command, stamp, kQueueEndsLevel);
 }
 
+EncodedCommand set_topic_starts_command(const CommandStamp& stamp, const TopicStarts& starts) {
+  proto::Command command;
+  proto::SetTopicStarts& body = *command.mutable_set_topic_starts();
+  for (const auto& [topic, start] : starts) {
+    proto::TopicStart& out = *body.add_starts();
+    out.set_topic(topic);
+    to_proto(start, out);
+  }
+  return seal(command, stamp, kHistoryLevel);
+}
+
+EncodedCommand change_tier_command(const CommandStamp& stamp, const TierChange& change) {
+  proto::Command command;
+  proto::ChangeTier& body = *command.mutable_change_tier();
+  body.set_kind(std::to_underlying(change.kind));
+  for (const std::string& name : change.names) body.add_names(name);
+  body.set_position(change.position.v);
+  if (change.segment) to_proto(*change.segment, *body.mutable_segment());
+  body.set_passed_ms(change.passed_ms);
+  return seal(command, stamp, kHistoryLevel);
+}
+
 EncodedCommand pop_command(const CommandStamp& stamp, std::span<const PopStep> steps) {
   proto::Command command;
   command.mutable_pop();

@@ -23,7 +23,9 @@
 #include "state/lock_table.h"
 #include "state/pop_steps.h"
 #include "state/subscription_table.h"
+#include "state/tier_table.h"
 #include "state/timer_table.h"
+#include "state/topic_table.h"
 #include "state/transaction_table.h"
 #include "state/user_table.h"
 
@@ -32,7 +34,7 @@ namespace gantry::state {
 // The replicated feature level every group starts with.
 inline constexpr std::int32_t kBaseFeatureLevel = 1;
 // The highest feature level whose commands this build understands.
-inline constexpr std::int32_t kSupportedFeatureLevel = 12;
+inline constexpr std::int32_t kSupportedFeatureLevel = 13;
 // From here on members compare their state (compare_state_command).
 inline constexpr std::int32_t kCompareStateLevel = 2;
 // From here on the subscriptions of consumer groups are replicated (put_subscriptions_command).
@@ -65,6 +67,8 @@ inline constexpr std::int32_t kLightQueuesLevel = 12;
 inline constexpr std::int32_t kStaticTopicsLevel = 12;
 // From here on all members read gRPC receipt handles that have an expiry time.
 inline constexpr std::int32_t kExpiringReceiptsLevel = 12;
+// From here on topics have a start (TopicStart), and there is tiered storage (TierTable).
+inline constexpr std::int32_t kHistoryLevel = 13;
 
 // What the leader's clock and term were when it decided: they become the data version's.
 struct CommandStamp {
@@ -186,6 +190,9 @@ EncodedCommand set_topic_begins_command(const CommandStamp& stamp,
 // Where queues end that have no message in the log any more, as seen at that position.
 EncodedCommand set_queue_ends_command(const CommandStamp& stamp, std::span<const QueueEnd> ends,
                                       LogPosition seen_at);
+using TopicStarts = std::vector<std::pair<std::string, TopicStart>>;
+EncodedCommand set_topic_starts_command(const CommandStamp& stamp, const TopicStarts& starts);
+EncodedCommand change_tier_command(const CommandStamp& stamp, const TierChange& change);
 // Store time was moved, see ClockSteps.
 EncodedCommand step_clock_command(const CommandStamp& stamp, const ClockStep& step);
 

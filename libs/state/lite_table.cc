@@ -77,24 +77,33 @@ void LiteTable::erase_topic(std::string_view topic) {
 
 std::vector<std::string> LiteTable::trim(LogPosition position) {
   std::vector<std::string> gone;
-  for (auto of_topic = topics_.begin(); of_topic != topics_.end();) {
-    auto& [topic, lites] = *of_topic;
-    for (auto it = lites.begin(); it != lites.end();) {
-      LiteTopic& lite = it->second;
-      if (lite.last_ < position) {
-        gone.push_back(topic == kLightQueues ? it->first : protocol::lite_queue(topic, it->first));
-        it = lites.erase(it);
-        --size_;
-        continue;
-      }
-      const auto kept = std::ranges::find_if(
-          lite.places_, [&](const LiteTopic::Place& place) { return place.position >= position; });
-      if (kept != lite.places_.begin()) lite.begin_ = std::prev(kept)->offset + 1;
-      lite.places_.erase(lite.places_.begin(), kept);
-      ++it;
-    }
-    of_topic = lites.empty() ? topics_.erase(of_topic) : std::next(of_topic);
+  for (auto next = topics_.begin(); next != topics_.end();) {
+    const std::string topic = (next++)->first;
+    std::ranges::move(trim(topic, position), std::back_inserter(gone));
   }
+  return gone;
+}
+
+std::vector<std::string> LiteTable::trim(const std::string& topic, LogPosition position) {
+  std::vector<std::string> gone;
+  const auto of_topic = topics_.find(topic);
+  if (of_topic == topics_.end()) return gone;
+  Topics& lites = of_topic->second;
+  for (auto it = lites.begin(); it != lites.end();) {
+    LiteTopic& lite = it->second;
+    if (lite.last_ < position) {
+      gone.push_back(topic == kLightQueues ? it->first : protocol::lite_queue(topic, it->first));
+      it = lites.erase(it);
+      --size_;
+      continue;
+    }
+    const auto kept = std::ranges::find_if(
+        lite.places_, [&](const LiteTopic::Place& place) { return place.position >= position; });
+    if (kept != lite.places_.begin()) lite.begin_ = std::prev(kept)->offset + 1;
+    lite.places_.erase(lite.places_.begin(), kept);
+    ++it;
+  }
+  if (lites.empty()) topics_.erase(of_topic);
   return gone;
 }
 

@@ -80,6 +80,8 @@ class LiteTable {
   // The log begins at `position` now. Returns the queues of those that have no message left; they
   // are gone.
   std::vector<std::string> trim(LogPosition position);
+  // The same for the lite topics of one topic.
+  std::vector<std::string> trim(const std::string& topic, LogPosition position);
   // False: the parts do not fit together.
   bool restore(std::string topic, std::string lite, LiteTopic::Place last, QueueOffset begin,
                std::int64_t last_ms, std::vector<LiteTopic::Place> places);

@@ -330,6 +330,14 @@ void Proposals::set_queue_ends(std::span<const QueueEnd> ends, LogPosition seen_
   append(set_queue_ends_command(stamp(), ends, seen_at), std::move(done));
 }
 
+void Proposals::set_topic_starts(const TopicStarts& starts, Done done) {
+  append(set_topic_starts_command(stamp(), starts), std::move(done));
+}
+
+void Proposals::change_tier(const TierChange& change, Done done) {
+  append(change_tier_command(stamp(), change), std::move(done));
+}
+
 void Proposals::trim_log(LogPosition position, Done done) {
   append(trim_log_command(stamp(), position), std::move(done));
 }

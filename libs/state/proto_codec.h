@@ -10,6 +10,8 @@
 #include "protocol/subscription_group_config.h"
 #include "protocol/topic_config.h"
 #include "state/commands.h"
+#include "state/tier_table.h"
+#include "state/topic_table.h"
 
 namespace gantry::state {
 
@@ -26,6 +28,8 @@ class OpenTransaction;
 class PopStep;
 class PopWindow;
 class RequestMode;
+class Segment;
+class TopicStart;
 class User;
 }  // namespace proto
 
@@ -58,6 +62,13 @@ Result<PopHeld> from_proto(const proto::PopWindow& in);
 
 void to_proto(const LiteSubscriptionChange& in, proto::LiteSubscriptionChange& out);
 LiteSubscriptionChange from_proto(const proto::LiteSubscriptionChange& in);
+
+// Without the topic's name.
+void to_proto(const TopicStart& in, proto::TopicStart& out);
+Result<TopicStart> from_proto(const proto::TopicStart& in);
+
+void to_proto(const Segment& in, proto::Segment& out);
+Result<Segment> from_proto(const proto::Segment& in);
 
 void to_proto(const access::User& in, proto::User& out);
 // kCorrupt: no name, or a rule for something that is no resource.

@@ -188,6 +188,27 @@ void lite_subscriptions_to_proto(const LiteSubscriptions& table, Writer& out) {
   }
 }
 
+void tier_to_proto(const TierTable& table, Writer& out) {
+  if (table.id().empty()) return;
+  proto::TierState& state = *out.part.mutable_tier();
+  state.set_id(table.id());
+  state.set_enabled(table.is_enabled());
+  state.set_offloaded_end(table.offloaded_end().v);
+  for (const std::string& upload : table.open_uploads()) state.add_open_uploads(upload);
+  out.write();
+  for (const Segment& segment : table.segments()) {
+    to_proto(segment, *out.part.add_segments());
+    out.write();
+  }
+  for (const TierGarbage& garbage : table.garbage()) {
+    proto::TierGarbage& entry = *out.part.add_tier_garbage();
+    entry.set_upload(garbage.upload);
+    entry.set_freed_at(garbage.freed_at.v);
+    entry.set_freed_ms(garbage.freed_ms);
+    out.write();
+  }
+}
+
 void request_modes_to_proto(const protocol::MessageRequestModeTable& table, proto::Snapshot& out) {
   for (const auto& [topic, groups] : table.modes) {
     for (const auto& [group, mode] : groups) to_proto(mode, *out.add_request_modes());
@@ -214,6 +235,9 @@ void StateMachine::serialize(LogPosition applied,
       proto::QueueEnd& entry = *config.add_queue_ends();
       entry.set_queue_id(queue_id);
       entry.set_end(end.v);
+    }
+    if (const TopicStart* start = topics_.start(topic->topic_name)) {
+      to_proto(*start, *config.mutable_start());
     }
     writer.write();
   }
@@ -283,6 +307,7 @@ void StateMachine::serialize(LogPosition applied,
     entry.set_position(timer.position.v);
     writer.write();
   }
+  tier_to_proto(tier_, writer);
 }
 
 std::uint64_t StateMachine::digest() const {

@@ -136,6 +136,7 @@ void StateMachine::take_tables(StateMachine&& from) {
   lites_ = std::move(from.lites_);
   lite_subscriptions_ = std::move(from.lite_subscriptions_);
   users_.replace(std::move(from.users_));
+  tier_ = std::move(from.tier_);
   request_modes_ = std::move(from.request_modes_);
   clock_steps_ = std::move(from.clock_steps_);
   timers_ = std::move(from.timers_);
@@ -154,6 +155,7 @@ Result<void> StateMachine::load_lists(const proto::Snapshot& in) {
   GANTRY_TRY(load_progress(in));
   GANTRY_TRY(load_pops(in));
   GANTRY_TRY(load_lites(in));
+  GANTRY_TRY(load_segments(in));
   return load_users(in);
 }
 
@@ -195,6 +197,10 @@ Result<void> StateMachine::load_configs(const proto::Snapshot& in) {
       GANTRY_TRY(TopicTable::check_queue_end(entry.queue_id(), QueueOffset(entry.end())));
       topics_.set_queue_end(topic.name(), entry.queue_id(), QueueOffset(entry.end()));
     }
+    if (!topic.has_start()) continue;
+    const auto start = from_proto(topic.start());
+    if (!start) return std::unexpected(bad_snapshot(start.error().message));
+    topics_.advance_start(topic.name(), *start);
   }
   for (const proto::GroupConfig& group : in.groups()) {
     auto config = from_proto(group);

@@ -112,6 +112,10 @@ Result<void> StateMachine::apply_command(LogPosition record_end, const proto::Co
       return apply_set_topic_begins(record_end, command);
     case proto::Command::kSetQueueEnds:
       return apply_set_queue_ends(command);
+    case proto::Command::kSetTopicStarts:
+      return apply_set_topic_starts(command);
+    case proto::Command::kChangeTier:
+      return apply_change_tier(record_end, command);
     case proto::Command::kStepClock:
       clock_steps_.add({LogPosition(command.step_clock().before()), command.step_clock().by_ms(),
                         command.step_clock().ahead_ms()});
@@ -310,12 +314,12 @@ Result<void> StateMachine::apply_set_feature_level(const proto::Command& command
 
 void StateMachine::apply_trim_log(const proto::Command& command) {
   const LogPosition position(command.trim_log().position());
-  if (position <= trim_) return;
+  if (position <= trim_ || (tier_.is_enabled() && position > tier_.offloaded_end())) return;
   trim_ = position;
   epochs_.trim(position);
   transactions_.remove_before(position);
-  clock_steps_.remove_before(position);
-  forget_progress(lites_.trim(position));
+  clock_steps_.remove_before(retained_from());
+  forget_progress(lites_.trim(retained_from()));
   notify([&](Listener& listener) { listener.on_trim(position); });
 }
 
@@ -515,6 +519,7 @@ void StateMachine::begin_import(const proto::Command& command) {
   transactions_.clear();
   pops_.clear();
   lites_ = {};
+  tier_ = {};  // its objects stay, and keep a new catalog from using their prefix
   lite_subscriptions_ = {};
   request_modes_.modes.clear();
   timers_.delivered_ = {body.timers().out_ms(), LogPosition(body.timers().position())};
@@ -608,6 +613,7 @@ Result<void> StateMachine::apply_set_queue_ends(const proto::Command& command) {
 
 void StateMachine::restart_at(LogPosition end) {
   topics_.restart_at(end);
+  tier_.restart_at(end);
   applied_ = std::min(applied_, end);
   if (last_digest_.position > end) last_digest_ = {};
   epochs_.cut(end);

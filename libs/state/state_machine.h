@@ -33,6 +33,7 @@
 #include "state/offset_table.h"
 #include "state/pop_table.h"
 #include "state/subscription_table.h"
+#include "state/tier_table.h"
 #include "state/timer_table.h"
 #include "state/topic_table.h"
 #include "state/transaction_table.h"
@@ -141,11 +142,14 @@ class StateMachine {
   const LiteSubscriptions& lite_subscriptions() const { return lite_subscriptions_; }
   const UserTable& users() const { return users_; }
   const protocol::MessageRequestModeTable& request_modes() const { return request_modes_; }
+  const TierTable& tier() const { return tier_; }
   const ClockSteps& clock_steps() const { return clock_steps_; }
   const EpochTable& epochs() const { return epochs_; }
   // Of the newest membership record; without members: the log holds none.
   const raft::MembershipLog::Entry& membership() const { return membership_; }
   LogPosition trim_position() const { return trim_; }
+  // No message before it is retained, in the log or in the bucket.
+  LogPosition retained_from() const;
   std::int32_t feature_level() const { return feature_level_; }
   std::int32_t supported_level() const { return supported_level_; }
   // An import was begun and its last part has not been applied: begin it again.
@@ -204,6 +208,8 @@ class StateMachine {
   bool has_queues_of(std::string_view topic) const;
   Result<void> apply_set_topic_begins(LogPosition record_end, const proto::Command& command);
   Result<void> apply_set_queue_ends(const proto::Command& command);
+  Result<void> apply_set_topic_starts(const proto::Command& command);
+  Result<void> apply_change_tier(LogPosition record_end, const proto::Command& command);
   Result<void> apply_import(LogPosition record_end, const proto::Command& command);
   void begin_import(const proto::Command& command);
 
@@ -217,6 +223,7 @@ class StateMachine {
   Result<void> load_lites(const proto::Snapshot& in);
   bool load_lites(const proto::LiteTopics& page);  // false: it does not fit together
   Result<void> load_users(const proto::Snapshot& in);
+  Result<void> load_segments(const proto::Snapshot& in);
   template <class Call>
   void notify(Call&& call) {
     for (Listener* listener : listeners_) call(*listener);
@@ -235,6 +242,7 @@ class StateMachine {
   LiteTable lites_;
   LiteSubscriptions lite_subscriptions_;
   UserTable users_;
+  TierTable tier_;
   protocol::MessageRequestModeTable request_modes_;
   ClockSteps clock_steps_;
   EpochTable epochs_;

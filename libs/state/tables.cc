@@ -85,6 +85,27 @@ void TopicTable::set_queue_end(std::string_view name, std::int32_t queue_id, Que
   if (topics_.contains(name)) queue_ends_[std::string(name)][queue_id] = end;
 }
 
+const TopicStart* TopicTable::start(std::string_view name) const {
+  if (starts_.empty()) return nullptr;
+  const auto it = starts_.find(name);
+  return it == starts_.end() ? nullptr : &it->second;
+}
+
+// An imported topic begins at its first record, and the log's first record has the position 0.
+LogPosition TopicTable::retained_from(std::string_view name) const {
+  const TopicStart* const retained = start(name);
+  const LogPosition made_at = begin(name).value_or(LogPosition(1)) - 1;
+  return retained == nullptr ? made_at : std::max(made_at, retained->position);
+}
+
+void TopicTable::advance_start(std::string_view name, const TopicStart& to) {
+  TopicStart& start = starts_[std::string(name)];
+  start.position = std::max(start.position, to.position);
+  for (const auto& [queue_id, offset] : to.offsets) {
+    if (offset > start.offset(queue_id)) start.offsets[queue_id] = offset;
+  }
+}
+
 Result<void> TopicTable::check_queue_end(std::int32_t queue_id, QueueOffset end) {
   constexpr std::int64_t kEndMax = std::int64_t{1} << 56;  // its entry must have a place in a file
   if (queue_id >= 0 && end.v > 0 && end.v < kEndMax) return {};
@@ -93,6 +114,8 @@ Result<void> TopicTable::check_queue_end(std::int32_t queue_id, QueueOffset end)
 
 void TopicTable::restart_at(LogPosition end) {
   for (auto& [name, begin] : begins_) begin = std::min(begin, end);
+  // These offsets may be given to new messages.
+  std::erase_if(starts_, [&](const auto& start) { return start.second.position > end; });
 }
 
 bool TopicTable::erase(std::string_view name) {
@@ -104,6 +127,7 @@ bool TopicTable::erase(std::string_view name) {
   order_.erase(before);
   erase_config(begins_, name);
   erase_config(queue_ends_, name);
+  erase_config(starts_, name);
   return erase_config(topics_, name);
 }
 

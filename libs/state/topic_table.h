@@ -17,6 +17,17 @@
 
 namespace gantry::state {
 
+// A topic's messages before `position`, and before these offsets, have expired or were purged.
+struct TopicStart {
+  LogPosition position;
+  std::map<std::int32_t, QueueOffset> offsets;  // by queue id
+
+  QueueOffset offset(std::int32_t queue_id) const {
+    const auto found = offsets.find(queue_id);
+    return found == offsets.end() ? QueueOffset(0) : found->second;
+  }
+};
+
 class TopicTable {
  public:
   // nullptr when there is no such topic. Valid until the next change of the table.
@@ -30,6 +41,10 @@ class TopicTable {
   using QueueEnds = std::map<std::int32_t, QueueOffset>;
   const QueueEnds& queue_ends(std::string_view name) const;
   const StringMap<QueueEnds>& all_queue_ends() const { return queue_ends_; }
+  const TopicStart* start(std::string_view name) const;  // null: no message has expired
+  // No record before it is a retained message of the topic.
+  LogPosition retained_from(std::string_view name) const;
+
   bool has_static_topics() const { return static_topics_ > 0; }
   std::size_t size() const { return topics_.size(); }
   std::size_t bytes() const { return bytes_; }  // see footprint.h
@@ -47,6 +62,7 @@ class TopicTable {
   void set_begin(std::string_view name, LogPosition begin);
   // Without effect if there is no such topic.
   void set_queue_end(std::string_view name, std::int32_t queue_id, QueueOffset end);
+  void advance_start(std::string_view name, const TopicStart& to);
   static Result<void> check_queue_end(std::int32_t queue_id, QueueOffset end);
   // What follows `end` will be other records than before.
   void restart_at(LogPosition end);
@@ -57,6 +73,7 @@ class TopicTable {
   StringMap<protocol::TopicConfig> topics_;
   StringMap<LogPosition> begins_;
   StringMap<QueueEnds> queue_ends_;
+  StringMap<TopicStart> starts_;
   std::size_t bytes_ = 0;
   std::size_t static_topics_ = 0;
   protocol::DataVersion version_;

@@ -1,13 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """`gantry backup` and `gantry restore`."""
 import json
-import os
-import shutil
-import subprocess
 import time
 
 import quiet_queue_tests
-from driver import install
+import seaweedfs
 from harness.broker import Load, check_acked, free_port, read_queue, send_ext
 from harness.group import Group, Recorder
 from harness.namesrv import NameServer
@@ -164,22 +161,9 @@ def mistakes(context):
 
 def bucket(context):
     """The variables that lead to a server with S3's API, which checks signatures."""
-    weed = shutil.which("weed") or install.CACHE / "seaweedfs/bin/weed"
-    if not os.path.exists(weed):
-        if not shutil.which("micromamba"):
-            raise Skip("SeaweedFS (weed) is not installed, nor micromamba, which could install it")
-        subprocess.run(["micromamba", "create", "-qy", "-p", install.CACHE / "seaweedfs", "-c", "conda-forge", "seaweedfs"], check=True)
-    users = context.work / "s3.json"
-    users.write_text(json.dumps({"identities": [{"name": "it", "actions": ["Admin"], "credentials": [{"accessKey": "key", "secretKey": "secret"}]}]}))
-    ports = {f"{part}.port{kind}": free_port() for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")}
-    context.processes.append(subprocess.Popen(
-        [weed, "server", "-ip=127.0.0.1", f"-dir={context.work}", "-s3", f"-s3.config={users}", "-s3.port.iceberg=0", "-volume.max=50",
-         "-master.volumeSizeLimitMB=64", *(f"-{name}={port}" for name, port in ports.items())], cwd=context.work,
-        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
-    url = f"http://127.0.0.1:{ports['s3.port']}"
-    create = ["curl", "-sf", "--noproxy", "*", "-X", "PUT", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", "key:secret", f"{url}/backups"]
-    until("the bucket", lambda: subprocess.run(create, capture_output=True).returncode == 0, 120)
-    return {"AWS_ENDPOINT_URL": url, "AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret"}
+    if not seaweedfs.program():
+        raise Skip("SeaweedFS (weed) is not installed, nor micromamba, which could install it")
+    return seaweedfs.start(context.work, context.processes, free_port)
 
 
 @test("backup.in-a-bucket")

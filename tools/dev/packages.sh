@@ -6,7 +6,7 @@ build_tools=(ca-certificates git ninja-build cmake g++ pkg-config ccache mold pr
 build_libraries=(
   libboost-dev libssl-dev libyaml-cpp-dev libprotobuf-dev libgrpc++-dev prometheus-cpp-dev
   libcpp-httplib-dev libspdlog-dev libfmt-dev libcli11-dev nlohmann-json3-dev libisal-dev zlib1g-dev
-  liblz4-dev libzstd-dev libnghttp2-dev
+  liblz4-dev libzstd-dev libnghttp2-dev libcurl4-openssl-dev
 )
 build_packages=("${build_tools[@]}" "${build_libraries[@]}")
 # Instead of them, for a build on x86-64 that makes programs for arm64.

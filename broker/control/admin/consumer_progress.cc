@@ -9,6 +9,7 @@
 #include "broker/common/stats.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
 
 namespace gantry::broker {
 namespace {
@@ -20,8 +21,8 @@ void add_topic(BrokerContext& context, const std::string& group, const std::stri
   if (config == nullptr) return;
   for (std::int32_t id = 0; id < config->read_queue_nums; ++id) {
     protocol::OffsetWrapper& entry = stats.offset_table[{topic, context.config.broker_name, id}];
-    if (const auto* queue = context.storage.queues().find(topic, id)) {
-      entry.broker_offset = std::max<std::int64_t>(0, queue->max().v);
+    if (const auto queue = queue_bounds(context, topic, id)) {
+      entry.broker_offset = std::max<std::int64_t>(0, queue->max.v);
     }
     const state::OffsetManager& offsets = context.storage.offsets();
     entry.consumer_offset = offsets.query(group, topic, id).value_or(QueueOffset(0)).v;
@@ -41,20 +42,20 @@ protocol::QueueTimeSpan time_span(BrokerContext& context, LogLookup& lookup,
                                   std::int32_t id) {
   protocol::QueueTimeSpan span;
   span.message_queue = {topic, context.config.broker_name, id};
-  const auto* queue = context.storage.queues().find(topic, id);
-  if (queue == nullptr) return span;
+  const auto queue = queue_bounds(context, topic, id);
+  if (!queue) return span;
   const auto time_at = [&](QueueOffset offset) {
     return store_time_at(context, lookup, topic, id, offset);
   };
-  span.min_timestamp_ms = time_at(queue->min()).value_or(-1);
-  span.max_timestamp_ms = time_at(queue->max() - 1).value_or(-1);
+  span.min_timestamp_ms = time_at(queue->min).value_or(-1);
+  span.max_timestamp_ms = time_at(queue->max - 1).value_or(-1);
   const auto consumed = context.storage.offsets().query(group, topic, id);
   span.consume_timestamp_ms = consumed && consumed->v > 0
                                   ? time_at(*consumed - 1).value_or(span.min_timestamp_ms)
                                   : span.min_timestamp_ms;
   const QueueOffset next = consumed.value_or(QueueOffset(0));
-  if (next < queue->max()) {
-    if (const auto next_ms = time_at(std::max(next, queue->min()))) {
+  if (next < queue->max) {
+    if (const auto next_ms = time_at(std::max(next, queue->min))) {
       span.delay_time_ms = std::max<std::int64_t>(0, context.clock.wall_ms() - *next_ms);
     }
   }

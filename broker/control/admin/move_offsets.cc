@@ -11,6 +11,8 @@
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/groups.h"
 #include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/query/stored_record.h"
 #include "config/option.h"
 
 namespace gantry::broker {
@@ -25,9 +27,8 @@ struct Target {
 
 std::expected<QueueOffset, Refusal> target_of(BrokerContext& context, LogLookup& lookup,
                                               const MoveOffsets& move, std::int32_t id) {
-  const auto* queue = context.storage.queues().find(move.topic, id);
-  const QueueOffset min = queue != nullptr ? queue->min() : QueueOffset(0);
-  const QueueOffset max = queue != nullptr ? queue->max() : QueueOffset(0);
+  const QueueBounds queue = queue_bounds(context, move.topic, id).value_or(QueueBounds());
+  const QueueOffset min = queue.min, max = queue.max;
   if (move.queue_id >= 0 && move.offset && *move.offset != -1) {
     if (*move.offset >= min.v && *move.offset <= max.v) return QueueOffset(*move.offset);
     return refuse(ResponseCode::kSystemError, Cause::kBadOffset,
@@ -108,13 +109,14 @@ void move_to(BrokerContext& context, const MoveOffsets& move, const std::vector<
 }  // namespace
 
 void move_offsets(BrokerContext& context, MoveOffsets move, WhenMoved done) {
-  look_up(context.storage.log(),
-          [&context, move = std::move(move), done = std::move(done)](LogLookup& lookup) mutable {
-            auto targets = targets_of(context, lookup, move);
-            if (!lookup.complete()) return;
-            if (!targets) return done(std::unexpected(std::move(targets).error()));
-            move_to(context, move, *targets, std::move(done));
-          });
+  look_up_messages(context, [&context, move = std::move(move),
+                             done = std::move(done)](LogLookup& lookup) mutable {
+    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
+    auto targets = targets_of(context, lookup, move);
+    if (!lookup.complete()) return;
+    if (!targets) return done(std::unexpected(std::move(targets).error()));
+    move_to(context, move, *targets, std::move(done));
+  });
 }
 
 std::map<std::int32_t, std::int64_t> lowest_offsets(const BrokerContext& context,

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/pull/message_filter.h"
 
 namespace gantry::broker {
@@ -44,7 +45,9 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
                   fmt::format("{}@{} is not exist!", queue_id, topic));
   }
   protocol::QueryConsumeQueueResponse contents;
-  contents.min_queue_index = queue->min().v;
+  // Offloaded messages have no entries.
+  const QueueOffset min = queue_bounds(context, topic, queue_id).value_or(QueueBounds()).local_min;
+  contents.min_queue_index = min.v;
   contents.max_queue_index = queue->max().v;
   MessageFilter filter;
   if (const ConsumerGroup* online = group.empty() ? nullptr : context.clients->consumers(group)) {
@@ -53,7 +56,7 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
       filter = MessageFilter(*data);
     }
   }
-  const auto entries = read(*queue, from, count);
+  const auto entries = read(*queue, from, from < min ? 0 : count);
   if (!entries)
     return refuse(ResponseCode::kSystemError, cause_of(entries.error()), entries.error().message);
   for (const index::QueueEntry& found : *entries) {

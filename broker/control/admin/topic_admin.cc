@@ -120,7 +120,23 @@ void add_retry_topics(BrokerContext& context, const std::string& topic,
 
 }  // namespace
 
-void warn_of_unsupported_attributes(const protocol::TopicConfig& topic) {
+void purge_topic(BrokerContext& context, const std::string& topic, WhenDone done) {
+  if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
+  if (context.storage.state().topics().find(topic) == nullptr) {
+    return done(Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                        fmt::format("topic[{}] not exist", topic)});
+  }
+  state::TopicStart start{context.storage.log().committed(), {}};
+  for (const std::int32_t id : context.storage.queues().queue_ids(topic)) {
+    start.offsets[id] = context.storage.queues().find(topic, id)->max();
+  }
+  context.storage.proposals().set_topic_starts({{topic, std::move(start)}},
+                                               when_applied(std::move(done)));
+}
+
+void warn_of_unsupported_attributes(const BrokerContext& context,
+                                    const protocol::TopicConfig& topic) {
+  if (context.config.topic_retention_enable || !context.config.tier_place.empty()) return;
   static constexpr Logger kAttributeLog("topics");
   static RateLimit limit(10'000);
   for (const auto& [key, value] : topic.attributes) {
@@ -153,7 +169,7 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arriva
       return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
                           fmt::format("{} (topic {})", topic.error().message, name)});
     }
-    warn_of_unsupported_attributes(*topic);
+    warn_of_unsupported_attributes(context, *topic);
     topics.push_back(*std::move(topic));
   }
   // Programs such as RocketMQ Streams look up the route as soon as they have the response.

@@ -32,7 +32,11 @@ void delete_topics(BrokerContext& context, std::vector<std::string> topics, When
 void put_static_topic(BrokerContext& context, protocol::TopicConfig config,
                       const protocol::TopicQueueMappingDetail& detail, WhenDone done);
 // Logs the attributes that have no effect.
-void warn_of_unsupported_attributes(const protocol::TopicConfig& topic);
+void warn_of_unsupported_attributes(const BrokerContext& context,
+                                    const protocol::TopicConfig& topic);
+
+// Makes all committed messages of the topic expire. Its settings and offsets stay.
+void purge_topic(BrokerContext& context, const std::string& topic, WhenDone done);
 
 // What its queues hold. A pass of look_up().
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& context,

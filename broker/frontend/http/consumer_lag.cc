@@ -5,6 +5,7 @@
 
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "protocol/group_topics.h"
 
 namespace gantry::broker {
@@ -17,11 +18,11 @@ bool for_each_queue(const BrokerContext& context, const std::string& group,
   const auto* config = context.storage.state().topics().find(topic);
   if (config == nullptr) return false;
   for (std::int32_t id = 0; id < config->read_queue_nums; ++id) {
-    const auto* queue = context.storage.queues().find(topic, id);
-    if (queue == nullptr) continue;
+    const auto queue = queue_bounds(context, topic, id);
+    if (!queue) continue;
     // A queue nobody committed for yet: the group starts at its begin.
     const auto committed = context.storage.offsets().query(group, topic, id);
-    visit(id, *queue, std::max(queue->min(), committed.value_or(queue->min())));
+    visit(id, *queue, std::max(queue->min, committed.value_or(queue->min)));
   }
   return true;
 }
@@ -63,7 +64,7 @@ std::int64_t messages_behind(const BrokerContext& context, const std::string& gr
   std::int64_t behind = 0;
   for_each_queue(
       context, group, topic, [&](std::int32_t id, const auto& queue, QueueOffset committed) {
-        behind += progress_of(context, {group, topic, id}, queue.max(), committed).behind();
+        behind += progress_of(context, {group, topic, id}, queue.max, committed).behind();
       });
   return behind;
 }
@@ -78,7 +79,7 @@ std::optional<ConsumerLag> consumer_lag(const ScrapeTurn& turn, const std::strin
   };
   ConsumerLag lag;
   const auto add = [&](std::int32_t id, const auto& queue, QueueOffset committed) {
-    const Progress progress = progress_of(context, {group, topic, id}, queue.max(), committed);
+    const Progress progress = progress_of(context, {group, topic, id}, queue.max, committed);
     lag.committed += committed.v;
     lag.behind += progress.behind();
     lag.inflight += progress.inflight;

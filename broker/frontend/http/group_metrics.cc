@@ -3,6 +3,7 @@
 
 #include "broker/control/replication/group_peers.h"
 #include "broker/control/replication/state_comparison.h"
+#include "broker/frontend/http/tier_metrics.h"
 #include "broker/frontend/remoting/leader_gate.h"
 
 namespace gantry::broker {
@@ -157,6 +158,7 @@ void collect_group_metrics(const MetricSources& sources, Sink& sink) {
   collect_raft(storage.replica(), sink);
   collect_peers(sources.peers, sources.gate, sink);
   collect_state(storage.state(), sources.comparison, sink);
+  collect_tier_metrics(*sources.context.tiering, sink);
 }
 
 }  // namespace gantry::broker

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "broker/common/stats.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "protocol/group_topics.h"
 
 namespace gantry::broker {
@@ -27,8 +28,8 @@ std::vector<std::string> topics_of(const MetricSources& sources, const std::stri
     for (const auto& [topic, subscription] : online->subscriptions) topics.insert(topic);
   }
   std::string retries = protocol::retry_topic(group);
-  const auto* const queue = sources.context.storage.queues().find(retries, 0);
-  if (queue != nullptr && queue->max() > queue->min()) topics.insert(std::move(retries));
+  const auto queue = queue_bounds(sources.context, retries, 0);
+  if (queue && queue->max > queue->min) topics.insert(std::move(retries));
   return {topics.begin(), topics.end()};
 }
 

@@ -11,6 +11,7 @@
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/control/context.h"
+#include "broker/messaging/query/stored_record.h"
 #include "remoting/exchange.h"
 
 namespace gantry::broker {
@@ -39,12 +40,14 @@ protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
 
 // With what the last run of `answer` returns. The request is gone by then.
 inline void answer_from_log(BrokerContext& context, remoting::Exchange& exchange,
-                            std::move_only_function<protocol::Command(LogLookup&)> answer) {
-  look_up(context.storage.log(),
-          [late = exchange.late(), answer = std::move(answer)](LogLookup& lookup) mutable {
-            protocol::Command response = answer(lookup);
-            if (lookup.complete()) late.reply(std::move(response));
-          });
+                            std::move_only_function<protocol::Command(LogLookup&)> answer,
+                            HistoryUse use = HistoryUse::kIfAvailable) {
+  auto pass = [late = exchange.late(), answer = std::move(answer)](LogLookup& lookup) mutable {
+    if (lookup.failure()) return late.reply(response_of(history_failure(*lookup.failure())));
+    protocol::Command response = answer(lookup);
+    if (lookup.complete()) late.reply(std::move(response));
+  };
+  look_up_messages(context, std::move(pass), use);
 }
 
 }  // namespace gantry::broker

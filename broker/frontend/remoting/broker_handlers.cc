@@ -12,6 +12,7 @@
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/retention/retention.h"
+#include "broker/messaging/tier/topic_expiry.h"
 #include "protocol/broker_stats_data.h"
 
 namespace gantry::broker {
@@ -65,6 +66,7 @@ void on_runtime_info(BrokerContext& context, Exchange& exchange) {
 
 void on_delete_expired(BrokerContext& context, Exchange& exchange) {
   context.retention->run(true);
+  context.expiry->run();
   exchange.reply(ResponseCode::kSuccess);
 }
 

@@ -8,9 +8,11 @@
 #include "access/signature.h"
 #include "broker/common/log_lookup.h"
 #include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/connection_directory.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/query/stored_record.h"
 #include "protocol/message_id.h"
 #include "protocol/reset_offset.h"
 #include "remoting/size_limits.h"
@@ -81,14 +83,17 @@ void on_consume_directly(BrokerContext& context, Exchange& exchange,
   const auto id = protocol::decode_message_id(header.message_id);
   if (!id)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, id.error().message);
-  look_up(context.storage.log(), [&context, position = id->position, forward = std::move(forward),
-                                  check = context.access->topic_check(exchange),
-                                  late = exchange.late()](LogLookup& lookup) {
+  look_up_messages(context, [&context, position = id->position, forward = std::move(forward),
+                             check = context.access->topic_check(exchange),
+                             late = exchange.late()](LogLookup& lookup) {
+    if (lookup.failure()) return late.reply(response_of(history_failure(*lookup.failure())));
     const auto stored = lookup.record(position);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
     if (!record)
       return late.reply(ResponseCode::kSystemError, Cause::kNoMessage, record.error().message);
+    if (is_expired(context, *record))
+      return late.reply(ResponseCode::kSystemError, Cause::kNoMessage, "the message has expired");
     if (check && !check(record->topic, access::kSub)) {
       return late.reply(ResponseCode::kNoPermission, Cause::kNotAllowed,
                         "the message belongs to a topic that this user may not consume");

@@ -41,9 +41,14 @@ void on_own_queue(BrokerContext& context, Exchange& exchange, const Header& head
 
 void on_query_offset(BrokerContext& context, Exchange& exchange,
                      const protocol::QueryOffsetHeader& header) {
-  auto offset = find_offset(context, group_queue(header.of), header.zero_if_not_found);
-  if (!offset) return reply(exchange, std::move(offset).error());
-  exchange.reply(Command::response(0).with("offset", offset->v));
+  const auto answer = [&context, group = std::string(header.of.group),
+                       topic = std::string(header.of.queue.topic), id = header.of.queue.queue_id,
+                       may_begin = header.zero_if_not_found](LogLookup& lookup) {
+    auto offset = find_offset(context, lookup, {group, topic, id}, may_begin);
+    if (!offset) return response_of(std::move(offset).error());
+    return Command::response(0).with("offset", offset->v);
+  };
+  answer_from_log(context, exchange, answer, HistoryUse::kRequired);
 }
 
 void on_update_offset(BrokerContext& context, Exchange& exchange,
@@ -77,7 +82,8 @@ void on_earliest_time(BrokerContext& context, Exchange& exchange,
           time_ms = store_time_at(context, lookup, topic, id, queue->min).value_or(-1);
         }
         return Command::response(0).with("timestamp", time_ms);
-      });
+      },
+      HistoryUse::kRequired);
 }
 
 void on_search_by_time(BrokerContext& context, Exchange& exchange,
@@ -85,13 +91,14 @@ void on_search_by_time(BrokerContext& context, Exchange& exchange,
   const Boundary boundary = header.boundary == "upper" || header.boundary == "UPPER"
                                 ? Boundary::kUpper
                                 : Boundary::kLower;
-  answer_from_log(context, exchange,
-                  [&context, topic = std::string(header.queue.topic), id = header.queue.queue_id,
-                   time_ms = header.timestamp_ms, boundary](LogLookup& lookup) {
-                    const QueueOffset offset =
-                        offset_by_time(context, lookup, topic, id, time_ms, boundary);
-                    return Command::response(0).with("offset", offset.v);
-                  });
+  answer_from_log(
+      context, exchange,
+      [&context, topic = std::string(header.queue.topic), id = header.queue.queue_id,
+       time_ms = header.timestamp_ms, boundary](LogLookup& lookup) {
+        const QueueOffset offset = offset_by_time(context, lookup, topic, id, time_ms, boundary);
+        return Command::response(0).with("offset", offset.v);
+      },
+      HistoryUse::kRequired);
 }
 
 constexpr auto kRows = std::to_array<Row>({

@@ -222,7 +222,8 @@ std::optional<Refusal> check_queue(const BrokerContext& context, const state::Qu
                    fmt::format("queueId[{}] is illegal, topic:[{}] topicConfig.readQueueNums:[{}]",
                                of.queue_id, of.topic, queues)};
   }
-  const auto [min, max] = queue.value_or(QueueBounds{});
+  const QueueBounds bounds = queue.value_or(QueueBounds{});
+  const QueueOffset min = bounds.min, max = bounds.max;
   if (offset >= min && offset < max) return std::nullopt;
   return Refusal{ResponseCode::kNoMessage, Cause::kBadOffset,
                  fmt::format("offset is illegal, key:{}@{}, commit:{}, store:{}~{}", of.topic,

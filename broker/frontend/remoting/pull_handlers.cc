@@ -70,6 +70,7 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
       return late.reply(answer.code, Cause::kNoLeader,
                         "another member is now the leader at the leader's address");
     }
+    if (answer.failure != nullptr) return late.reply(response_of(history_failure(*answer.failure)));
     if (answer.code == ResponseCode::kSystemBusy) {
       return late.reply(answer.code, Cause::kBusy,
                         "backpressure: too many pulls wait for the disk or for clients to read "

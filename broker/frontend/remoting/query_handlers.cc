@@ -21,11 +21,17 @@ using protocol::RequestCode;
 using protocol::ResponseCode;
 
 void answer(const remoting::LateReply& late, const FoundMessages& found) {
+  if (found.failure) return late.reply(response_of(history_failure(*found.failure)));
+  constexpr const char* kCutShort =
+      "the search has stopped before the oldest offloaded messages; narrow the time range";
   protocol::Command response =
       found.records.empty()
           ? remoting::response(ResponseCode::kQueryNotFound, Cause::kNoMessage,
-                               "can not find message, maybe time range not correct")
+                               found.is_cut_short
+                                   ? kCutShort
+                                   : "can not find message, maybe time range not correct")
           : body_response(found.records);
+  if (found.is_cut_short && !found.records.empty()) response.remark = kCutShort;
   late.reply(std::move(response)
                  .with("indexLastUpdateTimestamp", found.last.store_time_ms)
                  .with("indexLastUpdatePhyoffset", found.last.position.v));
@@ -80,16 +86,17 @@ void on_view(BrokerContext& context, Exchange& exchange,
   const LogPosition position(header.position);
   // Whoever may read one topic must not read another by naming the first.
   const bool only_topic = context.config.authorization_enabled && !header.topic.empty();
-  find_at(
-      context, position,
-      [late = exchange.late(), position,
-       topic = std::string(only_topic ? header.topic : std::string_view())](const auto& record) {
-        if (record && (topic.empty() || is_of_topic(*record, topic))) {
-          return late.reply(body_response(*record));
-        }
-        late.reply(ResponseCode::kSystemError, Cause::kNoMessage,
-                   fmt::format("can not find message by the offset, {}", position.v));
-      });
+  find_at(context, position,
+          [late = exchange.late(), position,
+           topic = std::string(only_topic ? header.topic : std::string_view())](
+              const FoundMessages& found) {
+            if (found.failure) return late.reply(response_of(history_failure(*found.failure)));
+            if (!found.records.empty() && (topic.empty() || is_of_topic(found.records, topic))) {
+              return late.reply(body_response(found.records));
+            }
+            late.reply(ResponseCode::kSystemError, Cause::kNoMessage,
+                       fmt::format("can not find message by the offset, {}", position.v));
+          });
 }
 
 void on_query_queue(BrokerContext& context, Exchange& exchange,

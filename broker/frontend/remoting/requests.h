@@ -69,7 +69,8 @@ std::span<const Row> client_requests();       // 34, 35, 38, 46
 std::span<const Row> lock_requests();         // 41, 42
 std::span<const Row> offset_requests();       // 14, 15, 29 to 32
 std::span<const Row> query_requests();        // 12, 33, 321
-std::span<const Row> topic_requests();  // 17, 18, 21, 202, 215, 300, 305, 306, 316, 351, 513, 5002
+// 17, 18, 21, 202, 215, 300, 305, 306, 316, 351, 513, 5002, 290008
+std::span<const Row> topic_requests();
 std::span<const Row> group_requests();  // 200, 201, 207, 225, 343, 345, 352, 353, 5003
 // 43, 45, 203, 204, 208, 222, 303, 308, 314, 317, 328, 290007
 std::span<const Row> consumer_requests();
@@ -79,6 +80,7 @@ std::span<const Row> user_requests();     // 3001 to 3010
 std::span<const Row> grpc_requests();     // 290001
 std::span<const Row> backup_requests();   // 290003, 290004
 std::span<const Row> member_requests();   // 290005
+std::span<const Row> tier_requests();     // 290009, 290010
 
 // For a handler that is a method of a part of the broker.
 template <auto Part, auto Method>

@@ -82,6 +82,11 @@ void on_delete_topic(BrokerContext& context, Exchange& exchange,
   delete_topics(context, {std::string(header.topic)}, reply_later(exchange));
 }
 
+void on_purge_topic(BrokerContext& context, Exchange& exchange,
+                    const protocol::TopicHeader& header) {
+  purge_topic(context, std::string(header.topic), reply_later(exchange));
+}
+
 void on_delete_topic_list(BrokerContext& context, Exchange& exchange) {
   auto list = protocol::TopicDeletionList::from_json(exchange.request().body);
   if (auto refusal = refuses_deletion_list("topic", list ? list->topics.size() : 0)) {
@@ -148,6 +153,8 @@ constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kUpdateAndCreateTopicList, on_create_topic_list,
      administration(needs::create_topics)},
     {RequestCode::kDeleteTopicInBroker, typed<on_delete_topic>,
+     administration(needs::topic<"topic", access::kDelete>)},
+    {RequestCode::kPurgeTopic, typed<on_purge_topic>,
      administration(needs::topic<"topic", access::kDelete>)},
     {RequestCode::kDeleteTopicInBrokerList, on_delete_topic_list,
      administration(needs::delete_topics)},

@@ -5,16 +5,19 @@
 
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/send/message_returns.h"
+#include "protocol/lite.h"
 
 namespace gantry::broker {
 
-std::vector<LiteLeases::Lease> LiteLeases::maybe_before(LogPosition limit) const {
+std::vector<LiteLeases::Lease> LiteLeases::maybe_before(std::string_view topic,
+                                                        LogPosition limit) const {
   std::vector<Lease> found;
   const state::StateMachine& state = context_.storage.state();
   state.pops().tree().for_each([&](const std::string& group, const std::string& queue,
                                    const auto& windows) {
     const state::LiteTopic* const lite = state.lites().find_queue(queue);
-    if (lite == nullptr) return;
+    const auto name = protocol::split_lite_queue(queue);
+    if (lite == nullptr || (!topic.empty() && (!name || name->topic != topic))) return;
     for (const auto& [id, window] : windows) {
       for (const auto& [offset, lease] : window.leases()) {
         const auto behind =
@@ -33,14 +36,15 @@ std::vector<LiteLeases::Lease> LiteLeases::maybe_before(LogPosition limit) const
 }
 
 std::optional<LogPosition> LiteLeases::needed_before(LogPosition limit) const {
-  const std::vector<Lease> leases = maybe_before(limit);
+  const std::vector<Lease> leases = maybe_before({}, limit);
   if (leases.empty()) return std::nullopt;
   return std::ranges::min(leases, {}, &Lease::not_before).not_before;
 }
 
-void LiteLeases::make_way(LogPosition limit, std::move_only_function<void()> done) {
+void LiteLeases::make_way_in(std::string_view topic, LogPosition limit,
+                             std::move_only_function<void()> done) {
   positions_.clear();
-  Round round{limit, maybe_before(limit), 0, std::move(done)};
+  Round round{limit, maybe_before(topic, limit), 0, std::move(done)};
   std::ranges::reverse(round.left);
   go_on(std::move(round));
 }
@@ -66,7 +70,9 @@ void LiteLeases::go_on(Round round) {
     if (++round.fetches > kFetchesMax) return go_on_later(std::move(round));
     return fetch_missing(
         context_, *read.missing,
-        lifetime_.guard([this, round = std::move(round)]() mutable { go_on(std::move(round)); }));
+        lifetime_.guard([this, round = std::move(round)](const Result<void>& fetched) mutable {
+          fetched ? go_on(std::move(round)) : go_on_later(std::move(round));
+        }));
   }
   const auto record = protocol::decode_record(read.records);
   const bool is_gone = !record || read.next_begin != next.offset + 1;

@@ -23,7 +23,14 @@ class LiteLeases final : public LogUser {
 
   std::string_view needs() const override { return "unacknowledged messages of lite topics"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
-  void make_way(LogPosition limit, std::move_only_function<void()> done) override;
+  void make_way(LogPosition limit, std::move_only_function<void()> done) override {
+    make_way_in({}, limit, std::move(done));
+  }
+  // The same for the lite topics of one topic, whose messages before `limit` are about to expire.
+  void make_way_in(std::string_view topic, LogPosition limit, std::move_only_function<void()> done);
+  bool needs_before(std::string_view topic, LogPosition limit) const {
+    return !maybe_before(topic, limit).empty();
+  }
 
  private:
   struct Lease {
@@ -38,7 +45,7 @@ class LiteLeases final : public LogUser {
     std::move_only_function<void()> done;
   };
 
-  std::vector<Lease> maybe_before(LogPosition limit) const;
+  std::vector<Lease> maybe_before(std::string_view topic, LogPosition limit) const;  // empty: any
   void go_on(Round round);
   void go_on_later(Round round);
 

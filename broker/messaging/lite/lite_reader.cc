@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "broker/messaging/query/stored_record.h"
 #include "protocol/light_queue.h"
 #include "storage/record_step.h"
 
@@ -40,46 +41,68 @@ PullResult LiteReader::read(std::string_view queue, QueueOffset offset, std::uin
   return result;
 }
 
+Result<protocol::RecordView> LiteReader::find_record(LogPosition position, PullResult& result) {
+  replog::Log& log = context_.storage.log();
+  if (position >= log.begin()) {
+    std::optional<replog::Log::Missing> missing;
+    auto record = log.find_record(position, &missing);
+    if (missing) result.missing = *missing;
+    return record;
+  }
+  const auto found = context_.history->record_at(position);
+  if (!found) result.missing = found.error();
+  offloaded_ = found.value_or(tier::StoredRecord());
+  if (!offloaded_.block) return make_error(ErrorCode::kNotFound, "it is not in memory, or gone");
+  return protocol::decode_record(offloaded_.bytes());
+}
+
 // Sets next_begin to the first message that can be read. False: something has to be fetched first.
 bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, QueueOffset offset,
                           PullResult& result) {
-  replog::Log& log = context_.storage.log();
+  constexpr std::size_t kLinksMax = 8192;
+  const LogPosition local = context_.storage.log().begin();
+  const state::StateMachine& state = context_.storage.state();
+  const LogPosition begin =
+      state.tier().is_enabled() ? std::min(local, state.retained_from()) : local;
+  if (links_.size() > kLinksMax) links_.clear();
   way_.clear();
   auto [at, position] = lite.place_behind(offset);
-  while (position >= log.begin()) {
+  for (; position >= begin; --at.v) {
     way_.push_back(position);
     if (at == offset) break;
-    std::optional<replog::Log::Missing> missing;
-    const auto record = log.find_record(position, &missing);
-    if (missing) {
-      result.missing = *missing;
+    const auto known =
+        position < local ? links_.find({position, std::string(queue)}) : links_.end();
+    if (known != links_.end()) {
+      position = known->second;
+      continue;
+    }
+    const auto record = find_record(position, result);
+    if (result.missing) {
       result.next_begin = offset;
       return false;
     }
     const auto previous = record ? previous_in(queue, *record) : std::nullopt;
     if (!previous) break;  // it is damaged: what lies before it cannot be found
+    if (position < local) links_[{position, std::string(queue)}] = *previous;
     position = *previous;
-    --at.v;
   }
   result.status = PullStatus::kMessageWasRemoving;
-  result.next_begin = way_.empty() || position < log.begin() ? at + 1 : at;
+  result.next_begin = way_.empty() || position < begin ? at + 1 : at;
   return true;
 }
 
 void LiteReader::gather(std::uint32_t max_messages, std::int64_t max_bytes, const Wanted& is_wanted,
                         PullResult& result) {
-  replog::Log& log = context_.storage.log();
   records_.clear();
   for (; !way_.empty() && result.messages < max_messages; way_.pop_back()) {
-    std::optional<replog::Log::Missing> missing;
-    const auto record = log.find_record(way_.back(), &missing);
-    if (missing) {
-      if (result.messages > 0) break;  // the next read begins with it
-      result.missing = *missing;
-      return;
+    const auto record = find_record(way_.back(), result);
+    if (result.missing) {
+      if (result.messages == 0) return;
+      result.missing.reset();  // the next read begins with it
+      break;
     }
     ++result.next_begin;
-    if (!record) continue;
+    if (!record || is_expired(context_, *record)) continue;
     if (is_wanted && !is_wanted(*record)) {
       if (result.messages == 0) result.status = PullStatus::kNoMatchedMessage;
       continue;

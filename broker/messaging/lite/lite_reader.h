@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 
 #include "broker/messaging/context.h"
 #include "broker/messaging/pull/pull_result.h"
+#include "tier/history.h"
 
 namespace gantry::broker {
 
@@ -34,7 +36,13 @@ class LiteReader {
   void gather(std::uint32_t max_messages, std::int64_t max_bytes, const Wanted& is_wanted,
               PullResult& result);
 
+  // Valid until the next call. Sets result.missing if it is not in memory.
+  Result<protocol::RecordView> find_record(LogPosition position, PullResult& result);
+
   MessagingContext& context_;
+  tier::StoredRecord offloaded_;  // the last one that was found
+  // Of offloaded records, because the cache may not hold all blocks on the way to a message.
+  std::map<std::pair<LogPosition, std::string>, LogPosition> links_;
   std::string records_;
   std::vector<LogPosition> way_;  // of records, the newest first
 };

@@ -24,20 +24,29 @@ bool queue_exists(MessagingContext& context, const protocol::TopicConfig& topic,
                   std::int32_t queue_id) {
   if (queue_id < 0) return false;
   return queue_id < std::max(topic.read_queue_nums, topic.write_queue_nums) ||
-         context.storage.queues().find(topic.topic_name, queue_id) != nullptr;
+         queue_bounds(context, topic.topic_name, queue_id).has_value();
 }
 
 }  // namespace
 
-std::optional<QueueOffset> begin_of_new_group(MessagingContext& context, std::string_view group,
-                                              std::string_view topic, std::int32_t queue_id) {
+tier::Found<std::optional<QueueOffset>> begin_of_new_group(MessagingContext& context,
+                                                           std::string_view group,
+                                                           std::string_view topic,
+                                                           std::int32_t queue_id) {
   const auto start = start_of(topic, context.storage.proposals().find_subscriptions(group),
                               context.clients->consumers(group));
   if (!start) return std::nullopt;
-  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
-  if (queue == nullptr) return QueueOffset(0);
-  QueueOffset low = queue->min();
-  QueueOffset high = queue->max();
+  const QueueBounds bounds = queue_bounds(context, topic, queue_id).value_or(QueueBounds());
+  if (bounds.min < bounds.local_min && *start < context.storage.log().begin()) {
+    const auto offloaded = context.history->first_past(
+        topic, queue_id, [&](LogPosition position, std::int64_t) { return position >= *start; });
+    if (!offloaded) return std::unexpected(offloaded.error());
+    if (*offloaded) return std::clamp((*offloaded)->offset, bounds.min, bounds.local_min);
+  }
+  index::ConsumeQueue* const queue = bounds.local;
+  if (queue == nullptr) return bounds.local_min;
+  QueueOffset low = bounds.local_min;
+  QueueOffset high = bounds.max;
   while (low < high) {
     const QueueOffset middle = low + (high - low) / 2;
     const auto entry = queue->at(middle);
@@ -53,13 +62,12 @@ std::optional<QueueOffset> begin_of_new_group(MessagingContext& context, std::st
 
 bool first_message_in_memory(MessagingContext& context, std::string_view topic,
                              std::int32_t queue_id) {
+  const auto bounds = queue_bounds(context, topic, queue_id);
+  if (!bounds || bounds->local_min.v > 0) return false;
   // The position of its first message is not known. Reading it all loses nothing.
-  if (is_light_queue(context, topic)) {
-    const auto bounds = queue_bounds(context, topic, queue_id);
-    return bounds && bounds->min.v == 0;
-  }
-  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
-  if (queue == nullptr || queue->max().v == 0 || queue->min().v > 0) return false;
+  if (is_light_queue(context, topic)) return true;
+  index::ConsumeQueue* const queue = bounds->local;
+  if (queue == nullptr || bounds->max.v == 0) return false;
   const auto entry = queue->at(QueueOffset(0));
   if (!entry || entry->blank()) return false;
   static const std::int64_t memory = runtime::process_limits().memory_bytes;
@@ -67,8 +75,8 @@ bool first_message_in_memory(MessagingContext& context, std::string_view topic,
          in_memory_bytes(context.config, memory);
 }
 
-std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, const GroupQueue& queue,
-                                                bool may_begin) {
+std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, LogLookup& lookup,
+                                                const GroupQueue& queue, bool may_begin) {
   const auto& [group, topic, queue_id] = queue;
   if (const auto offset = context.storage.offsets().query(group, topic, queue_id)) return *offset;
   if (!context.storage.leading()) {
@@ -85,7 +93,9 @@ std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, const
     return std::unexpected(refusal_of(admitted.error()));
   }
   if (first_message_in_memory(context, topic, queue_id)) return QueueOffset(0);
-  if (const auto begin = begin_of_new_group(context, group, topic, queue_id)) return *begin;
+  const auto begin = begin_of_new_group(context, group, topic, queue_id);
+  if (!begin) lookup.need(begin.error());
+  if (begin && *begin) return **begin;
   return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
                 "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
 }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
 
@@ -19,15 +20,18 @@ struct GroupQueue {
 };
 
 // Where the group goes on. kQueryNotFound: it has no offset, and begins where its consumeFromWhere
-// says. `may_begin`: false if only an offset that was committed counts.
-std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, const GroupQueue& queue,
-                                                bool may_begin);
+// says. `may_begin`: false if only an offset that was committed counts. Means nothing until
+// `lookup` is complete.
+std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, LogLookup& lookup,
+                                                const GroupQueue& queue, bool may_begin);
 
 // The first message that was stored after the group's first heartbeat for the topic. A group
 // without an offset begins there, so it misses nothing while its consumers start. Nothing: the
 // group was never heard of, or does not begin with the latest messages.
-std::optional<QueueOffset> begin_of_new_group(MessagingContext& context, std::string_view group,
-                                              std::string_view topic, std::int32_t queue_id);
+tier::Found<std::optional<QueueOffset>> begin_of_new_group(MessagingContext& context,
+                                                           std::string_view group,
+                                                           std::string_view topic,
+                                                           std::int32_t queue_id);
 
 // Whether the first message of the queue is still near the end of the log: then a new group starts
 // at 0 instead of where its consumeFromWhere says.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/offset/offset_by_time.h"
 
+#include "base/saturating.h"
 #include "broker/messaging/lite/lite_reader.h"
 #include "broker/messaging/offset/queue_bounds.h"
 
@@ -8,59 +9,105 @@ namespace gantry::broker {
 namespace {
 
 // Follows the links back from the next known position.
-std::optional<std::int64_t> store_time_in_light_queue(MessagingContext& context, LogLookup& lookup,
-                                                      std::string_view queue, QueueOffset offset) {
-  const state::LiteTopic* const light = context.storage.state().lites().find_queue(queue);
-  if (light == nullptr || offset < light->begin() || offset >= light->end()) return std::nullopt;
-  auto [at, position] = light->place_behind(offset);
+std::optional<LogPosition> position_in_light_queue(MessagingContext& context, LogLookup& lookup,
+                                                   std::string_view queue, QueueOffset offset) {
+  auto [at, position] = context.storage.state().lites().find_queue(queue)->place_behind(offset);
   for (; at > offset; --at.v) {
     const auto previous = lookup.link(position, queue, previous_in);
     if (!previous) return std::nullopt;
     position = *previous;
   }
-  return lookup.store_time_ms(position);
+  return position;
+}
+
+// The first in [from, to).
+std::optional<tier::MessagePlace> first_message_in(MessagingContext& context, LogLookup& lookup,
+                                                   std::string_view topic, std::int32_t queue_id,
+                                                   QueueOffset from, QueueOffset to) {
+  for (; from < to; ++from) {
+    const auto message = message_at(context, lookup, topic, queue_id, from);
+    if (message || !lookup.complete()) return message;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
+std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLookup& lookup,
+                                             std::string_view topic, std::int32_t queue_id,
+                                             QueueOffset offset) {
+  const auto queue = queue_bounds(context, topic, queue_id);
+  if (!queue || offset < queue->min || offset >= queue->max) return std::nullopt;
+  if (offset < queue->local_min) {
+    const auto message = lookup.find_offloaded(
+        {std::string(topic), queue_id, "at", offset.v},
+        [&](tier::History& history) { return history.message_from(topic, queue_id, offset); });
+    return message && message->offset == offset ? message : std::nullopt;
+  }
+  std::optional<LogPosition> position;
+  if (is_light_queue(context, topic)) {
+    position = position_in_light_queue(context, lookup, topic, offset);
+  } else if (queue->local != nullptr) {
+    const auto entry = queue->local->at(offset);
+    if (entry && !entry->blank()) position = entry->position;
+  }
+  const auto store_ms = position ? lookup.store_time_ms(*position) : std::nullopt;
+  if (!store_ms) return std::nullopt;
+  return tier::MessagePlace{offset, *position, *store_ms};
+}
+
 std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset) {
-  if (is_light_queue(context, topic))
-    return store_time_in_light_queue(context, lookup, topic, offset);
-  index::ConsumeQueue* queue = context.storage.queues().find(topic, queue_id);
-  if (queue == nullptr || offset < queue->min() || offset >= queue->max()) return std::nullopt;
-  const auto entry = queue->at(offset);
-  if (!entry || entry->blank()) return std::nullopt;
-  return lookup.store_time_ms(entry->position);
+  if (const auto message = message_at(context, lookup, topic, queue_id, offset))
+    return message->store_ms;
+  const auto queue = queue_bounds(context, topic, queue_id);
+  if (!queue || offset < queue->min || offset >= queue->local_min) return std::nullopt;
+  return context.history->estimate_store_ms(topic, queue_id, offset);
+}
+
+tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& lookup,
+                                      std::string_view topic, std::int32_t queue_id,
+                                      std::int64_t question, const tier::History::IsPast& is_past) {
+  const QueueBounds queue = queue_bounds(context, topic, queue_id).value_or(QueueBounds());
+  tier::MessagePlace found{queue.max, context.storage.log().committed()};
+  QueueOffset low = queue.local_min;
+  QueueOffset high = queue.max;
+  while (low < high) {
+    const QueueOffset middle = low + (high - low) / 2;
+    // A blank counts as the next message.
+    const auto message = first_message_in(context, lookup, topic, queue_id, middle, high);
+    if (!message && !lookup.complete()) return found;
+    if (message && !is_past(message->position, message->store_ms)) {
+      low = middle + 1;
+      continue;
+    }
+    if (message) found = *message;
+    high = middle;
+  }
+  found.offset = low;
+  if (low > queue.local_min || queue.min == queue.local_min) return found;
+  auto offloaded = lookup.find_offloaded(
+      {std::string(topic), queue_id, "past", question},
+      [&](tier::History& history) { return history.first_past(topic, queue_id, is_past); });
+  if (!offloaded || offloaded->offset >= low) return found;
+  offloaded->offset = std::max(offloaded->offset, queue.min);
+  return *offloaded;
 }
 
 QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary) {
   const auto queue = queue_bounds(context, topic, queue_id);
   if (!queue || queue->max.v == 0) return QueueOffset(0);
-  // The first offset whose time is past the boundary: >= timestamp (lower), > timestamp (upper).
-  QueueOffset low = queue->min;
-  QueueOffset high = queue->max;
-  while (low < high) {
-    const QueueOffset middle = low + (high - low) / 2;
-    // A blank has no time: take the next message's.
-    std::optional<std::int64_t> time;
-    QueueOffset probe = middle;
-    for (; !time && probe < high; ++probe) {
-      time = store_time_at(context, lookup, topic, queue_id, probe);
-      if (!lookup.complete()) return low;
-    }
-    const bool past =
-        !time || (boundary == Boundary::kLower ? *time >= timestamp_ms : *time > timestamp_ms);
-    if (past) {
-      high = middle;
-    } else {
-      low = middle + 1;
-    }
-  }
-  if (boundary == Boundary::kLower) return low;
-  return low == queue->min ? QueueOffset(0) : low - 1;
+  const std::int64_t past_ms =
+      saturating_add(timestamp_ms, std::int64_t{boundary == Boundary::kUpper});
+  const auto is_past = [past_ms](LogPosition, std::int64_t store_ms) {
+    return store_ms >= past_ms;
+  };
+  const QueueOffset past =
+      first_message_past(context, lookup, topic, queue_id, past_ms, is_past).offset;
+  if (boundary == Boundary::kLower) return past;
+  return past == queue->min ? QueueOffset(0) : past - 1;
 }
 
 }  // namespace gantry::broker

@@ -13,7 +13,19 @@ enum class Boundary : std::uint8_t { kLower, kUpper };
 QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary);
 
-// Store time of the message at an offset; nullopt: none there, or `lookup` is not complete.
+// The first message for which `is_past` holds; if there is none, the end of the queue and of the
+// log. Within one lookup, equal `question`s must have the same answer. Means nothing until `lookup`
+// is complete.
+tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& lookup,
+                                      std::string_view topic, std::int32_t queue_id,
+                                      std::int64_t question, const tier::History::IsPast& is_past);
+
+// nullopt: there is none at that offset, or `lookup` is not complete.
+std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLookup& lookup,
+                                             std::string_view topic, std::int32_t queue_id,
+                                             QueueOffset offset);
+
+// Its store time. If it is offloaded and `lookup` does not wait for that, an earlier time.
 std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset);

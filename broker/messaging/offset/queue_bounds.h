@@ -2,31 +2,58 @@
 // Which offsets a queue has, whether it is a topic's, a lite topic's or a light message queue.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string_view>
 
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/light_queues.h"
+#include "state/system_topics.h"
 
 namespace gantry::broker {
 
 struct QueueBounds {
   QueueOffset min, max;
+  QueueOffset local_min;                 // the messages in [min, local_min) are in the bucket
+  index::ConsumeQueue* local = nullptr;  // null: it has no consume queue on this member
 };
+
+// Messages that wait in a system topic stay in the local log.
+inline bool is_offloaded_topic(std::string_view topic) {
+  return topic != state::kScheduleTopic && topic != state::kTimerTopic &&
+         topic != state::kTransHalfTopic && topic != state::kTransOpHalfTopic;
+}
 
 // nullopt: nothing was ever written to it.
 inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
                                                std::string_view topic, std::int32_t queue_id) {
+  const state::StateMachine& state = context.storage.state();
   // Apache RocketMQ may have left files of a light message queue, which are not read.
-  const auto* const queue = context.storage.queues().find(topic, queue_id);
-  if (queue != nullptr && !is_light_queue(context, topic)) {
-    return QueueBounds{queue->min(), queue->max()};
+  index::ConsumeQueue* const queue =
+      is_light_queue(context, topic) ? nullptr : context.storage.queues().find(topic, queue_id);
+  QueueBounds bounds;
+  bounds.local = queue;
+  if (queue != nullptr) {
+    bounds.local_min = queue->min();
+    bounds.max = queue->max();
+  } else if (const auto* lite = queue_id == 0 ? state.lites().find_queue(topic) : nullptr) {
+    return QueueBounds{lite->begin(), lite->end(), lite->begin()};
   }
-  const auto* const lite =
-      queue_id == 0 ? context.storage.state().lites().find_queue(topic) : nullptr;
-  if (lite != nullptr) return QueueBounds{lite->begin(), lite->end()};
-  return std::nullopt;
+  if (bounds.local_min == bounds.max) {  // this member may never have seen its messages
+    const auto& ends = state.topics().queue_ends(topic);
+    const auto end = ends.find(queue_id);
+    if (end == ends.end() && queue == nullptr) return std::nullopt;
+    if (end != ends.end()) bounds.local_min = bounds.max = std::max(bounds.max, end->second);
+  }
+  const state::TopicStart* const start = state.topics().start(topic);
+  bounds.min = start == nullptr ? QueueOffset(0) : std::min(start->offset(queue_id), bounds.max);
+  bounds.local_min = std::max(bounds.local_min, bounds.min);
+  if (!state.tier().is_enabled() || !is_offloaded_topic(topic) ||
+      state.topics().find(topic) == nullptr) {
+    bounds.min = bounds.local_min;
+  }
+  return bounds;
 }
 
 }  // namespace gantry::broker

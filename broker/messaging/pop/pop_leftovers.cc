@@ -5,7 +5,10 @@
 #include <utility>
 
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/query/stored_record.h"
 #include "broker/messaging/send/message_returns.h"
 #include "logging/log.h"
 #include "protocol/group_topics.h"
@@ -51,7 +54,9 @@ void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
   const std::int64_t now_us = context_.clock.steady_us();
   const std::int64_t passed_ms = context_.storage.store_time().passed_ms();
   const auto visit_window = [&](const state::QueueKey& of, const state::PopWindow& window) {
-    index::ConsumeQueue* const queue = context_.storage.queues().find(of.topic, of.queue_id);
+    const QueueBounds bounds =
+        queue_bounds(context_, of.topic, of.queue_id).value_or(QueueBounds());
+    index::ConsumeQueue* const queue = bounds.local;
     if (queue == nullptr) return;
     const QueueOffset overdue =
         span == kAnySpan ? QueueOffset(0) : context_.pops->ages().overdue_before(of, now_us);
@@ -66,6 +71,11 @@ void PopLeftovers::visit_old(LogPosition limit, std::int64_t span,
       if (offset < overdue && !spans && is_with_first_consumer) continue;  // it has asked for time
       const bool far_behind = spans || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
+      if (offset < bounds.local_min) {
+        if (far_behind && offset >= bounds.min)
+          go_on = visit(Leftover{of, offset, {}, lease.returns});
+        continue;
+      }
       const auto entry = queue->at(offset);
       if (!entry || entry->blank()) continue;
       if (!far_behind && entry->position >= limit) return;
@@ -87,6 +97,33 @@ bool PopLeftovers::find_old(LogPosition limit, std::int64_t span, Round& round) 
   return !round.left.empty();
 }
 
+bool PopLeftovers::find_before(const std::string& topic, const state::TopicStart& start,
+                               Round& round) const {
+  const state::PopTable& pops = context_.storage.state().pops();
+  for (const std::string& group : context_.storage.offsets().groups_of(topic)) {
+    if (round.stuck_groups.contains(group)) continue;
+    for (const auto& [id, first] : start.offsets) {
+      const state::PopWindow* const window = pops.find(group, topic, id);
+      if (window == nullptr) continue;
+      for (const auto& [offset, lease] : window->leases()) {
+        if (offset >= first) break;
+        round.left.push_back({{group, topic, id}, offset, {}, lease.returns});
+        if (round.left.size() == kLeaseMovesAtOnce) return true;
+      }
+    }
+  }
+  return !round.left.empty();
+}
+
+void PopLeftovers::move_before(const std::string& topic, const state::TopicStart& start,
+                               std::move_only_function<void(bool)> done) {
+  const auto find = [this, topic, start](Round& round) { return find_before(topic, start, round); };
+  move_all(find, {}, [find, done = std::move(done)]() mutable {
+    Round left;
+    done(!find(left));
+  });
+}
+
 std::optional<LogPosition> PopLeftovers::needed_before(LogPosition limit) const {
   std::optional<LogPosition> oldest;
   visit_old(limit, kAnySpan, {}, [&](const Leftover& leftover) {
@@ -97,36 +134,59 @@ std::optional<LogPosition> PopLeftovers::needed_before(LogPosition limit) const 
 }
 
 void PopLeftovers::make_way(LogPosition limit, std::move_only_function<void()> done) {
-  move_all(limit, kAnySpan, {}, std::move(done));
+  move_all([this, limit](Round& round) { return find_old(limit, kAnySpan, round); }, {},
+           std::move(done));
 }
 
 void PopLeftovers::move_far_behind() {
   context_.pops->ages().follow(context_.storage.state().pops(), context_.clock.steady_us());
   if (std::exchange(moving_, true)) return;
-  move_all(LogPosition(0), kSpanMax, {}, [this] { moving_ = false; });
+  move_all([this](Round& round) { return find_old(LogPosition(0), kSpanMax, round); }, {},
+           [this] { moving_ = false; });
 }
 
 // A refusal may come at once, so each search waits for another turn of the loop.
-void PopLeftovers::move_all(LogPosition limit, std::int64_t span, Round round,
+void PopLeftovers::move_all(std::function<bool(Round&)> find, Round round,
                             std::move_only_function<void()> done) {
-  if (!context_.storage.leading() || !find_old(limit, span, round)) return done();
-  move(std::move(round), [this, limit, span, done = std::move(done)](Round after) mutable {
-    context_.loop.post(lifetime_.guard(
-        [this, limit, span, after = std::move(after), done = std::move(done)]() mutable {
-          move_all(limit, span, std::move(after), std::move(done));
+  if (!context_.storage.leading() || !find(round)) return done();
+  move(std::move(round), [this, find, done = std::move(done)](Round after) mutable {
+    context_.loop.post(
+        lifetime_.guard([this, find, after = std::move(after), done = std::move(done)]() mutable {
+          move_all(find, std::move(after), std::move(done));
         }));
   });
 }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the callback owns what it has captured
+
+void PopLeftovers::locate(Round round, WhenMoved done) {
+  look_up_messages(context_, lifetime_.guard([this, round = std::move(round),
+                                              done = std::move(done)](LogLookup& lookup) mutable {
+    Leftover& next = round.left.front();
+    if (lookup.failure()) {
+      round.stuck_groups.insert(next.of.group);
+      return move(std::move(round), std::move(done));
+    }
+    const auto message = message_at(context_, lookup, next.of.topic, next.of.queue_id, next.offset);
+    if (!lookup.complete()) return;
+    if (message) {
+      next.position = message->position;
+      return move(std::move(round), std::move(done));
+    }
+    const Leftover gone = std::move(next);
+    round.left.erase(round.left.begin());
+    finish(gone, std::move(round), std::move(done));
+  }));
+}
 
 // One after the other, in their order.
 void PopLeftovers::move(Round round, WhenMoved done) {
   std::erase_if(round.left,
                 [&](const Leftover& l) { return round.stuck_groups.contains(l.of.group); });
   if (round.left.empty()) return done(std::move(round));
+  if (!round.left.front().position) return locate(std::move(round), std::move(done));
   const Leftover one = std::move(round.left.front());
   round.left.erase(round.left.begin());
   GivenBack message{.group = one.of.group,
-                    .position = one.position,
+                    .position = *one.position,
                     .delay_level = kFirstLevel,
                     .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
                     .relocates = true,

@@ -31,12 +31,15 @@ class PopLeftovers final : public LogUser {
   std::string_view needs() const override { return "unacknowledged POP messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void make_way(LogPosition limit, std::move_only_function<void()> done) override;
+  // The same for messages that are about to expire. `done` hears whether all have been moved.
+  void move_before(const std::string& topic, const state::TopicStart& start,
+                   std::move_only_function<void(bool)> done);
 
  private:
   struct Leftover {
     state::QueueKey of;
     QueueOffset offset;
-    LogPosition position;
+    std::optional<LogPosition> position;  // nullopt: it has to be looked up
     std::int32_t returns = 0;
   };
   // One attempt to move messages. A group whose message cannot be moved is passed over from then
@@ -54,8 +57,10 @@ class PopLeftovers final : public LogUser {
                  Visit&& visit) const;
   // Adds some of them to the round. False: there are none.
   bool find_old(LogPosition limit, std::int64_t span, Round& round) const;
-  void move_all(LogPosition limit, std::int64_t span, Round round,
+  bool find_before(const std::string& topic, const state::TopicStart& start, Round& round) const;
+  void move_all(std::function<bool(Round&)> find, Round round,
                 std::move_only_function<void()> done);
+  void locate(Round round, WhenMoved done);
   void move(Round round, WhenMoved done);
   const state::PopLease* lease_of(const Leftover& leftover) const;  // null: it is finished
   void finish(const Leftover& moved, Round round, WhenMoved done);

@@ -88,7 +88,11 @@ struct PopReader::Pass {
   }
   bool full() const { return messages_left() == 0 || bytes_left() <= 0; }
   // What is found before what is missing goes out first.
-  void miss(const Missing& missing) {
+  void miss(const Missing& missing, tier::FetchCache& cache) {
+    // While the bucket fails, the other queues are served.
+    const auto* const piece = std::get_if<tier::Piece>(&missing);
+    if (piece != nullptr && request.lite_consumer.empty() && !cache.is_worth_waiting_for(*piece))
+      return;
     missed = true;
     if (batch.messages == 0) outcome.missing = missing;
   }
@@ -276,7 +280,7 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
     const PullResult read = reader_.read(queue.of.topic, queue.of.queue_id, offset, 1,
                                          pass.bytes_left(), MessageFilter(), pass.budget);
     if (read.missing) {
-      pass.miss(*read.missing);
+      pass.miss(*read.missing, context_.history->cache());
       return false;
     }
     if (read.status == PullStatus::kOffsetFoundNull) return false;  // it says so in the log
@@ -299,7 +303,7 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
   return true;
 }
 
-QueueOffset PopReader::begin_of(const PopRequest& request, const PoppedQueue& queue) {
+tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const PoppedQueue& queue) {
   const QueueBounds stored = *queue_bounds(context_, queue.of.topic, queue.of.queue_id);
   if (!request.begins_at_end || queue.topic != PopTopic::kItself) return stored.min;
   if (context_.config.init_pop_offset_by_check_msg_in_mem &&
@@ -308,7 +312,9 @@ QueueOffset PopReader::begin_of(const PopRequest& request, const PoppedQueue& qu
   }
   const QueueOffset last = std::max(stored.min, stored.max - 1);
   const auto& [group, topic, queue_id] = queue.of;
-  return std::min(last, begin_of_new_group(context_, group, topic, queue_id).value_or(last));
+  const auto begin = begin_of_new_group(context_, group, topic, queue_id);
+  if (!begin) return std::unexpected(begin.error());
+  return std::min(last, begin->value_or(last));
 }
 
 // The second half of the room for leases is for those who hold few, so that a group which never
@@ -348,8 +354,12 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
       context_.lites->news.left_out(consumer_of(pass.request));
     return false;
   }
-  QueueOffset at =
-      std::clamp(view.from ? *view.from : begin_of(pass.request, queue), stored->min, stored->max);
+  const tier::Found<QueueOffset> from = view.from ? *view.from : begin_of(pass.request, queue);
+  if (!from) {
+    pass.miss(from.error(), context_.history->cache());
+    return false;
+  }
+  QueueOffset at = std::clamp(*from, stored->min, stored->max);
   const bool is_shared =
       queue.topic == PopTopic::kRetryV1 &&
       is_pop_retry_name_shared(context_.storage.proposals(), group, pass.request.topic);
@@ -363,7 +373,7 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
                      pass.bytes_left(), pass.filter, pass.budget);
     if (read.missing) {
       at = read.next_begin;
-      pass.miss(*read.missing);
+      pass.miss(*read.missing, context_.history->cache());
       break;
     }
     if (read.status == PullStatus::kOffsetFoundNull) break;

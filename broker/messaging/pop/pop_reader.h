@@ -54,7 +54,7 @@ class PopReader {
   bool read_again(const PopQueues::View& view, PoppedQueue& queue, Pass& pass);
   bool read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass& pass);
   bool has_room(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass);
-  QueueOffset begin_of(const PopRequest& request, const PoppedQueue& queue);
+  tier::Found<QueueOffset> begin_of(const PopRequest& request, const PoppedQueue& queue);
 
   MessagingContext& context_;
   const PopQueues& queues_;

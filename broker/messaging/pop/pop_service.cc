@@ -189,9 +189,12 @@ void PopService::fetch(HeldPop pop, Missing missing) {
   if (context_.clock.steady_us() / 1000 - kFetchOnMs > pop.deadline_ms) {
     return answer(pop, ResponseCode::kPollingTimeout);
   }
-  fetch_missing(
-      context_, std::move(missing),
-      lifetime_.guard([this, pop = std::move(pop)]() mutable { execute(std::move(pop)); }));
+  fetch_missing(context_, std::move(missing),
+                lifetime_.guard([this, pop = std::move(pop)](const Result<void>& fetched) mutable {
+                  // Other consumers leave out the queue that has failed.
+                  if (fetched || pop.request.lite_consumer.empty()) return execute(std::move(pop));
+                  answer(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
+                }));
 }
 
 void PopService::hold(HeldPop pop, bool more) {

@@ -28,6 +28,7 @@ struct PullAnswer {
   std::int64_t next_from = 0;  // the brokerId to pull from the next time
   std::int32_t group_sys_flag = 0, topic_sys_flag = 0;
   bool was_held = false;
+  const Error* failure = nullptr;  // of the bucket, with kSystemBusy
 };
 using OnPulled = std::move_only_function<void(const PullAnswer&)>;
 
@@ -39,7 +40,7 @@ struct HeldPull {
   std::int64_t deadline_ms = 0;  // by the monotonic clock
   std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
   bool was_held = false;
-  std::uint8_t futile_fetches = 0;         // in a row, without getting past `read_from`
+  std::uint16_t futile_fetches = 0;        // in a row, without getting past `read_from`
   QueueOffset read_from = request.offset;  // what lies between them is not wanted
   memory::Pool::Claim stall{};             // while it waits for the disk or for room
 

@@ -14,7 +14,11 @@
 
 #include "broker/messaging/pull/filter_budget.h"
 #include "filter/sql_expression.h"
+#include "protocol/properties.h"
+#include "protocol/record.h"
 #include "protocol/subscription_data.h"
+#include "protocol/tags.h"
+#include "tier/segment_format.h"
 
 namespace gantry::broker {
 
@@ -33,6 +37,17 @@ class MessageFilter {
     return all_ || std::ranges::binary_search(codes_, static_cast<std::int32_t>(tags_code));
   }
   bool needs_properties() const { return sql_ != nullptr; }
+  // The tier::tag_bit() of every tag that may match.
+  std::int64_t tag_bits() const {
+    std::int64_t bits = all_ ? -1 : 0;
+    for (const std::int32_t code : codes_) bits |= tier::tag_bit(code);
+    return bits;
+  }
+  bool matches_record(const protocol::RecordView& record, FilterBudget& budget) const {
+    if (all_) return matches_properties(record.properties, budget);
+    const auto tags = protocol::find_property(record.properties, protocol::property::kTags);
+    return matches(protocol::tags_code(tags.value_or("")));
+  }
   bool matches_properties(std::string_view properties, FilterBudget& budget) const {
     if (sql_ == nullptr) return true;
     budget.spend_ns(sql_->cost_ns(properties));

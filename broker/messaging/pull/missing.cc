@@ -4,10 +4,16 @@
 #include <utility>
 
 #include "broker/messaging/context.h"
+#include "tier/history.h"
 
 namespace gantry::broker {
 
-void fetch_missing(MessagingContext& context, Missing missing, replog::LogReader::Retry retry) {
+void fetch_missing(MessagingContext& context, Missing missing,
+                   std::move_only_function<void(const Result<void>&)> fetched) {
+  if (const auto* const piece = std::get_if<tier::Piece>(&missing)) {
+    return context.history->cache().fetch(*piece, std::move(fetched));
+  }
+  replog::LogReader::Retry retry = [fetched = std::move(fetched)]() mutable { fetched({}); };
   storage::Storage& storage = context.storage;
   replog::Log& log = storage.log();
   if (const auto* const range = std::get_if<replog::Log::Missing>(&missing)) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a read of a queue needs from the disk before it can continue. Log shard only.
+// What a read of a queue needs from the disk or the bucket before it can continue. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,7 @@
 
 #include "index/consume_queue.h"
 #include "replog/log.h"
+#include "tier/segment_format.h"
 
 namespace gantry::broker {
 
@@ -19,9 +20,12 @@ struct MissingEntries {
   index::ConsumeQueue::Prefetch prefetch;
 };
 
-using Missing = std::variant<replog::Log::Missing, replog::RunsToFetch, MissingEntries>;
+using Missing =
+    std::variant<replog::Log::Missing, replog::RunsToFetch, MissingEntries, tier::Piece>;
 
-// Reads it on another thread, then posts `retry`, unless the log has been closed.
-void fetch_missing(MessagingContext& context, Missing missing, replog::LogReader::Retry retry);
+// Reads it on another thread, then posts `fetched`, unless the log has been closed. Only a fetch
+// from the bucket reports a failure.
+void fetch_missing(MessagingContext& context, Missing missing,
+                   std::move_only_function<void(const Result<void>&)> fetched);
 
 }  // namespace gantry::broker

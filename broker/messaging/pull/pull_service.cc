@@ -19,6 +19,7 @@ constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 constexpr std::int64_t kBacklogMessages = 256;  // in one queue
 constexpr int kFutileFetchesMax = 30;           // three seconds on a disk that fails
+constexpr int kFutileDownloadsMax = 300;  // the links of a lite topic may lead through 64 segments
 
 ResponseCode response_code(PullStatus status, QueueOffset requested) {
   switch (status) {
@@ -103,7 +104,9 @@ void PullService::commit_offset(const PullRequest& request) {
 
 void PullService::fetch(HeldPull pull, Missing missing) {
   if (!may_stall(pull)) return;
-  auto fetched = [this, pull = std::move(pull)]() mutable {
+  auto fetched = [this, pull = std::move(pull)](const Result<void>& outcome) mutable {
+    if (!outcome)
+      return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});
     // At once if possible, because what was fetched may soon leave the cache.
     if (!pull.is_congested()) return execute(std::move(pull), Pass::kWoken);
     pull.stall = nullptr;
@@ -124,9 +127,9 @@ void PullService::execute(HeldPull pull, Pass pass) {
   if (reset) {
     result.status = PullStatus::kOffsetReset;
     result.next_begin = *reset;
-    if (const auto* queue = context_.storage.queues().find(request.topic, request.queue_id)) {
-      result.min = queue->min();
-      result.max = queue->max();
+    if (const auto queue = queue_bounds(context_, request.topic, request.queue_id)) {
+      result.min = queue->min;
+      result.max = queue->max;
     }
   } else {
     FilterBudget budget = FilterBudget::for_request();
@@ -135,7 +138,8 @@ void PullService::execute(HeldPull pull, Pass pass) {
   }
   if (result.missing) {
     if (result.next_begin > pull.read_from) pull.futile_fetches = 0;
-    if (++pull.futile_fetches > kFutileFetchesMax) {
+    const bool is_offloaded = std::holds_alternative<tier::Piece>(*result.missing);
+    if (++pull.futile_fetches > (is_offloaded ? kFutileDownloadsMax : kFutileFetchesMax)) {
       return pull.done({.code = ResponseCode::kSystemBusy});
     }
     pull.read_from = result.next_begin;

@@ -12,6 +12,7 @@
 #include "protocol/tags.h"
 #include "runtime/process_limits.h"
 #include "storage/record_step.h"
+#include "tier/history.h"
 
 namespace gantry::broker {
 namespace {
@@ -67,12 +68,9 @@ ReadLimits QueueReader::limits(bool behind, std::uint32_t max_messages,
 
 PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, ReadLimits most,
                                    const MessageFilter& filter, FilterBudget& budget) {
-  PullResult result =
-      lites_.read(queue, offset, most.count, most.bytes, [&](const protocol::RecordView& record) {
-        const auto tags = protocol::find_property(record.properties, protocol::property::kTags);
-        return filter.matches(protocol::tags_code(tags.value_or(""))) &&
-               filter.matches_properties(record.properties, budget);
-      });
+  PullResult result = lites_.read(
+      queue, offset, most.count, most.bytes,
+      [&](const protocol::RecordView& record) { return filter.matches_record(record, budget); });
   if (result.status == PullStatus::kNoMatchedLogicQueue && !result.missing) {
     result.status = PullStatus::kNoMessageInQueue;
   }
@@ -99,19 +97,20 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
     return read_light(topic, offset, limits(false, count, max_bytes), filter, budget);
   }
   PullResult result;
-  index::ConsumeQueue* queue = context_.storage.queues().find(topic, queue_id);
+  const auto queue = queue_bounds(context_, topic, queue_id);
+  if (queue) {
+    result.min = queue->min;
+    result.max = queue->max;
+  }
   // A follower may be behind what the consumer has got from the leader: it has nothing yet, and
   // must not send it back.
-  if (!context_.storage.leading() && offset > (queue == nullptr ? QueueOffset(0) : queue->max())) {
-    if (queue != nullptr) {
-      result.min = queue->min();
-      result.max = queue->max();
-    }
+  if (!context_.storage.leading() && offset > result.max) {
     result.status = PullStatus::kOffsetOverflowOne;
     result.next_begin = offset;
     return result;
   }
-  if (queue == nullptr) {
+  // While enableLmq is off, the state may still know a light message queue of this name.
+  if (!queue || (queue->local == nullptr && queue->local_min < queue->max)) {
     // A queue of a topic that exists and was never written to is empty, not unknown.
     const auto* config = context_.storage.proposals().find_topic(topic);
     result.status = config != nullptr && queue_id < config->read_queue_nums
@@ -119,24 +118,27 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
                         : PullStatus::kNoMatchedLogicQueue;
     return result;
   }
-  result.min = queue->min();
-  result.max = queue->max();
-  if (queue->max().v == 0) {
+  if (queue->max.v == 0) {
     result.status = PullStatus::kNoMessageInQueue;
-  } else if (offset < queue->min()) {
+  } else if (offset < queue->min) {
     result.status = PullStatus::kOffsetTooSmall;
-    result.next_begin = queue->min();
-  } else if (offset == queue->max()) {
+    result.next_begin = queue->min;
+  } else if (offset == queue->max) {
     result.status = PullStatus::kOffsetOverflowOne;
     result.next_begin = offset;
-  } else if (offset > queue->max()) {
+  } else if (offset > queue->max) {
     result.status = PullStatus::kOffsetOverflowBadly;
-    result.next_begin = queue->max();
+    result.next_begin = queue->max;
+  } else if (offset < queue->local_min) {
+    result.next_begin = offset;
+    const auto count = static_cast<std::uint32_t>(std::max(1, max_messages));
+    gather_offloaded(topic, queue_id, queue->local_min, limits(false, count, max_bytes), filter,
+                     budget, result);
   } else {
     result.next_begin = offset;
     Walk walk{.topic = topic,
               .queue_id = queue_id,
-              .queue = *queue,
+              .queue = *queue->local,
               .max_messages = static_cast<std::uint32_t>(std::max(1, max_messages)),
               .max_bytes = max_bytes,
               .filter = filter,
@@ -145,6 +147,48 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
     gather(walk, budget);
   }
   return result;
+}
+
+void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id, QueueOffset end,
+                                   ReadLimits most, const MessageFilter& filter,
+                                   FilterBudget& budget, PullResult& result) {
+  constexpr std::size_t kLookNs = 5000;
+  records_.clear();
+  result.status = PullStatus::kNoMatchedMessage;
+  result.lagging = true;
+  for (bool is_full = false; !is_full && result.next_begin < end;) {
+    const auto next = context_.history->next(topic, queue_id, result.next_begin, filter.tag_bits());
+    if (!next) {
+      if (result.messages == 0) result.missing = next.error();
+      break;
+    }
+    result.next_begin = std::min(next->offset, end);
+    budget.spend_ns(kLookNs);
+    tier::StoredRecord stored = next->record;
+    is_full = !stored.block && budget.is_spent();
+    for (; stored.block && !is_full && stored.index < stored.block->entries.size();
+         ++stored.index) {
+      const QueueOffset offset = stored.entry().place.offset;
+      const auto record = protocol::decode_record(stored.bytes());
+      if (offset >= end) result.next_begin = end;
+      is_full = offset >= end ||
+                (result.messages > 0 && std::ssize(records_) + record->total_size > most.bytes);
+      if (is_full) break;
+      if (filter.matches_record(*record, budget)) {
+        if (result.messages++ == 0) result.oldest_store_ms = record->store_timestamp_ms;
+        storage::append_served(records_, *record);
+        result.status = PullStatus::kFound;
+      } else {
+        budget.spend_on_record(record->total_size);
+      }
+      result.next_begin = offset + 1;
+      is_full = result.messages == most.count || budget.is_spent();
+    }
+    if (stored.block && stored.index == stored.block->entries.size()) {
+      context_.history->cache().release(next->piece);
+    }
+  }
+  result.records = records_;
 }
 
 bool QueueReader::is_worth_sharing(const PullResult& result) const {

@@ -10,6 +10,7 @@
 
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_reader.h"
+#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_result.h"
 #include "broker/messaging/pull/read_plan.h"
@@ -39,6 +40,10 @@ class QueueReader {
   bool copy_cached(const index::QueueEntry& entry);
   Result<protocol::RecordView> record_of(ReadPlan::Entries entries, Walk& walk, bool* would_block);
   Missing to_fetch(ReadPlan::Entries entries, const Walk& walk) const;
+  // Reads from result.next_begin, up to `end`.
+  void gather_offloaded(std::string_view topic, std::int32_t queue_id, QueueOffset end,
+                        ReadLimits most, const MessageFilter& filter, FilterBudget& budget,
+                        PullResult& result);
   PullResult read_light(std::string_view queue, QueueOffset offset, ReadLimits most,
                         const MessageFilter& filter, FilterBudget& budget);
   bool lagging(LogPosition position) const;

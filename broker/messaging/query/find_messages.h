@@ -10,26 +10,30 @@
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
 #include "index/key_index.h"
+#include "tier/message_search.h"
 
 namespace gantry::broker {
 
 struct FoundMessages {
   std::string records;  // newest first, as many as an answer may hold; empty: none
-  index::KeyIndexLast last;
+  index::KeyIndexLast last{};
+  bool is_cut_short = false;       // older offloaded messages were not searched
+  std::optional<Error> failure{};  // of the bucket; then nothing else counts
 };
 
 // `done` runs later, unless this returns why not.
 std::optional<Refusal> find_by_key(MessagingContext& context, const index::KeyQuery& query,
                                    std::move_only_function<void(const FoundMessages&)> done);
 
-// `done` gets the record, or nothing if there is none.
+// Finds one record, or none.
 void find_at(MessagingContext& context, LogPosition position,
-             std::move_only_function<void(const std::optional<std::string>&)> done);
+             std::move_only_function<void(const FoundMessages&)> done);
 
-// `done` gets the records at these positions that are `wanted`, in their order and as many as an
-// answer may hold.
-void read_messages(MessagingContext& context, std::vector<LogPosition> positions,
-                   std::function<bool(const protocol::RecordView&)> wanted,
-                   std::move_only_function<void(std::string records)> done);
+// Adds the offloaded matches of `query` to those of the local log, which are at `positions`. `done`
+// gets the records that are `wanted`, in their order and as many as an answer may hold.
+void read_matches(MessagingContext& context, tier::MessageQuery query,
+                  std::vector<LogPosition> positions,
+                  std::function<bool(const protocol::RecordView&)> wanted,
+                  std::move_only_function<void(FoundMessages)> done);
 
 }  // namespace gantry::broker

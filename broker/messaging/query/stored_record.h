@@ -3,13 +3,46 @@
 // of a message can look like a record, with any topic and any properties.
 #pragma once
 
+#include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
 #include "protocol/record.h"
 
 namespace gantry::broker {
 
+// As look_up(), also for offloaded messages.
+inline void look_up_messages(MessagingContext& context,
+                             std::move_only_function<void(LogLookup&)> pass,
+                             HistoryUse use = HistoryUse::kRequired) {
+  look_up(LogLookup(context.storage.log(), context.history, use), std::move(pass));
+}
+
+inline bool has_topic_retention(const MessagingContext& context) {
+  return context.config.topic_retention_enable || context.storage.state().tier().is_enabled();
+}
+
+// It is still stored, but has expired or was purged. Without retention per topic, the messages of a
+// deleted topic can still be looked up, as in Apache RocketMQ.
+inline bool is_expired(const MessagingContext& context, const protocol::RecordView& record) {
+  const state::TopicTable& topics = context.storage.state().topics();
+  if (const state::TopicStart* const start = topics.start(record.topic)) {
+    return record.position < start->position ||
+           record.queue_offset < start->offset(record.queue_id);
+  }
+  if (!has_topic_retention(context) ||
+      context.storage.system_topics().is_system_topic(record.topic)) {
+    return false;
+  }
+  return topics.find(record.topic) == nullptr ||
+         record.position < topics.retained_from(record.topic);
+}
+
 inline bool is_in_its_queue(MessagingContext& context, const protocol::RecordView& record,
                             LogPosition position) {
+  if (is_expired(context, record)) return false;
+  // Segments hold nothing else.
+  if (position < context.storage.log().begin()) {
+    return context.storage.state().tier().segment_at(position) != nullptr;
+  }
   index::ConsumeQueue* const queue = context.storage.queues().find(record.topic, record.queue_id);
   if (queue == nullptr || record.queue_offset < queue->min() || record.queue_offset >= queue->max())
     return false;

@@ -79,9 +79,10 @@ void TagQueries::search_queues(Id id) {
   for (const std::int32_t i : context_.storage.queues().queue_ids(topic)) {
     queues.push_back(context_.storage.queues().find(topic, i)->view());
   }
-  const index::TagSearch wanted{.tags_code = protocol::tags_code(search.query.tag),
-                                .max = search.query.max,
-                                .range = search.range};
+  index::LogRange range = search.range;
+  range.begin = std::max(range.begin, context_.storage.state().topics().retained_from(topic));
+  const index::TagSearch wanted{
+      .tags_code = protocol::tags_code(search.query.tag), .max = search.query.max, .range = range};
   if (!worker_) worker_ = context_.loop.make_worker("tag-search");
   worker_->post(
       [this, id, wanted, queues = std::move(queues), owner = lifetime_.watch()]() mutable {
@@ -100,18 +101,22 @@ void TagQueries::read(Id id, std::vector<LogPosition> positions) {
     return protocol::find_property(record.properties, protocol::property::kTags) == tag &&
            record.store_timestamp_ms >= begin_ms && record.store_timestamp_ms <= end_ms;
   };
-  read_messages(context_, std::move(positions), wanted,
-                lifetime_.guard([this, id, more, reached](std::string records) {
-                  Search& search = searches_.at(id);
-                  if (records.empty() && more) {  // other tags with the same hash
-                    search.range.end = reached;
-                    return search_queues(id);
-                  }
-                  const replog::Log& log = context_.storage.log();
-                  WhenFound done = std::move(search.done);
-                  searches_.erase(id);
-                  done({std::move(records), {log.last_store_time_ms(), log.committed()}});
-                }));
+  const tier::MessageQuery offloaded{query.topic,    query.tag,    true,       query.max,
+                                     query.begin_ms, query.end_ms, query.below};
+  read_matches(
+      context_, offloaded, std::move(positions), wanted,
+      lifetime_.guard([this, id, more, reached](FoundMessages found) {
+        Search& search = searches_.at(id);
+        if (found.records.empty() && more && !found.failure) {  // other tags with the same hash
+          search.range.end = reached;
+          return search_queues(id);
+        }
+        const replog::Log& log = context_.storage.log();
+        found.last = {log.last_store_time_ms(), log.committed()};
+        WhenFound done = std::move(search.done);
+        searches_.erase(id);
+        done(found);
+      }));
 }
 
 }  // namespace gantry::broker

@@ -59,8 +59,17 @@ void Retention::run(bool at_any_hour) {
   if (running_ || !context_.storage.leading()) return;
   Round round;
   round.reach = retention_reach(c, used_percent, local_hour(context_.clock), at_any_hour);
-  if (round.reach == Reach::kNothing) return;
   round.reserved_ms = c.file_reserved_time_hours * kMsPerHour;
+  is_early_round_due_ = context_.storage.state().tier().is_enabled();
+  round.reach == Reach::kNothing ? begin_early_round() : begin_round(round);
+}
+
+void Retention::begin_early_round() {
+  if (!std::exchange(is_early_round_due_, false) || !context_.storage.leading()) return;
+  begin_round({context_.config.tier_local_time_s * 1000, Reach::kExpired, true});
+}
+
+void Retention::begin_round(const Round& round) {
   running_ = true;
   look_up(context_.storage.log(), [this, round](LogLookup& lookup) {
     const LogPosition file = first_not_followed_by_old(lookup, round);
@@ -125,7 +134,8 @@ std::optional<std::int64_t> Retention::scan_last_message_ms(LogPosition file) co
 
 void Retention::end_round() {
   running_ = false;
-  if (std::exchange(asked_, false)) run(true);
+  begin_early_round();
+  if (!running_ && std::exchange(asked_, false)) run(true);
 }
 
 void Retention::finish(LogPosition keep, const Round& round) {
@@ -133,14 +143,43 @@ void Retention::finish(LogPosition keep, const Round& round) {
   if (keep <= log.begin() && round.reach == Reach::kOldest && complete(log.begin())) {
     keep = log.begin() + log.file_bytes();
   }
+  const std::int64_t bytes_max = context_.config.tier_local_bytes;
+  while (round.is_early && bytes_max > 0 && log.end() - keep > bytes_max && complete(keep)) {
+    keep += log.file_bytes();
+  }
+  if (const state::TierTable& tier = context_.storage.state().tier(); tier.is_enabled()) {
+    keep = std::min(keep, tier.offloaded_end() - tier.offloaded_end().v % log.file_bytes());
+  } else if (round.is_early) {
+    return end_round();
+  }
   if (keep <= log.begin()) return end_round();
   ask_users(0, keep, round);
 }
 
+std::vector<LogUser*> Retention::users() const {
+  std::vector<LogUser*> all = users_.waiting;
+  if (!context_.storage.state().tier().is_enabled()) {
+    all.insert(all.end(), users_.leases.begin(), users_.leases.end());
+  }
+  return all;
+}
+
+// Transactions and delay levels soon end by themselves. Timers are written again, but not at every
+// trim: many of them would keep the disk and the bucket busy for ever.
+bool Retention::may_ask(const LogUser& user, const Round& round) {
+  if (!round.is_early) return true;
+  const std::int64_t now_us = context_.clock.steady_us();
+  if (&user != users_.timers || now_us < next_timer_move_us_) return false;
+  next_timer_move_us_ =
+      now_us + 1000 * std::clamp<std::int64_t>(round.reserved_ms, 60'000, kMsPerHour);
+  return true;
+}
+
 void Retention::ask_users(std::size_t first, LogPosition keep, const Round& round) {
-  for (std::size_t i = first; i < users_.size(); ++i) {
-    if (!users_[i]->needed_before(keep)) continue;
-    return users_[i]->make_way(keep, [this, i, keep, round] { ask_users(i + 1, keep, round); });
+  const std::vector<LogUser*> all = users();
+  for (std::size_t i = first; i < all.size(); ++i) {
+    if (!all[i]->needed_before(keep) || !may_ask(*all[i], round)) continue;
+    return all[i]->make_way(keep, [this, i, keep, round] { ask_users(i + 1, keep, round); });
   }
   const LogPosition allowed = spare_needed(keep, round);
   if (allowed <= context_.storage.log().begin()) return end_round();
@@ -150,7 +189,7 @@ void Retention::ask_users(std::size_t first, LogPosition keep, const Round& roun
 LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const {
   const replog::Log& log = context_.storage.log();
   LogPosition allowed = keep;
-  for (const LogUser* user : users_) {
+  for (const LogUser* user : users()) {
     const auto oldest = user->needed_before(keep);
     if (!oldest) continue;
     if (round.reach == Reach::kOldest) {

@@ -5,7 +5,8 @@
 // is old when its last message is; the file that is being written, and the one before if the log
 // goes on in an empty one, always stay. Whoever needs something in what goes (log_user.h) is asked
 // to make way before. The decision is a replicated trim; files are deleted when it is applied.
-// Leader only, log shard only; never waits for the disk.
+// With tiered storage, only offloaded files go, and they also go by tierLocalTime and
+// tierLocalBytes. Leader only, log shard only; never waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +24,12 @@ namespace gantry::broker {
 
 class Retention {
  public:
-  Retention(MessagingContext& context, std::vector<LogUser*> users)
-      : context_(context), users_(std::move(users)) {}
+  struct Users {
+    std::vector<LogUser*> waiting;  // their messages are never offloaded
+    LogUser* timers = nullptr;      // one of them
+    std::vector<LogUser*> leases;   // they can read offloaded messages
+  };
+  Retention(MessagingContext& context, Users users) : context_(context), users_(std::move(users)) {}
   void start();
   void stop() { timer_.reset(); }
 
@@ -38,7 +43,12 @@ class Retention {
   struct Round {
     std::int64_t reserved_ms = 0;  // fileReservedTime
     Reach reach = Reach::kNothing;
+    bool is_early = false;  // by the rules for offloaded files; it gives nothing up
   };
+  void begin_round(const Round& round);
+  void begin_early_round();
+  std::vector<LogUser*> users() const;
+  bool may_ask(const LogUser& user, const Round& round);
   // Whether the record at `position` has been stored for longer than is reserved.
   bool old(LogPosition position, std::int64_t store_ms, const Round& round) const;
   void refuse_messages_if_full(double used_percent);
@@ -64,7 +74,9 @@ class Retention {
   void end_round();
 
   MessagingContext& context_;
-  const std::vector<LogUser*> users_;
+  const Users users_;
+  bool is_early_round_due_ = false;
+  std::int64_t next_timer_move_us_ = 0;
   bool running_ = false;  // a round or its trim
   bool asked_ = false;    // somebody asked for a round meanwhile; it follows
   std::optional<LastMessage> last_message_;

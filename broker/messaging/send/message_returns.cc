@@ -94,8 +94,9 @@ void MessageReturns::bury(std::string group, LogPosition position, TopicCheck ch
 }
 
 void MessageReturns::read_and_store(GivenBack message, Rules rules, WhenDone done) {
-  look_up(context_.storage.log(), [this, message = std::move(message), rules = std::move(rules),
-                                   done = std::move(done)](LogLookup& lookup) mutable {
+  look_up_messages(context_, [this, message = std::move(message), rules = std::move(rules),
+                              done = std::move(done)](LogLookup& lookup) mutable {
+    if (lookup.failure()) return done(history_failure(*lookup.failure()));
     const auto stored = lookup.record(message.position);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());

@@ -49,8 +49,9 @@ std::optional<Refusal> store_half(MessagingContext& context, const protocol::Rec
 }  // namespace
 
 void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done) {
-  look_up(context_.storage.log(), [this, given_up, check = std::move(check),
-                                   done = std::move(done)](LogLookup& lookup) mutable {
+  look_up_messages(context_, [this, given_up, check = std::move(check),
+                              done = std::move(done)](LogLookup& lookup) mutable {
+    if (lookup.failure()) return done(history_failure(*lookup.failure()));
     const auto stored = lookup.record(given_up);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());

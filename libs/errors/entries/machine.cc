@@ -35,6 +35,20 @@ constexpr auto kRows = std::to_array<Entry>({
      "Do not delete anything. Follow the message, or run the program that wrote the store and copy "
      "its messages with `gantry mirror`.",
      "start/from-rocketmq.md#check-your-store"},
+    {Cause::kBucketFails, "The bucket cannot be used",
+     "The object storage is unreachable, slow or rejects the credentials, or `tierPlace` is wrong. "
+     "Local messages are still served, and no offset moves.",
+     "`gantry tier status` shows the reason. Clients succeed once it is fixed.",
+     "operations/tiered-storage.md#when-the-bucket-fails"},
+    {Cause::kForeignBucket, "The bucket prefix belongs to another broker set",
+     "The owner object names another set of the same name, or is missing although this set has "
+     "offloaded messages. Nothing is uploaded or deleted.",
+     "Correct `tierPlace`, or restore the other set with `gantry restore --tier`.",
+     "operations/tiered-storage.md#restore"},
+    {Cause::kDamagedSegment, "An offloaded segment is corrupt or missing",
+     "An object was changed or deleted outside Gantry, for example by a lifecycle rule.",
+     "Put the object back. If that is impossible, `gantry tier drop` skips the segment's messages.",
+     "operations/tiered-storage.md#when-the-bucket-fails"},
 });
 
 }  // namespace

@@ -12,7 +12,7 @@ gantry_test(NAME broker_rig_test LABEL unit
        failed_start_test.cc metrics_test.cc
        lite_test.cc new_group_test.cc passed_on_test.cc query_test.cc read_error_test.cc
        registrar_test.cc members_test.cc pop_test.cc replay_test.cc retention_test.cc search_by_time_test.cc store_host_test.cc
-       subscriptions_test.cc timers_test.cc
+       subscriptions_test.cc timers_test.cc topic_expiry_test.cc
   DEPS access broker_app net protocol index)
 target_compile_definitions(broker_rig_test PRIVATE
   GANTRY_SOURCE_DIR="${PROJECT_SOURCE_DIR}"

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tiered storage (codes 290009 and 290010).
+#include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/tier/tiering.h"
+#include "protocol/tier_status.h"
+
+namespace gantry::broker {
+namespace {
+
+void on_tier_status(BrokerContext& context, Exchange& exchange,
+                    const protocol::TierStatusHeader& header) {
+  protocol::TierStatus status = context.tiering->status();
+  if (header.segments_from >= 0) context.tiering->list(LogPosition(header.segments_from), status);
+  exchange.reply(body_response(status.to_json()));
+}
+
+void on_drop_segment(BrokerContext& context, Exchange& exchange,
+                     const protocol::DropSegmentHeader& header) {
+  context.tiering->drop_segment(std::string(header.upload), reply_later(exchange));
+}
+
+constexpr auto kRows = std::to_array<Row>({
+    {protocol::RequestCode::kGetTierStatus, typed<on_tier_status>,
+     anybody_serves(needs::cluster<access::kGet>)},
+    {protocol::RequestCode::kDropSegment, typed<on_drop_segment>,
+     administration(needs::only_super_users)},
+});
+
+}  // namespace
+
+std::span<const Row> tier_requests() { return kRows; }
+
+}  // namespace gantry::broker

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/tier/tiering.h"
+
+#include <fmt/format.h>
+
+#include <condition_variable>
+#include <cstdlib>
+#include <mutex>
+
+#include "broker/common/memory_shares.h"
+#include "logging/log.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("tier");
+constexpr std::chrono::milliseconds kTierStepPeriod{500};
+
+std::optional<std::string> process_variable(const char* name) {
+  const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets any
+  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+}
+
+bucket::Pause pause_unless(const std::stop_token& stop) {
+  return [stop](std::chrono::milliseconds time) {
+    if (time.count() > 0) {
+      std::mutex mutex;
+      std::unique_lock lock(mutex);
+      std::condition_variable_any().wait_for(lock, stop, time, [] { return false; });
+    }
+    return !stop.stop_requested();
+  };
+}
+
+}  // namespace
+
+Tiering::Tiering(MessagingContext& context)
+    : context_(context),
+      reads_(open(context.config.tier_place, context.config.broker_name, true)),
+      writes_(open(context.config.tier_place, context.config.broker_name, false)),
+      cache_(context.loop, context.clock, *reads_,
+             history_cache_bytes(runtime::process_limits().memory_bytes)),
+      history_(context.storage.state(), cache_),
+      offloader_(context, *writes_, [this] { return recovery_.oldest_end(); }) {}
+
+std::unique_ptr<bucket::Bucket> Tiering::open(const std::string& place, const std::string& folder,
+                                              bool is_for_readers) {
+  if (context_.config.tier_place.empty()) {
+    return bucket::unusable_bucket(
+        {ErrorCode::kInvalidArgument,
+         "tierPlace is not set, but this broker set has offloaded messages"});
+  }
+  using std::chrono::seconds;
+  auto opened = bucket::open_bucket(place, folder,
+                                    {.variables = process_variable,
+                                     .pause = pause_unless(stop_.get_token()),
+                                     .retry_for = seconds(is_for_readers ? 3 : 15),
+                                     .attempt_timeout = seconds(is_for_readers ? 15 : 300),
+                                     .traffic = &traffic_});
+  return opened ? *std::move(opened) : bucket::unusable_bucket(std::move(opened).error());
+}
+
+void Tiering::begin_term() {
+  if (context_.config.tier_place.empty() && !context_.storage.state().tier().is_enabled()) return;
+  term_end_ = {};
+  offloader_.begin_term(term_end_.get_token());
+  recovery_.begin_term(term_end_.get_token());
+  timer_ = context_.loop.every(kTierStepPeriod, [this] { step(); });
+}
+
+void Tiering::end_term() {
+  term_end_.request_stop();
+  timer_.reset();
+}
+
+void Tiering::stop() {
+  end_term();
+  stop_.request_stop();
+}
+
+void Tiering::step() {
+  offloader_.step();
+  if (!offloader_.may_write() || !context_.storage.state().tier().is_enabled()) return;
+  recovery_.step([this] {
+    const std::string& place = context_.config.tier_place;
+    return open(fmt::format("{}{}{}/{}", place, place.ends_with('/') ? "" : "/",
+                            context_.config.broker_name, offloader_.claim().lineages.back()),
+                backup::kRecoveryFolder, false);
+  });
+}
+
+protocol::TierStatus Tiering::status() const {
+  const state::TierTable& tier = context_.storage.state().tier();
+  const replog::Log& log = context_.storage.log();
+  protocol::TierStatus status;
+  status.enabled = tier.is_enabled();
+  status.place = context_.config.tier_place;
+  status.local_bytes = log.end() - log.begin();
+  if (!status.enabled) return status;
+  status.lineage = offloader_.claim().lineages.back();
+  status.offloaded_end = tier.offloaded_end().v;
+  status.pending_bytes = offloader_.pending_bytes();
+  status.segment_count = std::ssize(tier.segments());
+  status.garbage_count = std::ssize(tier.garbage());
+  for (const state::Segment& segment : tier.segments()) status.stored_bytes += segment.stored_bytes;
+  if (!tier.segments().empty()) status.oldest_ms = tier.segments().front().first_ms;
+  status.error = cache_.last_error();
+  if (!context_.storage.leading()) return status;
+  status.recovery_point_ms = recovery_.up_to_date_ms();
+  if (!recovery_.error().empty()) status.error = recovery_.error();
+  if (!offloader_.error().empty()) status.error = offloader_.error();
+  return status;
+}
+
+void Tiering::list(LogPosition from, protocol::TierStatus& status) const {
+  const state::TierTable& tier = context_.storage.state().tier();
+  for (const state::Segment& s : tier.segments_from(from)) {
+    status.segments.push_back(
+        {s.upload, s.from.v, s.to.v, s.parts, s.stored_bytes, s.root_at, s.root_bytes, s.root_crc});
+    if (status.segments.size() == protocol::TierStatusHeader::kSegmentsMax) return;
+  }
+  status.unused_uploads.assign(tier.open_uploads().begin(), tier.open_uploads().end());
+  for (const state::TierGarbage& garbage : tier.garbage())
+    status.unused_uploads.push_back(garbage.upload);
+}
+
+void Tiering::drop_segment(const std::string& upload, WhenDone done) {
+  const auto& segments = context_.storage.state().tier().segments();
+  const auto segment = std::ranges::find(segments, upload, &state::Segment::upload);
+  if (segment == segments.end()) {
+    return done(Refusal{protocol::ResponseCode::kSystemError, Cause::kNotFound,
+                        "this broker set has no such segment"});
+  }
+  kLog.warn("the messages between {} and {} are given up with the segment {}", segment->from.v,
+            segment->to.v, upload);
+  cache_.forget_error();
+  collect();
+  context_.storage.proposals().change_tier({.kind = state::TierChange::Kind::kReplace,
+                                            .names = {upload},
+                                            .passed_ms = context_.storage.store_time().passed_ms()},
+                                           when_applied(std::move(done)));
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tiered storage in a broker: its connections to the bucket, the history that every member reads,
+// and the leader's jobs (docs/adr/0042-tiered-storage.md). It starts no thread before it is used.
+// Log shard only.
+#pragma once
+
+#include <memory>
+#include <stop_token>
+
+#include "broker/common/refusal.h"
+#include "broker/messaging/tier/offloader.h"
+#include "broker/messaging/tier/recovery_schedule.h"
+#include "protocol/tier_status.h"
+#include "tier/history.h"
+
+namespace gantry::broker {
+
+class Tiering {
+ public:
+  // libcurl resolves a name on a further thread.
+  static constexpr int kThreads = 2 * (tier::FetchCache::kThreads + 2);
+
+  explicit Tiering(MessagingContext& context);
+  ~Tiering() { stop(); }
+
+  void begin_term();
+  void end_term();
+  // Cancels all requests to the bucket.
+  void stop();
+  void collect() { offloader_.collect(); }
+
+  tier::History& history() { return history_; }
+  const bucket::Traffic& traffic() const { return traffic_; }
+  protocol::TierStatus status() const;
+  // Adds some segments, and the unused uploads if these are the last ones.
+  void list(LogPosition from, protocol::TierStatus& status) const;
+  // Gives its messages up.
+  void drop_segment(const std::string& upload, WhenDone done);
+
+ private:
+  // For readers, a request that takes long is useless.
+  std::unique_ptr<bucket::Bucket> open(const std::string& place, const std::string& folder,
+                                       bool is_for_readers);
+  void step();
+
+  MessagingContext& context_;
+  std::stop_source stop_, term_end_;
+  bucket::Traffic traffic_;
+  const std::unique_ptr<bucket::Bucket> reads_, writes_;
+  tier::FetchCache cache_;
+  tier::History history_;
+  RecoverySchedule recovery_{context_};
+  Offloader offloader_;
+  std::unique_ptr<runtime::Timer> timer_;  // while this member leads
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/tier/topic_expiry.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/tier/tiering.h"
+#include "logging/log.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("retention");
+constexpr std::chrono::seconds kExpiryCheckPeriod{10};
+// A round over offloaded messages costs a request for each queue.
+constexpr std::chrono::microseconds kLocalExpiryPeriod = std::chrono::minutes(10),
+                                    kOffloadedExpiryPeriod = std::chrono::hours(1);
+
+std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
+  const auto found = topic.attributes.find("reserve.time");
+  if (found == topic.attributes.end()) return -1;
+  std::string_view text = found->second;
+  if (text.starts_with('+')) text.remove_prefix(1);
+  std::int64_t hours = INT64_MAX;  // stays if the text is no number
+  std::from_chars(text.data(), text.data() + text.size(), hours);
+  return hours;
+}
+
+}  // namespace
+
+TopicExpiry::TopicExpiry(MessagingContext& context, PopLeftovers& leftovers,
+                         LiteLeases& lite_leases)
+    : context_(context), leftovers_(leftovers), lite_leases_(lite_leases) {
+  timer_ = context_.loop.every(kExpiryCheckPeriod, [this] {
+    if (context_.clock.steady_us() >= next_round_us_) run();
+  });
+}
+
+void TopicExpiry::stop() {
+  timer_.reset();
+  lifetime_.end();
+}
+
+void TopicExpiry::run() {
+  if (!context_.storage.leading() || !has_topic_retention(context_) ||
+      context_.storage.state().feature_level() < state::kHistoryLevel) {
+    return;
+  }
+  const bool is_tiered = context_.storage.state().tier().is_enabled();
+  next_round_us_ = context_.clock.steady_us() +
+                   (is_tiered ? kOffloadedExpiryPeriod : kLocalExpiryPeriod).count();
+  is_asked_ = std::exchange(is_running_, true);
+  if (is_asked_) return;
+  topic_.clear();
+  visit_later();
+}
+
+std::optional<std::int64_t> TopicExpiry::retention_ms(const protocol::TopicConfig& topic) const {
+  constexpr std::int64_t kHourMs = 3'600'000;
+  if (!is_offloaded_topic(topic.topic_name) || !has_topic_retention(context_)) return std::nullopt;
+  std::int64_t hours = reserve_time_hours(topic);
+  if (hours <= 0) {
+    if (!context_.storage.state().tier().is_enabled()) return std::nullopt;
+    hours = std::max(context_.config.tier_reserved_time_hours,
+                     context_.config.file_reserved_time_hours);
+  }
+  return std::min(hours, INT64_MAX / kHourMs) * kHourMs;
+}
+
+bool TopicExpiry::is_old(LogPosition position, std::int64_t store_ms,
+                         std::int64_t retention_ms) const {
+  return context_.storage.store_time().now_ms(position) - store_ms > retention_ms;
+}
+
+void TopicExpiry::visit_later() {
+  context_.loop.post(lifetime_.guard([this] { visit_next(); }));
+}
+
+void TopicExpiry::visit_next() {
+  const state::StateMachine& state = context_.storage.state();
+  auto next = state.topics().all().lower_bound(topic_ + '\0');
+  if (next == state.topics().all().end() || !context_.storage.leading()) {
+    is_running_ = false;
+    context_.tiering->collect();
+    if (is_asked_) run();
+    return;
+  }
+  topic_ = (*next)->topic_name;
+  const auto kept_ms = retention_ms(**next);
+  const auto segments = state.tier().segments_from(state.topics().retained_from(topic_));
+  if (!kept_ms ||
+      (!segments.empty() && !is_old(segments[0].from, segments[0].first_ms, *kept_ms))) {
+    return visit_later();
+  }
+  look_up_messages(context_, lifetime_.guard([this, kept_ms](LogLookup& lookup) {
+    // The user may have raised the retention while a piece was fetched.
+    const auto* const topic = context_.storage.proposals().find_topic(topic_);
+    const bool is_void = lookup.failure() || !context_.storage.leading() || topic == nullptr ||
+                         retention_ms(*topic) != kept_ms;
+    if (is_void) return visit_later();
+    const state::TopicStart start = find_start(lookup, *kept_ms);
+    if (lookup.complete()) start.offsets.empty() ? visit_later() : move_leases(start);
+  }));
+}
+
+state::TopicStart TopicExpiry::find_start(LogLookup& lookup, std::int64_t retention_ms) const {
+  const auto is_retained = [&](LogPosition position, std::int64_t store_ms) {
+    return !is_old(position, store_ms, retention_ms);
+  };
+  // A topic that is created again is another question.
+  const std::int64_t begin =
+      context_.storage.state().topics().begin(topic_).value_or(LogPosition()).v;
+  state::TopicStart start{context_.storage.log().committed(), {}};
+  for (const std::int32_t id : context_.storage.queues().queue_ids(topic_)) {
+    const auto first = first_message_past(context_, lookup, topic_, id, begin, is_retained);
+    start.position = std::min(start.position, first.position);
+    if (first.offset > queue_bounds(context_, topic_, id).value_or(QueueBounds()).min) {
+      start.offsets[id] = first.offset;
+    }
+  }
+  return start;
+}
+
+// A message that POP has delivered, and nobody has acknowledged, gets another chance.
+void TopicExpiry::move_leases(const state::TopicStart& start) {
+  leftovers_.move_before(topic_, start, lifetime_.guard([this, start](bool has_moved_all) {
+    if (!has_moved_all) return visit_later();
+    if (context_.storage.state().lites().of(topic_) == nullptr) return commit(start);
+    lite_leases_.make_way_in(topic_, start.position, lifetime_.guard([this, start] {
+      lite_leases_.needs_before(topic_, start.position) ? visit_later() : commit(start);
+    }));
+  }));
+}
+
+void TopicExpiry::commit(const state::TopicStart& start) {
+  context_.storage.proposals().set_topic_starts(
+      {{topic_, start}}, lifetime_.guard([this](const Result<void>& done) {
+        if (!done)
+          kLog.warn("old messages of {} have not expired: {}", topic_, done.error().message);
+        visit_later();
+      }));
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Retention per topic: moves the start of each topic behind its messages that are older than its
+// reserve.time. Leader only, log shard only.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "base/lifetime.h"
+#include "broker/common/log_lookup.h"
+#include "broker/messaging/context.h"
+#include "broker/messaging/lite/lite_leases.h"
+#include "broker/messaging/pop/pop_leftovers.h"
+
+namespace gantry::broker {
+
+class TopicExpiry {
+ public:
+  TopicExpiry(MessagingContext& context, PopLeftovers& leftovers, LiteLeases& lite_leases);
+
+  // Begins a round over all topics, now or when the running one has ended.
+  void run();
+  void stop();
+
+ private:
+  // nullopt: its messages stay as long as their log files.
+  std::optional<std::int64_t> retention_ms(const protocol::TopicConfig& topic) const;
+  bool is_old(LogPosition position, std::int64_t store_ms, std::int64_t retention_ms) const;
+  void visit_next();
+  void visit_later();
+  // Has only the offsets that move. Means nothing until `lookup` is complete.
+  state::TopicStart find_start(LogLookup& lookup, std::int64_t retention_ms) const;
+  void move_leases(const state::TopicStart& start);
+  void commit(const state::TopicStart& start);
+
+  MessagingContext& context_;
+  PopLeftovers& leftovers_;
+  LiteLeases& lite_leases_;
+  std::string topic_;  // that the round has reached
+  bool is_running_ = false, is_asked_ = false;
+  std::int64_t next_round_us_ = 0;
+  std::unique_ptr<runtime::Timer> timer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

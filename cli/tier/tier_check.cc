@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/tier/tier_check.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+#include "backup/recovery_points.h"
+#include "tier/segment_reader.h"
+
+namespace gantry::cli {
+namespace {
+
+Result<protocol::TierStatus> read_catalog(client::Broker& leader) {
+  std::vector<protocol::ListedSegment> segments;
+  while (true) {
+    auto page = leader.tier_status({segments.empty() ? 0 : segments.back().to});
+    if (!page) return page;
+    const bool is_last = page->segments.size() < protocol::TierStatusHeader::kSegmentsMax;
+    std::ranges::move(page->segments, std::back_inserter(segments));
+    if (!is_last) continue;
+    page->segments = std::move(segments);
+    return page;
+  }
+}
+
+std::string upload_of(const bucket::Object& object) {
+  return object.name.substr(0, object.name.rfind('/'));
+}
+
+}  // namespace
+
+// The set goes on meanwhile, so the catalog is read before and after the listing.
+Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, bool reads) {
+  const auto before = read_catalog(leader);
+  if (!before) return std::unexpected(before.error());
+  const auto objects = bucket.list("");
+  if (!objects) return std::unexpected(objects.error());
+  std::map<std::string, std::int64_t> found_bytes;  // by upload
+  for (const bucket::Object& object : *objects) found_bytes[upload_of(object)] += object.bytes;
+
+  TierCheck check;
+  check.segments = std::ssize(before->segments);
+  for (const protocol::ListedSegment& s : before->segments) {
+    if (found_bytes[s.upload] != s.stored_bytes) {
+      check.damaged.push_back({s.upload, fmt::format("its objects have {} bytes instead of {}",
+                                                     found_bytes[s.upload], s.stored_bytes)});
+    } else if (reads) {
+      const auto messages = tier::verify_segment(
+          bucket, {s.upload, LogPosition(s.from), LogPosition(s.to), 0, 0, s.parts, s.stored_bytes,
+                   s.root_at, s.root_bytes, s.root_crc});
+      if (!messages && messages.error().code != ErrorCode::kCorrupt)
+        return std::unexpected(messages.error());
+      if (!messages) check.damaged.push_back({s.upload, messages.error().message});
+      check.messages += messages.value_or(0);
+    }
+  }
+
+  const auto after = read_catalog(leader);
+  if (!after) return std::unexpected(after.error());
+  std::set<std::string> known(after->unused_uploads.begin(), after->unused_uploads.end()), live;
+  for (const protocol::ListedSegment& segment : after->segments) live.insert(segment.upload);
+  std::erase_if(check.damaged, [&](const auto& damage) { return !live.contains(damage.upload); });
+  known.merge(live);
+  known.insert(before->unused_uploads.begin(), before->unused_uploads.end());
+  for (const protocol::ListedSegment& segment : before->segments) known.insert(segment.upload);
+  const std::string recovery = fmt::format("{}/{}/", after->lineage, backup::kRecoveryFolder);
+  for (const bucket::Object& object : *objects) {
+    if (object.name.contains('/') && !object.name.starts_with(recovery) &&
+        !known.contains(upload_of(object))) {
+      check.orphans.push_back(object);
+    }
+  }
+  return check;
+}
+
+}  // namespace gantry::cli

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares a broker set's catalog of segments with its bucket. Blocks.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "bucket/bucket.h"
+#include "client/broker.h"
+
+namespace gantry::cli {
+
+struct TierCheck {
+  std::int64_t segments = 0;
+  std::int64_t messages = 0;  // that were read
+  struct Damage {
+    std::string upload, why;
+  };
+  std::vector<Damage> damaged;
+  std::vector<bucket::Object> orphans;  // that the set does not know, and will never delete
+};
+
+// `reads`: also downloads and verifies every segment.
+Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, bool reads);
+
+}  // namespace gantry::cli

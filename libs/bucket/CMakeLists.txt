@@ -1,0 +1,5 @@
+# SPDX-License-Identifier: Apache-2.0
+gantry_library(NAME bucket
+  SRCS bucket.cc credentials.cc directory_bucket.cc http_transfer.cc s3_bucket.cc s3_text.cc
+  DEPS base io json secrets)
+target_link_libraries(gantry_bucket PRIVATE PkgConfig::CURL OpenSSL::Crypto)

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Codes 290009 and 290010: the state of tiered storage, for tools.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace gantry::protocol {
+
+struct TierStatusHeader {
+  static constexpr std::size_t kSegmentsMax = 2000;  // in one response
+  std::int64_t segments_from = -1;  // list those that end behind this position; -1: list nothing
+
+  static void fields(auto& f, auto& t) { f.may("segmentsFrom", t.segments_from); }
+};
+
+struct DropSegmentHeader {
+  std::string_view upload;
+
+  static void fields(auto& f, auto& t) { f.may("upload", t.upload); }
+};
+
+// See state::Segment.
+struct ListedSegment {
+  std::string upload;
+  std::int64_t from = 0, to = 0, parts = 0, stored_bytes = 0;
+  std::int64_t root_at = 0, root_bytes = 0, root_crc = 0;
+};
+
+struct TierStatus {
+  bool enabled = false;
+  std::string place, lineage;
+  std::string error;  // of the last upload, deletion or read; empty: they succeeded
+  std::int64_t offloaded_end = 0, local_bytes = 0;
+  std::int64_t pending_bytes = 0;  // in complete log files that are not offloaded
+  std::int64_t segment_count = 0, stored_bytes = 0, garbage_count = 0;
+  std::int64_t oldest_ms = 0;          // store time; 0: there is no segment
+  std::int64_t recovery_point_ms = 0;  // when this leader last found it up to date; 0: never
+  std::vector<ListedSegment> segments;
+  std::vector<std::string> unused_uploads;  // open ones and garbage
+
+  std::string to_json() const;
+  static Result<TierStatus> from_json(std::string_view body);
+};
+
+}  // namespace gantry::protocol

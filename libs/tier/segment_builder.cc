@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tier/segment_builder.h"
+
+#include <algorithm>
+#include <cassert>
+#include <ranges>
+#include <utility>
+
+#include "index/key_index_hash.h"
+#include "protocol/properties.h"
+#include "protocol/tags.h"
+
+namespace gantry::tier {
+namespace {
+
+constexpr std::size_t kBlockRecordBytes = 256 << 10, kPartBytes = 16 << 20;
+constexpr std::size_t kPairsPerPage = 4096, kDirectoryEntriesPerPage = 512;
+
+std::vector<Fence> write_pairs(std::deque<Pair>& pairs, std::string& index) {
+  if (!std::ranges::is_sorted(pairs)) std::ranges::sort(pairs);
+  std::vector<Fence> fences;
+  for (std::int64_t number = 0; !pairs.empty();) {
+    const auto end =
+        pairs.begin() + static_cast<std::ptrdiff_t>(std::min(pairs.size(), kPairsPerPage));
+    const PairPage page{{pairs.begin(), end}};
+    pairs.erase(pairs.begin(), end);
+    fences.push_back({append_piece(index, encode(page)), {}, page.pairs.front().key, number});
+    number += std::ssize(page.pairs);
+  }
+  return fences;
+}
+
+}  // namespace
+
+SegmentBuilder::SegmentBuilder(bucket::Bucket& bucket, std::string upload, std::size_t memory_bytes)
+    : bucket_(bucket), memory_bytes_(memory_bytes) {
+  segment_.upload = std::move(upload);
+}
+
+SegmentBuilder::Queue& SegmentBuilder::queue(std::string_view topic, std::int64_t queue_id) {
+  const auto [at, is_new] = queues_.try_emplace({std::string(topic), queue_id});
+  if (is_new) {
+    at->second.stored = {std::string(topic), queue_id, {}, {}};
+    at->second.ordinal = queues_.size() - 1;
+  }
+  return at->second;
+}
+
+bool SegmentBuilder::is_full() const {
+  return (positions_.size() + keys_.size()) * sizeof(Pair) > memory_bytes_ / 2;
+}
+
+Result<void> SegmentBuilder::add(Queue& queue, const protocol::RecordView& record) {
+  if (queue.buffer.size() + record.bytes.size() > kBlockRecordBytes) GANTRY_TRY(seal(queue));
+  const MessagePlace place{record.queue_offset, record.position, record.store_timestamp_ms};
+  if (queue.buffer.empty()) queue.open.first = place;
+  queue.open.last = place;
+  queue.stored.end = std::max(queue.stored.end, place.offset + 1);
+  buffered_bytes_ -= queue.buffer.empty() ? 0 : queue.buffer.capacity();
+  queue.buffer.append(record.bytes);
+  buffered_bytes_ += queue.buffer.capacity();
+
+  if (positions_.empty()) segment_.first_ms = segment_.last_ms = place.store_ms;
+  segment_.first_ms = std::min(segment_.first_ms, place.store_ms);
+  segment_.last_ms = std::max(segment_.last_ms, place.store_ms);
+  positions_.push_back({place.position.v, static_cast<std::int64_t>(queue.ordinal)});
+
+  std::string_view tags, keys, uniq_key;
+  protocol::for_each_property(record.properties,
+                              [&](std::string_view name, std::string_view value) {
+                                if (name == protocol::property::kTags) tags = value;
+                                if (name == protocol::property::kKeys) keys = value;
+                                if (name == protocol::property::kUniqKey) uniq_key = value;
+                              });
+  queue.open.tag_bits |= tag_bit(protocol::tags_code(tags));
+  const auto add_key = [&](std::string_view key) {
+    if (!key.empty()) keys_.push_back({index::key_hash(record.topic, key), place.position.v});
+  };
+  add_key(uniq_key);
+  for (const auto key : std::views::split(keys, ' ')) add_key({key.begin(), key.end()});
+  return buffered_bytes_ > memory_bytes_ / 2 ? seal_largest() : Result<void>();
+}
+
+Result<void> SegmentBuilder::seal(Queue& queue) {
+  if (queue.buffer.empty()) return {};
+  Block block = std::exchange(queue.open, {});
+  block.part = segment_.parts;
+  block.extent = append_piece(part_, queue.buffer);
+  block.record_bytes = std::ssize(queue.buffer);
+  queue.stored.blocks.push_back(block);
+  buffered_bytes_ -= queue.buffer.capacity();
+  std::string().swap(queue.buffer);
+  return part_.size() >= std::min(kPartBytes, memory_bytes_ / 4) ? put_part() : Result<void>();
+}
+
+// Quiet queues keep their buffers, and so get few blocks.
+Result<void> SegmentBuilder::seal_largest() {
+  std::vector<Queue*> by_size;
+  for (auto& [name, queue] : queues_) by_size.push_back(&queue);
+  std::ranges::sort(by_size, std::greater(), [](const Queue* q) { return q->buffer.size(); });
+  for (Queue* const queue : by_size) {
+    if (buffered_bytes_ <= memory_bytes_ / 4) break;
+    GANTRY_TRY(seal(*queue));
+  }
+  return {};
+}
+
+Result<void> SegmentBuilder::put_part() {
+  if (part_.size() == kObjectHeader.size()) return {};
+  GANTRY_TRY(bucket_.put(part_object(segment_.upload, segment_.parts), part_));
+  ++segment_.parts;
+  segment_.stored_bytes += std::ssize(part_);
+  part_.resize(kObjectHeader.size());
+  return {};
+}
+
+std::vector<Fence> SegmentBuilder::write_directory(std::string& index) {
+  std::vector<Fence> fences;
+  std::vector<std::int64_t> numbers(queues_.size());  // by ordinal
+  DirectoryPage page;
+  std::size_t entries = 0;
+  std::int64_t number = 0;
+  for (auto& [name, queue] : queues_) {
+    numbers[queue.ordinal] = number++;
+    entries += 1 + queue.stored.blocks.size();
+    page.queues.push_back(std::move(queue.stored));
+    if (entries < kDirectoryEntriesPerPage && number < std::ssize(queues_)) continue;
+    const QueueBlocks& first = page.queues.front();
+    fences.push_back({append_piece(index, encode(page)), first.topic, first.queue_id,
+                      number - std::ssize(page.queues)});
+    page.queues.clear();
+    entries = 0;
+  }
+  for (Pair& pair : positions_) pair.value = numbers[static_cast<std::size_t>(pair.value)];
+  return fences;
+}
+
+Result<state::Segment> SegmentBuilder::finish(LogPosition from, LogPosition to) {
+  assert(from < to);
+  segment_.from = from;
+  segment_.to = to;
+  if (positions_.empty()) return segment_;
+  for (auto& [name, queue] : queues_) GANTRY_TRY(seal(queue));
+  GANTRY_TRY(put_part());
+
+  std::string index(kObjectHeader);
+  Root root;
+  root.directory = write_directory(index);
+  root.positions = write_pairs(positions_, index);
+  root.keys = write_pairs(keys_, index);
+  const Extent extent = append_piece(index, encode(root));
+  GANTRY_TRY(bucket_.put(index_object(segment_.upload), index));
+  segment_.stored_bytes += std::ssize(index);
+  segment_.root_at = extent.at;
+  segment_.root_bytes = extent.bytes;
+  segment_.root_crc = extent.crc;
+  return segment_;
+}
+
+}  // namespace gantry::tier

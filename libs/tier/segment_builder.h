@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Regroups messages by queue, and writes them to the bucket as one segment. Blocks; one thread.
+#pragma once
+
+#include <deque>
+#include <map>
+
+#include "bucket/bucket.h"
+#include "protocol/record.h"
+#include "tier/segment_format.h"
+
+namespace gantry::tier {
+
+class SegmentBuilder {
+ public:
+  struct Queue {
+    QueueBlocks stored;
+    std::string buffer;  // the records of `open`
+    Block open;
+    std::size_t ordinal = 0;  // in the order of their creation
+  };
+
+  // `memory_bytes`: half for buffered records, and half for the indexes.
+  SegmentBuilder(bucket::Bucket& bucket, std::string upload, std::size_t memory_bytes);
+
+  // Creates it if needed. Each queue that has history must have its `stored.end` set.
+  Queue& queue(std::string_view topic, std::int64_t queue_id);
+  // The offsets and positions of each queue must ascend.
+  Result<void> add(Queue& queue, const protocol::RecordView& record);
+  // The indexes have used their memory, so the segment should end.
+  bool is_full() const;
+  // Writes nothing if there is no message: then the segment has no parts.
+  Result<state::Segment> finish(LogPosition from, LogPosition to);
+
+ private:
+  Result<void> seal(Queue& queue);
+  Result<void> seal_largest();
+  Result<void> put_part();
+  std::vector<Fence> write_directory(std::string& index);
+
+  bucket::Bucket& bucket_;
+  const std::size_t memory_bytes_;
+  state::Segment segment_;
+  std::map<std::pair<std::string, std::int64_t>, Queue> queues_;
+  std::size_t buffered_bytes_ = 0;
+  std::string part_{kObjectHeader};
+  std::deque<Pair> positions_, keys_;
+};
+
+}  // namespace gantry::tier

@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: Apache-2.0
+"""SeaweedFS on loopback: a server with S3's API that checks signatures."""
+
+import json
+import shutil
+import subprocess
+import time
+
+from driver import install
+from wire import ports
+
+INSTALLED = install.CACHE / "seaweedfs/bin/weed"
+PORTS = [f"{part}.port{kind}" for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")]
+START_SECONDS = 120
+
+
+def program():
+    """Installs it if necessary. None: that needs micromamba."""
+    if not shutil.which("weed") and not INSTALLED.exists():
+        if not shutil.which("micromamba"):
+            return None
+        subprocess.run(["micromamba", "create", "-qy", "-p", INSTALLED.parents[1], "-c", "conda-forge", "seaweedfs"], check=True)
+    return shutil.which("weed") or INSTALLED
+
+
+def start(work, processes, free_port=ports.reserve_block, volume_mb=64):
+    """Adds the server to `processes`. Returns the variables that lead to its bucket `backups`."""
+    users, chosen = work / "s3.json", {name: free_port() for name in PORTS}
+    identity = {"name": "it", "actions": ["Admin"], "credentials": [{"accessKey": "key", "secretKey": "secret"}]}
+    users.write_text(json.dumps({"identities": [identity]}))
+    command = [program(), "server", "-ip=127.0.0.1", f"-dir={work}", "-s3", f"-s3.config={users}", "-s3.port.iceberg=0",
+               "-volume.max=50", f"-master.volumeSizeLimitMB={volume_mb}", *(f"-{name}={port}" for name, port in chosen.items())]
+    processes.append(subprocess.Popen(command, cwd=work, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+    url = f"http://127.0.0.1:{chosen['s3.port']}"
+    create = ["curl", "-sf", "--noproxy", "*", "-X", "PUT", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", "key:secret"]
+    deadline = time.monotonic() + START_SECONDS
+    while subprocess.run([*create, f"{url}/backups"], capture_output=True).returncode != 0:
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"SeaweedFS has no bucket after {START_SECONDS} s")
+        time.sleep(0.1)
+    return {"AWS_ENDPOINT_URL": url, "AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret"}
