@@ -188,8 +188,16 @@ backup:
     limits:
       memory: 1Gi
 
+tier:
+  s3: {url: "", secret: "", caSecret: ""}
+  retention: ""
+  localTime: ""
+  localBytes: ""
+  takeOver: false
+
 restore:
   backup: latest
+  tier: false
   s3: {url: "", secret: "", caSecret: ""}
   volume: {claim: ""}
 

@@ -401,6 +401,15 @@ spec:
                         msgTraceTopicName: {x-kubernetes-preserve-unknown-fields: true}
                         regionId: {x-kubernetes-preserve-unknown-fields: true}
                         configBlackList: {x-kubernetes-preserve-unknown-fields: true}
+                        topicRetentionEnable: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
+                        tierPlace: {x-kubernetes-preserve-unknown-fields: true}
+                        tieredStoreFileReservedTime: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0}
+                        tierLocalTime: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0, maximum: 315360000}
+                        tierLocalBytes: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 0}
+                        tierDeleteAfter: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0, maximum: 315360000}
+                        tierEraseWithin: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0, maximum: 315360000}
+                        tierRecoveryInterval: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0, maximum: 315360000}
+                        tierTakeOver: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         metricsExporterType: {type: string, enum: [DISABLE, GRPC_OTLP, PROM, LOG]}
                         metricsLabel: {x-kubernetes-preserve-unknown-fields: true}
                         metricsPromExporterHost: {x-kubernetes-preserve-unknown-fields: true}
@@ -827,7 +836,6 @@ spec:
                         tieredStoreDispatchMinFreeMemoryMaxBytes: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreDispatchMinFreeMemoryRatio: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreFilePath: {x-kubernetes-preserve-unknown-fields: true}
-                        tieredStoreFileReservedTime: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreFilepath: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreGroupCommit: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreGroupCommitCount: {x-kubernetes-preserve-unknown-fields: true}
@@ -1161,11 +1169,27 @@ spec:
                         requests: {type: object, description: Resource requests., additionalProperties: {x-kubernetes-preserve-unknown-fields: true, pattern: '^[0-9]+(\.[0-9]+)?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$', minimum: 0}}
                         limits: {type: object, description: Resource limits., additionalProperties: {x-kubernetes-preserve-unknown-fields: true, pattern: '^[0-9]+(\.[0-9]+)?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$', minimum: 0}}
                         claims: {type: array, description: Resource claims., items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                tier:
+                  type: object
+                  description: Tiered storage.
+                  properties:
+                    s3:
+                      type: object
+                      description: The bucket.
+                      properties:
+                        url: {type: string, pattern: '^(s3://[^/ ].*)?$', description: '`s3://BUCKET/PREFIX` for old messages. Empty: no tiered storage.'}
+                        secret: {type: string, pattern: '^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$', description: 'Secret with the S3 variables as keys. Empty: the service account''s identity.'}
+                        caSecret: {type: string, pattern: '^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$', description: 'Secret with the server''s CA in `ca.crt`. Empty: the public CAs.'}
+                    retention: {type: string, pattern: '^([0-9]+[hd])?$', description: 'Retention of topics without `reserve.time`, such as `90d`. Sets `tieredStoreFileReservedTime`.'}
+                    localTime: {type: string, pattern: '^([0-9]+[smhd])?$', description: 'How long offloaded files stay on the volume, such as `2h`. Sets `tierLocalTime`.'}
+                    localBytes: {type: string, pattern: '^([0-9]+[KMGT]i)?$', description: 'Size of the local log above which offloaded files are deleted earlier, such as `10Gi`. Sets `tierLocalBytes`.'}
+                    takeOver: {type: boolean, description: The restored release replaces the original. Sets `tierTakeOver`.}
                 restore:
                   type: object
                   description: Start a new release from a backup.
                   properties:
                     backup: {type: string, pattern: '^[A-Za-z0-9_][A-Za-z0-9._-]*$', description: 'Name of the backup, or `latest`.'}
+                    tier: {type: boolean, description: Restore the newest recovery points in `tier.s3` instead of a backup.}
                     s3:
                       type: object
                       description: An S3 bucket.

@@ -8,5 +8,5 @@ spec:
   topic: Payments_v2
   type: FIFO
   attributes:
-    reserve.time: "86400000"
+    reserve.time: "24"
   deletionPolicy: Delete

@@ -74,7 +74,8 @@ Result<void> check_changes(const Release& release, const Json& values) {
   }
   const auto restores = [](const Json& given) {
     return !text_at(given, "/restore/s3/url").empty() ||
-           !text_at(given, "/restore/volume/claim").empty();
+           !text_at(given, "/restore/volume/claim").empty() ||
+           given.value(Json::json_pointer("/restore/tier"), Json()) == true;
   };
   if (restores(values) && !restores(release.values))
     return refuse(

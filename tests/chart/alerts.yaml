@@ -266,3 +266,36 @@ tests:
               runbook_url: docs/operations/runbooks.md#gantrybackupoverdue
               summary: The cluster has no recent backup
               description: No backup is known to have succeeded in the last 26 hours.
+
+  - name: the bucket fails briefly, and later for good
+    interval: 1m
+    input_series:
+      - {series: &failing 'gantry_tier_failing{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",pod="p0"}', values: '1x10 0x10 1x100'}
+      - {series: &pending 'gantry_tier_pending_bytes{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",pod="p0"}', values: '1+1000x120'}
+    alert_rule_test:
+      - {alertname: GantryTierFailing, eval_time: 30m, exp_alerts: []}
+      - {alertname: GantryTierBehind, eval_time: 100m, exp_alerts: []}
+      - alertname: GantryTierFailing
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
+            exp_annotations:
+              runbook_url: docs/operations/runbooks.md#gantrytierfailing
+              summary: Broker set broker-0 cannot use its bucket
+              description: The local log grows, and offloaded messages may be unreadable.
+
+  - name: uploads fall behind, and then catch up
+    interval: 1m
+    input_series:
+      - {series: *failing, values: '0x150'}
+      - {series: *pending, values: '1+1000x70 70000-800x80'}
+    alert_rule_test:
+      - {alertname: GantryTierBehind, eval_time: 120m, exp_alerts: []}
+      - alertname: GantryTierBehind
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
+            exp_annotations:
+              runbook_url: docs/operations/runbooks.md#gantrytierbehind
+              summary: The uploads of broker set broker-0 are falling behind
+              description: The log grows faster than it is offloaded, so the volumes will fill up.

@@ -79,6 +79,11 @@ def wrong_spec():
         ({"fullnameOverride": "other"}, "spec.fullnameOverride cannot change", {"fullnameOverride": None}),
         ({"broker": {"tolerations": [{"operator": "Sometimes"}]}}, "tolerations[0].operator", {"broker": {"tolerations": None}}),
         ({"restore": {"volume": {"claim": "x"}}}, "spec.restore applies only to a new cluster", {"restore": None}),
+        (
+            {"restore": {"tier": True}, "tier": {"s3": {"url": "s3://b"}}},
+            "spec.restore applies only to a new cluster",
+            {"restore": None, "tier": None},
+        ),
     ):
         mq.edit(spec)
         mq.wait("Refused", words, 60)

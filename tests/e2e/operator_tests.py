@@ -56,7 +56,7 @@ def samples():
     say(f"all samples are there after {time.monotonic() - began:.1f} s")
     orders, payments, billing = at_brokers("topic", "orders"), at_brokers("topic", "Payments_v2"), at_brokers("group", "billing")
     expect(orders["writeQueueNums"] == 16, orders)
-    expect(payments["attributes"] == {"message.type": "FIFO", "reserve.time": "86400000"}, payments)
+    expect(payments["attributes"] == {"message.type": "FIFO", "reserve.time": "24"}, payments)
     expect(billing["retryMaxTimes"] == 5, billing)
 
 

@@ -5,8 +5,10 @@ import json
 import re
 from pathlib import Path
 
+import tier_tests
 from harness.broker import send_ext
 from harness.group import Group
+from harness.mock_s3 import MockS3
 from harness.prometheus import Prometheus
 from harness.runner import test
 from harness.wait import until
@@ -42,8 +44,8 @@ def filled(expression, namespace):
 class Dashboard:
     """Two releases with equal names: three members in the namespace `shop`, and one in `bank`."""
 
-    def __init__(self, context):
-        self.shop, self.bank = Group(context), context.broker(*SECURED, store="bank")
+    def __init__(self, context, shop=None):
+        self.shop, self.bank = shop or Group(context), context.broker(*SECURED, store="bank")
         self.shop.start()
         self.bank.start()
         self.leader = self.shop.leader()
@@ -148,3 +150,16 @@ def counts(context):
             for target in panel.get("targets", ()):
                 assert "$namespace" in target["expr"], f"{name}: {panel['title']} merges all releases"
                 board.prometheus.query(filled(target["expr"], ".*"))  # raises if Prometheus rejects the query
+
+
+@test("dashboards.show-tiered-storage")
+def tiered_storage(context):
+    s3 = MockS3(context)
+    board = Dashboard(context, tier_tests.tiered(context, "s3://mq/tier", members=3, variables=s3.variables))
+    tier_tests.offload(board.leader)
+    board.shows("Bytes to upload", [0])
+    board.shows("Bytes in the bucket", [tier_tests.status(board.leader)["storedBytes"]])
+    board.shows("Bytes in the bucket", [0], "bank")
+    for title, label, value in (("Recovery point age", "namespace", "shop"), ("Bucket traffic", "direction", "out"),
+                                ("Bucket requests", "method", "put")):
+        until(title, lambda title=title, wanted=(label, value): any(wanted in each.items() for each, _ in board.series(title)))

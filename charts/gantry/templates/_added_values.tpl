@@ -97,8 +97,20 @@
    }
   }
  },
+ "tier": {
+  "s3": {
+   "url": "",
+   "secret": "",
+   "caSecret": ""
+  },
+  "retention": "",
+  "localTime": "",
+  "localBytes": "",
+  "takeOver": false
+ },
  "restore": {
   "backup": "latest",
+  "tier": false,
   "s3": {
    "url": "",
    "secret": "",

@@ -7,6 +7,11 @@
 {{- if .volume.claim }}/backup/gantry{{ else }}{{ .s3.url }}{{ end -}}
 {{- end -}}
 
+{{/* Where a new release is restored from. Empty: it starts without data. */}}
+{{- define "gantry.restore.place" -}}
+{{- if .Values.restore.tier }}{{ .Values.tier.s3.url }}{{ else }}{{ include "gantry.backup.place" .Values.restore }}{{ end -}}
+{{- end -}}
+
 {{/* The names of the sets, as arguments: (dict "root" $ "sets" LIST). */}}
 {{- define "gantry.backup.setArguments" -}}
 {{- range $set := .sets }}
@@ -18,6 +23,7 @@
 {{- define "gantry.backup.job" -}}
 {{- $values := .root.Values -}}
 {{- $place := index $values .component -}}
+{{- if $place.tier }}{{ $place = dict "s3" $values.tier.s3 "volume" dict "tier" true }}{{ end -}}
 {{- $env := .env -}}
 {{- $mounts := .mounts -}}
 {{- $volumes := .volumes -}}
@@ -38,6 +44,10 @@ template:
       app.kubernetes.io/component: {{ .component }}
   spec:
     restartPolicy: Never
+    {{- if $place.tier }}
+    # The brokers' identity, for a bucket without keys.
+    serviceAccountName: {{ include "gantry.serviceAccountName" .root }}
+    {{- end }}
     automountServiceAccountToken: false
     enableServiceLinks: false
     {{- with include "gantry.imagePullSecrets" .root }}
@@ -72,10 +82,11 @@ template:
 {{- define "gantry.restore.job" -}}
 {{- $restore := .root.Values.restore -}}
 {{- $pod := printf "%s-0" (include "gantry.set.name" .) -}}
-{{- $command := list "gantry" "restore" (include "gantry.backup.place" $restore) (print "--name=" $restore.backup) "--keep-existing"
+{{- $command := list "gantry" "restore" (include "gantry.restore.place" .root) (ternary "--tier" (print "--name=" $restore.backup) $restore.tier) "--keep-existing"
   (print "--broker=" (include "gantry.set.brokerName" .)) "--to=/volume/store"
   (printf "--raft-address=%s.%s:%s" $pod (include "gantry.set.podDomain" .) (include "gantry.port.raft" .)) -}}
 {{- $sets := include "gantry.backup.setArguments" (dict "root" .root "sets" (until (int .root.Values.broker.sets))) | fromYamlArray -}}
+{{- if $restore.tier }}{{ $sets = list }}{{ end -}}
 {{- include "gantry.backup.job" (dict "root" .root "component" "restore" "command" (concat $command $sets) "env" list
   "mounts" (list (dict "name" "store" "mountPath" "/volume"))
   "volumes" (list (dict "name" "store" "persistentVolumeClaim" (dict "claimName" (print "store-" $pod))))) -}}
@@ -91,7 +102,7 @@ Not empty: the release has restore Jobs instead of brokers. That ends when all J
 that has had brokers, whose second volume would then belong to a rival of the restored set.
 */}}
 {{- define "gantry.restore.pending" -}}
-{{- if include "gantry.backup.place" .Values.restore -}}
+{{- if include "gantry.restore.place" . -}}
 {{- $namespace := .Release.Namespace -}}
 {{- $first := include "gantry.set.name" (dict "root" . "set" 0) -}}
 {{- if not (or (lookup "apps/v1" "StatefulSet" $namespace $first) (lookup "v1" "PersistentVolumeClaim" $namespace (printf "store-%s-1" $first))) -}}
@@ -117,7 +128,7 @@ that has had brokers, whose second volume would then belong to a rival of the re
 {{- if and .Values.backup.schedule (not (include "gantry.backup.place" .Values.backup)) -}}
 {{- include "gantry.refuse" "backup.schedule needs a destination: set backup.s3.url or backup.volume.claim" -}}
 {{- end -}}
-{{- if not (include "gantry.backup.place" .Values.restore) -}}
+{{- if not (include "gantry.restore.place" .) -}}
 {{- if ne .Values.restore.backup "latest" }}{{ include "gantry.refuse" "restore.backup needs a source: set restore.s3.url or restore.volume.claim" }}{{ end -}}
 {{- else if not .Values.broker.persistence.enabled -}}
 {{- include "gantry.refuse" "restore needs volumes: set broker.persistence.enabled=true" -}}

@@ -30,9 +30,15 @@
     # For the preStop hook.
     {{- include "gantry.security.httpClient" .root | nindent 4 }}
     {{- end }}
+    {{- if .root.Values.tier.s3.caSecret }}
+    - {name: AWS_CA_BUNDLE, value: /etc/gantry-bucket/ca.crt}
+    {{- end }}
     {{- with $values.extraEnv }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+  {{- with .root.Values.tier.s3.secret }}
+  envFrom: [{secretRef: {name: {{ quote . }}}}]
+  {{- end }}
   ports:
     - {name: remoting, containerPort: {{ include "gantry.port.remoting" . }}}
     - {name: fast, containerPort: {{ include "gantry.port.fast" . }}}
@@ -80,6 +86,9 @@
     - {name: store, mountPath: /var/lib/gantry}
     {{- if $values.memberSecret.enabled }}
     - {name: member-secret, mountPath: /etc/gantry-members, readOnly: true}
+    {{- end }}
+    {{- if .root.Values.tier.s3.caSecret }}
+    - {name: bucket-ca, mountPath: /etc/gantry-bucket, readOnly: true}
     {{- end }}
     {{- with include "gantry.security.mounts" (dict "root" .root "component" "broker") | trim }}
     {{- . | nindent 4 }}

@@ -4,7 +4,7 @@ chart did not have. Every template includes it first, because Helm promises no o
 still removes a value.
 */}}
 {{- define "gantry.values.complete" -}}
-{{- if not (and (hasKey .Values.broker "requireSpread") (hasKey .Values.broker "dropSets") (hasKey .Values.sidecar "freeLostVolumes")) -}}
+{{- if not (and (hasKey .Values.broker "requireSpread") (hasKey .Values.broker "dropSets") (hasKey .Values.sidecar "freeLostVolumes") (hasKey .Values "tier")) -}}
 {{- include "gantry.values.addMissing" (dict "to" .Values "from" (include "gantry.values.added" . | fromJson)) -}}
 {{- end -}}
 {{- end -}}

@@ -28,6 +28,7 @@
 {{- include "gantry.validate.external" . -}}
 {{- include "gantry.validate.dropSets" . -}}
 {{- include "gantry.validate.sets" . -}}
+{{- include "gantry.validate.tier" . -}}
 {{- include "gantry.validate.backup" . -}}
 {{- end -}}
 

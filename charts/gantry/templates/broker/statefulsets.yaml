@@ -81,6 +81,13 @@ spec:
             items:
               - {key: secret, path: secret}
         {{- end }}
+        {{- with $.Values.tier.s3.caSecret }}
+        - name: bucket-ca
+          secret:
+            secretName: {{ quote . }}
+            items:
+              - {key: ca.crt, path: ca.crt}
+        {{- end }}
         {{- with include "gantry.security.volumes" (dict "root" $ "component" "broker" "set" $ctx.set) | trim }}
         {{- . | nindent 8 }}
         {{- end }}

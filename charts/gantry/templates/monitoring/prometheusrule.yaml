@@ -77,6 +77,22 @@ spec:
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDiskFull" "severity" "critical") | nindent 10 }}
             summary: '{{`The volume of {{ $labels.pod }} is full`}}'
             description: '{{`{{ $labels.pod }} rejects messages because its volume is full.`}}'
+        - alert: GantryTierFailing
+          expr: max by (namespace, job, cluster, node_id) (gantry_tier_failing{ {{- $series -}} }) == 1
+          for: 15m
+          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryTierFailing" "severity" "warning") | nindent 10 }}
+            summary: '{{`Broker set {{ $labels.node_id }} cannot use its bucket`}}'
+            description: The local log grows, and offloaded messages may be unreadable.
+        # While requests fail, the alert above is enough.
+        - alert: GantryTierBehind
+          {{- $pending := printf "max by (namespace, job, cluster, node_id) (gantry_tier_pending_bytes{%s}%%s)" $series }}
+          expr: |-
+            {{ printf $pending "" }} > ({{ printf $pending " offset 30m" }} > 0)
+            unless max by (namespace, job, cluster, node_id) (gantry_tier_failing{ {{- $series -}} }) == 1
+          for: 30m
+          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryTierBehind" "severity" "warning") | nindent 10 }}
+            summary: '{{`The uploads of broker set {{ $labels.node_id }} are falling behind`}}'
+            description: The log grows faster than it is offloaded, so the volumes will fill up.
         - alert: GantryConsumerLagGrowing
           {{- $groups := "" }}
           {{- with $rule.ignoredGroups }}{{ $groups = printf ",consumer_group!~%s" (quote .) }}{{ end }}
