@@ -1,18 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_executable(NAME raft_sim SRCS clock_faults.cc cluster.cc consumers.cc expected_queues.cc ledger.cc lite_clients.cc main.cc node.cc operator.cc
-                       orderly_clients.cc pod.cc pod_churn.cc producers.cc scenario.cc set_api.cc stranger.cc takers.cc
+                       object_store.cc offloading.cc orderly_clients.cc pod.cc pod_churn.cc producers.cc scenario.cc set_api.cc stranger.cc takers.cc
                   DEPS broker_app sidecar_app sim LINK CLI11::CLI11)
 add_test(NAME raft_sim COMMAND raft_sim --seeds 100 --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
 gantry_count_test(raft_sim sim product)
 # It is the longest test, above all with sanitizers, so it starts first.
 set_tests_properties(raft_sim PROPERTIES TIMEOUT 900 COST 1000)
 set(pod_seeds 1000)
+set(tier_seeds 30)
 if(GANTRY_SANITIZE)
   set_tests_properties(raft_sim PROPERTIES TIMEOUT 1800)
   set(pod_seeds 50)
+  set(tier_seeds 5)
 endif()
 add_test(NAME pod_churn_sim COMMAND raft_sim --generation 100 --seeds ${pod_seeds})
-set_tests_properties(pod_churn_sim PROPERTIES LABELS "sim;product" TIMEOUT 900 COST 900)
+add_test(NAME tier_sim COMMAND raft_sim --generation 101 --seeds ${tier_seeds})
+set_tests_properties(pod_churn_sim tier_sim PROPERTIES LABELS "sim;product" TIMEOUT 900 COST 900)
 # Seeds that differ from run to run: only in ./dev test full.
 add_test(NAME raft_sim_fresh COMMAND raft_sim --seeds 0 --fresh 20)
 set_tests_properties(raft_sim_fresh PROPERTIES LABELS "fresh;product" TIMEOUT 900 COST 800)

@@ -138,7 +138,7 @@ void Cluster::produce() {
   }
   if (target == nullptr) return;
   target->loop().post([this, target] {
-    if (!target->leading()) return;
+    if (!target->leading() || !is_ready_for_topics(target->storage())) return;
     if (options.known_topic && target->storage().state().topics().find(kTopic) == nullptr) {
       return target->storage().proposals().put_topics({topic_config(std::string(kTopic), kQueues)},
                                                       [](const Result<void>&) {});
@@ -166,6 +166,13 @@ void Cluster::produce() {
     queue.take_next();
     pending_[target->number()].push_back(std::move(pending));
   });
+}
+
+// Tiered storage needs its feature level, and the begin of every topic.
+bool Cluster::is_ready_for_topics(storage::Storage& storage) const {
+  if (!options.tiered || storage.state().feature_level() >= state::kHistoryLevel) return true;
+  storage.proposals().set_feature_level(state::kHistoryLevel, [](const Result<void>&) {});
+  return false;
 }
 
 // As brokers do, a message may follow its topic's creation before that is committed.
@@ -197,7 +204,7 @@ void Cluster::change_state() {
   Node* target = leader();
   if (target == nullptr) return;
   target->loop().post([this, target] {
-    if (!target->leading()) return;
+    if (!target->leading() || !is_ready_for_topics(target->storage())) return;
     if (options.topics_again && world.one_in(3)) return change_topics(target->storage());
     const auto ignore = [](const Result<void>&) {};
     switch (world.random(options.subscriptions ? 5 : 3)) {

@@ -20,6 +20,7 @@
 #include "sim/sim_loop.h"
 #include "sim/world.h"
 #include "storage/storage.h"
+#include "tests/sim/object_store.h"
 #include "tests/sim/simulated_broker.h"
 
 namespace gantry::simtest {
@@ -31,6 +32,7 @@ struct Violation {
 
 // How long a queue lock lasts that nobody renews.
 inline constexpr std::int64_t kQueueLockMs = 3000;
+inline constexpr std::string_view kTierPlace = "/bucket";
 
 struct ClusterOptions {
   int nodes = 3;
@@ -38,13 +40,15 @@ struct ClusterOptions {
   // The topic of the messages is made before there are any, as brokers do. Queues of others are
   // removed at a start, and so cannot be compared.
   bool known_topic = true;
-  bool subscriptions = false;         // changes of the state are of consumer groups as well
-  bool topics_again = false;          // topics with messages are deleted and made again
-  bool messaging = false;             // members are whole brokers, for clients
-  bool timers = false;                // producers send messages with a delivery time of their own
-  bool pops = false;                  // some consumers take messages by POP
-  bool lites = false;                 // some messages are in lite topics
-  std::int64_t append_bytes_max = 0;  // of a message to a follower; 0: as in production
+  bool subscriptions = false;  // changes of the state are of consumer groups as well
+  bool topics_again = false;   // topics with messages are deleted and made again
+  bool messaging = false;      // members are whole brokers, for clients
+  bool timers = false;         // producers send messages with a delivery time of their own
+  bool pops = false;           // some consumers take messages by POP
+  bool lites = false;          // some messages are in lite topics
+  bool tiered = false;         // old messages move to a bucket
+  std::int64_t recovery_interval_s = 0;   // of recovery points in it
+  std::int64_t append_bytes_max = 0;      // of a message to a follower; 0: as in production
   std::int64_t snapshot_piece_bytes = 0;  // 0: as in production
   std::int64_t file_bytes = 64 << 10;
   std::int64_t tail_cache_bytes = 256 << 10;
@@ -81,6 +85,8 @@ class Node final : private storage::CommitObserver,
   void take_away();      // for good: process, machine and disk
   bool gone() const { return gone_; }
   void stop_cleanly();
+  // One round of retention with tierLocalTime=0. As code of the member.
+  void trim_offloaded_files();
   // Flips a byte that the next start reads. False: there is none.
   bool rot();
   void fail_syncs(bool fail) { fail_syncs_ = fail; }
@@ -138,6 +144,7 @@ class Cluster {
 
   sim::World world;
   sim::Network network;
+  ObjectStore objects{world};
   const ClusterOptions options;
   const std::uint64_t seed;
 
@@ -169,6 +176,7 @@ class Cluster {
   // After healing: everybody converges, and new messages are taken.
   void check_converged();
   std::uint64_t acknowledged() const { return acknowledged_; }
+  std::string_view committed_log() const { return canonical_; }
   std::uint64_t committed_bytes() const { return canonical_.size(); }
   // Of everything that was committed, and when: equal for equal seeds.
   std::uint64_t trace_hash() const { return trace_; }
@@ -188,6 +196,7 @@ class Cluster {
     std::string bytes;
   };
 
+  bool is_ready_for_topics(storage::Storage& storage) const;
   std::string topic_of_next_message(storage::Storage& storage);
   void compare(Node& node, LogPosition from, LogPosition to);
   void compare_queues(Node& one, Node& other);

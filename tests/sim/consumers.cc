@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "broker/messaging/offset/consumer_offsets.h"
+#include "broker/messaging/query/stored_record.h"
 #include "state/name_rules.h"
 #include "tests/sim/calls.h"
+#include "tests/sim/expected_queues.h"
 #include "tests/sim/time_units.h"
 
 namespace gantry::simtest {
@@ -196,16 +198,20 @@ void Consumers::commit(int client) {
 void Consumers::find_offset(int client, const Queue& queue) {
   const Ticket ticket = this->ticket(client, queue, &Consumers::find_offset);
   ask_leader(cluster_, [this, ticket](SimulatedBroker& broker) {
-    const auto& [topic, id] = ticket.queue;
-    const auto found = broker::find_offset(broker.context, {kGroup, topic, id}, true);
-    if (!found && found.error().code != ResponseCode::kQueryNotFound) return;
-    // Without an offset it begins with the first message.
-    reply(cluster_, [this, ticket, next = found.value_or(QueueOffset(0))] {
-      Claim* const claim = find(ticket);
-      if (claim == nullptr) return;
-      claim->next = next;
-      claim->known = true;
-      pull(ticket.client, ticket.queue);
+    broker::look_up_messages(broker.context, [this, ticket, &broker](auto& lookup) {
+      if (lookup.failure()) return;
+      const auto& [topic, id] = ticket.queue;
+      const auto found = broker::find_offset(broker.context, lookup, {kGroup, topic, id}, true);
+      if (!lookup.complete()) return;
+      if (!found && found.error().code != ResponseCode::kQueryNotFound) return;
+      // Without an offset it begins with the first message.
+      reply(cluster_, [this, ticket, next = found.value_or(QueueOffset(0))] {
+        Claim* const claim = find(ticket);
+        if (claim == nullptr) return;
+        claim->next = next;
+        claim->known = true;
+        pull(ticket.client, ticket.queue);
+      });
     });
   });
 }
@@ -228,6 +234,7 @@ void Consumers::pull(int client, const Queue& queue) {
     pull.session = session->second.id;
     // A refusal is like no answer: the client pulls again when the time for it is over.
     broker.context.pulls->pull(std::move(pull), [this, ticket](const broker::PullAnswer& answer) {
+      if (answer.failure != nullptr) return;
       const broker::PullResult& result = answer.result;
       const auto batch = std::make_shared<Batch>(
           Batch{std::string(result.records), 0, result.min, result.next_begin});
@@ -253,7 +260,8 @@ bool Consumers::is_empty(const Queue& queue, QueueOffset at) {
     const auto entry = stored->at(at);
     return entry && entry->blank();
   }
-  return false;
+  return cluster_.options.tiered &&
+         !ExpectedQueues(cluster_.committed_log()).has_message(queue.topic, queue.id, at);
 }
 
 void Consumers::process(const Ticket& ticket, const std::shared_ptr<Batch>& batch) {

@@ -62,6 +62,24 @@ void ExpectedQueues::read(const protocol::RecordView& record) {
   }
 }
 
+bool ExpectedQueues::has_message(std::string_view topic, std::int32_t queue_id,
+                                 QueueOffset offset) const {
+  const auto queues = topics_.find(topic);
+  if (queues == topics_.end()) return false;
+  const auto places = queues->second.find(queue_id);
+  return places != queues->second.end() && places->second.contains(offset);
+}
+
+std::set<LogPosition> ExpectedQueues::positions() const {
+  std::set<LogPosition> all;
+  for (const auto& [topic, queues] : topics_) {
+    for (const auto& [id, places] : queues) {
+      for (const auto& [offset, position] : places) all.insert(position);
+    }
+  }
+  return all;
+}
+
 void ExpectedQueues::compare(storage::Storage& member, int number) const {
   const LogPosition begin = member.log().begin();
   for (const auto& [topic, queues] : topics_) {

@@ -24,6 +24,9 @@ class ExpectedQueues final : private state::StateMachine::Listener {
   // Throws Violation unless the member's queues lead to exactly these messages, as far as its log
   // goes back.
   void compare(storage::Storage& member, int number) const;
+  bool has_message(std::string_view topic, std::int32_t queue_id, QueueOffset offset) const;
+  // Of all messages of the topics that exist.
+  std::set<LogPosition> positions() const;
 
  private:
   using Places = std::map<QueueOffset, LogPosition>;

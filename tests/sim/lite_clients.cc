@@ -69,6 +69,10 @@ void LiteClients::send() {
   if (cluster_.world.one_in(8)) {
     protocol::append_property(properties, protocol::property::kDelay, "1");
   }
+  // The broker would choose a random one, and the sizes of segments would differ between runs.
+  if (cluster_.options.tiered) {
+    protocol::append_property(properties, protocol::property::kUniqKey, std::to_string(number));
+  }
   ask_leader(cluster_, [this, number, properties](SimulatedBroker& broker) {
     const std::string body = Ledger::body(number);
     broker::SendRequest request;

@@ -36,6 +36,18 @@ Node::Node(Cluster& cluster, int number)
   config_.transaction_time_out_ms = 500;
   config_.transaction_check_max = 1000;
   config_.lock_max_live_time_ms = kQueueLockMs;
+  if (!cluster.options.tiered) return;
+  config_.tier_place = kTierPlace;
+  config_.tier_local_time_s = 315'360'000;  // the scenario decides when to trim
+  config_.tier_delete_after_s = 20;         // longer than a pause and a late write
+  config_.tier_erase_within_s = 0;
+  config_.tier_recovery_interval_s = cluster.options.recovery_interval_s;
+}
+
+void Node::trim_offloaded_files() {
+  const std::int64_t before = std::exchange(config_.tier_local_time_s, 0);
+  process_->broker->context.retention->run(false);
+  config_.tier_local_time_s = before;
 }
 
 void Node::start() {

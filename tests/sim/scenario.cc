@@ -9,6 +9,7 @@
 #include "tests/sim/clients.h"
 #include "tests/sim/clock_faults.h"
 #include "tests/sim/cluster.h"
+#include "tests/sim/offloading.h"
 #include "tests/sim/operator.h"
 #include "tests/sim/stranger.h"
 #include "tests/sim/time_units.h"
@@ -41,6 +42,8 @@ ClusterOptions options_for(std::uint64_t seed, Generation generation) {
   options.timers = generation >= Generation::kTimers;
   options.pops = generation >= Generation::kPops;
   options.lites = generation >= Generation::kLites;
+  options.tiered = generation == Generation::kTiered;
+  options.recovery_interval_s = seed / 4 % 2 == 0 ? 0 : 2;
   if (generation >= Generation::kElectionStorms && seed % 5 < 3) {
     options.append_bytes_max = 512 << (seed % 5);
   }
@@ -70,6 +73,7 @@ class Scenario {
     if (generation_ >= Generation::kClocksSet) clocks_.begin((kFaultsForMs + kHealedForMs) * kMs);
     if (generation_ >= Generation::kStranger) stranger_.begin(kFaultsForMs * kMs);
     if (cluster_.options.messaging) begin_clients();
+    if (cluster_.options.tiered) offloading_.begin(kFaultsForMs * kMs);
     work();
     plan_fault();
     while (now_ms() < kFaultsForMs) {
@@ -97,6 +101,7 @@ class Scenario {
           fmt::format("healed, but term {} did not last: now it is {}", term, leading_term())};
     }
     if (changing_members()) operator_.check_done();
+    if (cluster_.options.tiered) offloading_.check_done();
     return RunResult::of(cluster_, faults_);
   }
 
@@ -466,7 +471,7 @@ class Scenario {
 
   void trim() {
     Node* leader = cluster_.leader();
-    if (leader == nullptr) return;
+    if (leader == nullptr || cluster_.options.tiered) return;
     leader->loop().post([this, leader] {
       if (!leader->leading()) return;
       const replog::Log& log = leader->storage().log();
@@ -509,6 +514,7 @@ class Scenario {
   ClockFaults clocks_{cluster_};
   Stranger stranger_{cluster_, faults_};
   Clients clients_{cluster_, faults_};
+  Offloading offloading_{cluster_, operator_, faults_};
   std::int64_t load_until_ms_ = kFaultsForMs, storm_until_ms_ = 0;
 };
 

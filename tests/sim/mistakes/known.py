@@ -9,10 +9,12 @@ class Mistake(NamedTuple):
     file: str
     right: str
     wrong: str
+    generation: int | None = None  # of the seeds; by default the newest
 
 
 LEADING, ELECTION = "libs/raft/leading.cc", "libs/raft/election.cc"
 FOLLOWING, QUORUM = "libs/raft/following.cc", "libs/raft/quorum.cc"
+TIERED = 101
 
 MISTAKES = [
     Mistake("a prior term is committed by counting", LEADING,
@@ -120,8 +122,8 @@ MISTAKES = [
             "  locks_.load(context_.storage.state().locks(), context_.clock.steady_us() / 1000);\n",
             "  locks_.load({}, context_.clock.steady_us() / 1000);\n"),
     Mistake("a pull skips what is not in memory", "broker/messaging/pull/queue_reader.cc",
-            "        return;\n      }\n      ++at;\n",
-            "        result.missing.reset();\n      }\n      ++at;\n"),
+            "if (result.messages == 0) result.missing = to_fetch(entries, walk);\n      return false;",
+            "continue;"),
     Mistake("a member that got a snapshot forgets what was taken by POP", "libs/state/snapshot_load.cc",
             "  pops_ = std::move(from.pops_);\n",
             ""),
@@ -131,4 +133,16 @@ MISTAKES = [
     Mistake("a new leader forgets who consumes lite topics", "libs/state/snapshot_load.cc",
             "  lite_subscriptions_ = std::move(from.lite_subscriptions_);\n",
             ""),
+    Mistake("tier: the log is trimmed before its segment is added", "broker/messaging/retention/retention.cc",
+            "keep = std::min(keep, tier.offloaded_end() - tier.offloaded_end().v % log.file_bytes());",
+            "keep = std::min(keep, log.committed());", TIERED),
+    Mistake("tier: garbage is deleted without a delay", "broker/messaging/tier/offloader.cc",
+            " - 1000 * context_.config.tier_delete_after_s;",
+            ";", TIERED),
+    Mistake("tier: a pull skips what it has failed to fetch", "broker/messaging/pull/pull_service.cc",
+            "if (!outcome)\n      return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});",
+            "if (!outcome) ++pull.read_from;", TIERED),
+    Mistake("tier: a repeated step is uploaded", "libs/tier/log_upload.cc",
+            "if (!*is_message) return {};",
+            "", TIERED),
 ]
