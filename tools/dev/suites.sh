@@ -7,7 +7,7 @@
 quick_suites=(dev compat corpora unit sim java processes)
 # e2e mostly waits, so the other build trees are compiled beside it.
 full_suites=(dev compat corpora unit timed sim seeds integration clients smoke e2e managed sanitized fuzz races upgrade lint)
-other_suites=(shipped interop interop-set interop-proxy packages source debian-13 container)
+other_suites=(shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
 prepare_quick_suites() {
@@ -46,6 +46,7 @@ suite_integration() { build release products && tests/integration/run; }
 suite_shipped() { build shipped products && GANTRY_BIN_DIR=$PWD/build/shipped/bin tests/integration/run; }
 suite_interop() { build release products && tests/interop/run --target gantry; }
 suite_interop-set() { build release products && tests/interop/run --target gantry-set; }
+suite_interop-tiered() { build release products && tests/interop/run --target gantry-tiered; }
 behind_apaches_proxy() { tests/interop/run --target gantry-proxy --client grpc; }
 suite_interop-proxy() { build release products && behind_apaches_proxy; }
 suite_smoke() { tests/e2e/run --smoke; }

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from driver import install
 from wire import ports, remoting
+from wire.framework import send_ext
 
 START_SECONDS = 240
 STOP_SECONDS = 90
@@ -343,6 +344,37 @@ class GantryBehindProxy(BehindProxy, Gantry):
         return [*super().log_files(), self.work / "proxy.out"]
 
 
+class TieredGantry(Gantry):
+    """Constant traffic pushes every message out of the local log within about a second."""
+
+    FILE_BYTES, FILLER_BYTES, FILLER_PAUSE_SECONDS = 5 << 20, 1 << 20, 0.05
+
+    def __init__(self, work, separate=False):
+        super().__init__(work, separate)
+        self.settings = (*self.settings, f"tierPlace={self.work}/tier", "tierLocalTime=0", "tierRecoveryInterval=0",
+                         f"mappedFileSizeCommitLog={self.FILE_BYTES}")
+        self.stopping = threading.Event()
+        self.filler = threading.Thread(target=self._fill, daemon=True)
+
+    def start(self):
+        super().start()
+        self.filler.start()
+
+    def _fill(self):
+        while not self.stopping.wait(self.FILLER_PAUSE_SECONDS):
+            # Tests restart the broker.
+            with contextlib.suppress(OSError, EOFError), remoting.Connection(self.broker, 10, self.user) as broker:
+                while not self.stopping.wait(self.FILLER_PAUSE_SECONDS):
+                    broker.call(310, send_ext("TierFiller", 0), bytes(self.FILLER_BYTES))
+
+    def stop(self):
+        self.stopping.set()
+        self.filler.join()
+        segments = len(list(self.work.glob("tier/*/*/segments/*")))
+        print(f"# {segments} log files were offloaded", flush=True)
+        return super().stop() and segments > 0
+
+
 class GantrySet(Gantry):
     """A broker set of three Gantry members; leadership moves all the time while the clients work."""
 
@@ -486,4 +518,4 @@ class _NoRedirect(urllib.request.HTTPRedirectHandler):
 
 
 TARGETS = {"apache": Apache, "apache-5.5.1": LaterApache, "gantry": Gantry, "gantry-set": GantrySet,
-           "gantry-proxy": GantryBehindProxy}
+           "gantry-proxy": GantryBehindProxy, "gantry-tiered": TieredGantry}
