@@ -62,8 +62,8 @@ def _costs(server, case, topic, options):
     if case.batch > 1 and isinstance(server, Nats):
         return {}
     count = case.count // (100 if options.quick else 1)
-    if case.batch == 1 and isinstance(server, Peer | Apache):
-        count //= 8
+    if isinstance(server, Apache) or (case.batch == 1 and isinstance(server, Peer)):
+        count //= 8  # they need several times as long
     is_rocketmq = not isinstance(server, Peer | Limit)
     if is_rocketmq:
         load.create_topic(server, topic)
