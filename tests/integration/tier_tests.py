@@ -236,7 +236,7 @@ def failover(context):
     for member in group.alive():
         for acked in loads:
             check_acked(member, "T", acked)
-    assert group.ask_leader("POST", "/v1/raft/transfer")[0] == 200
+    assert group.ask_leader("POST", f"/v1/raft/transfer?target={group.uuid(new)}")[0] == 200
     until("the new member to lead", lambda: group.leader() is new)
     loads.append(loaded(new, 500, "o"))
     offload(new)
