@@ -36,7 +36,8 @@ def resumes(context):
     s3.fault = lambda request: request.refuse(301, "PermanentRedirect", headers={"x-amz-bucket-region": "eu-west-1"})
     assert "in the region eu-west-1" in back_up(broker, PLACE, env=s3.variables, status=1).stderr
     for name, value, named in (("AWS_CA_BUNDLE", str(context.work / "absent"), "absent"), ("AWS_CA_BUNDLE", "", "certificate"),
-                               ("AWS_ACCESS_KEY_ID", "other", "InvalidAccessKeyId"), ("AWS_ACCESS_KEY_ID", "", "AWS_ACCESS_KEY_ID"),
+                               ("AWS_ACCESS_KEY_ID", "other", "InvalidAccessKeyId"),
+                               ("AWS_ACCESS_KEY_ID", "", "AWS_ACCESS_KEY_ID"),
                                ("AWS_S3_ADDRESSING_STYLE", "both", "path or virtual"), ("AWS_ENDPOINT_URL_S3", "s3", "URL_S3")):
         done = back_up(broker, PLACE, env={**s3.variables, name: value}, status=None)
         assert done.returncode in (1, 2) and named in done.stderr, done

@@ -186,8 +186,10 @@ def waiting(context):
         assert until(topic, lambda topic=topic: read_queue(broker, topic, 0)) == {0: topic.encode()}
     with broker.connect() as client:
         assert until("the redelivery", lambda: bodies(pop(client, "takers", "leased"))) == [b"leased"]
-        assert client.call(200, {}, json.dumps({"groupName": "agents", "attributes": {"+lite.bind.topic": "chats"}}).encode()).code == 0
-        entry = {"action": "PARTIAL_ADD", "clientId": "c", "group": "agents", "topic": "chats", "liteTopicSet": ["idle"], "version": 0}
+        assert client.call(200, {}, json.dumps({"groupName": "agents",
+                                                "attributes": {"+lite.bind.topic": "chats"}}).encode()).code == 0
+        entry = {"action": "PARTIAL_ADD", "clientId": "c", "group": "agents", "topic": "chats",
+                 "liteTopicSet": ["idle"], "version": 0}
         assert client.call(200071, {}, json.dumps({"subscriptionSet": [entry]}).encode()).code == 0
         request = {"clientId": "c", "consumerGroup": "agents", "topic": "chats", "maxMsgNum": "5", "invisibleTime": "4000",
                    "pollTime": "5000", "bornTime": str(int(time.time() * 1000))}
