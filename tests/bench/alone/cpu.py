@@ -99,8 +99,9 @@ def measure(options):
     rows = [[row, *(f"{found[name]:,.0f}" if name in found else "–" for name in costs)] for row, found in by_row.items()]
     parts = [
         "## CPU time per message",
-        "The server's CPU time in nanoseconds, over all its threads. The servers take turns. Each has eight queues or partitions, "
-        "and acknowledges without syncing. Kafka and NATS are driven by their own load tools. A batch has 128 messages of 128 B, "
+        "The server's CPU time in nanoseconds, over all its threads. The servers take turns. Each has eight queues or "
+        "partitions, and acknowledges without syncing. Kafka and NATS are driven by their own load tools. "
+        "A batch has 128 messages of 128 B, "
         "or 16 of 1 KiB. Reads come from the page cache. RocketMQ's clients ask for 32 messages at a time, while Kafka sends "
         "whole batches without looking at them.",
         markdown.table(["case", *costs], rows),
