@@ -232,10 +232,16 @@ def crowded_pulls(context):
             with contextlib.ExitStack() as deaf, contextlib.suppress(ConnectionError, EOFError, TimeoutError):
                 for _ in range(100):
                     deaf.enter_context(broker.connect()).send_bytes(request)
-                greedy = deaf.enter_context(broker.connect(5))  # it is not read any more once it gets answers
-                greedy.send_bytes(with_large_filter * 60)
-                answer = greedy.read_frame()
-                return answer and answer.code == 2 and "too many pulls wait" in answer.remark
+                # The queue grows however slowly the filters are parsed: more pulls join it than are served meanwhile.
+                for _ in range(120):
+                    for _ in range(4):
+                        deaf.enter_context(broker.connect()).send_bytes(request)
+                    greedy = deaf.enter_context(broker.connect())
+                    greedy.send_bytes(with_large_filter + remoting.encode_json(9999, {}))
+                    answer = greedy.read_frame()
+                    if answer and answer.code == 2 and "too many pulls wait" in answer.remark:
+                        return True
+            return False
 
         def pop_is_turned_away():
             """Many groups wait for a message that comes when there is no room for it."""
