@@ -62,6 +62,7 @@ def signed(user):
 class Client:
     def __init__(self, address, user=None, client_id=None, **connection):
         self.id = f"test@{uuid.uuid4().hex[:12]}" if client_id is None else client_id
+        protocol()  # the first call may install packages, and a proxy would close the silent connection meanwhile
         self.connection = http2.Connection(address, **connection)
         host, port = address.rsplit(":", 1)
         self.endpoints = {"scheme": "IPv4", "addresses": [{"host": host, "port": int(port)}]}
