@@ -115,7 +115,7 @@ Outcome run_tier_check(Context& context, const TierOptions& options) {
   if (damaged == 0) return {};
   return fail(ExitCode::kFailed, Cause::kDamagedSegment,
               fmt::format("damaged segments: {}", damaged));
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it misses the destructor of std::expected
 
 Outcome run_tier_drop(Context& context, const TierOptions& options) {
   if (!options.accepts_loss || options.sets.broker.empty()) {

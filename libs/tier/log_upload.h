@@ -2,6 +2,7 @@
 // Turns a committed range of one log file into a segment. Blocks; for a thread of its own.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <stop_token>
 

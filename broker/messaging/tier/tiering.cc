@@ -59,7 +59,7 @@ std::unique_ptr<bucket::Bucket> Tiering::open(const std::string& place, const st
                                      .attempt_timeout = seconds(is_for_readers ? 15 : 300),
                                      .traffic = &traffic_});
   return opened ? *std::move(opened) : bucket::unusable_bucket(std::move(opened).error());
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it misses the destructor of std::expected
 
 void Tiering::begin_term() {
   if (context_.config.tier_place.empty() && !context_.storage.state().tier().is_enabled()) return;
