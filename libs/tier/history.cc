@@ -7,7 +7,7 @@
 namespace gantry::tier {
 namespace {
 
-constexpr std::size_t kBlocksAhead = 4;
+constexpr std::size_t kBlocksAhead = 8;
 
 using QueueKey = std::pair<std::string_view, std::int64_t>;
 QueueKey key_of_fence(const Fence& fence) { return {fence.topic, fence.key}; }

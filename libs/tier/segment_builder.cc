@@ -13,7 +13,9 @@
 namespace gantry::tier {
 namespace {
 
-constexpr std::size_t kBlockRecordBytes = 256 << 10, kPartBytes = 16 << 20;
+constexpr std::size_t kBlockRecordBytes = 512 << 10, kPartBytes = 16 << 20;
+// After a block that has shrunk by less than a quarter: its bodies are compressed or encrypted.
+constexpr int kLightBlocks = 15;
 constexpr std::size_t kPairsPerPage = 4096, kDirectoryEntriesPerPage = 512;
 
 std::vector<Fence> write_pairs(std::deque<Pair>& pairs, std::string& index) {
@@ -35,7 +37,10 @@ std::vector<Fence> write_pairs(std::deque<Pair>& pairs, std::string& index) {
 SegmentBuilder::SegmentBuilder(bucket::Bucket& bucket, std::string upload, std::size_t memory_bytes)
     : bucket_(bucket), memory_bytes_(memory_bytes) {
   segment_.upload = std::move(upload);
+  part_.reserve(part_bytes() + 2 * kBlockRecordBytes);
 }
+
+std::size_t SegmentBuilder::part_bytes() const { return std::min(kPartBytes, memory_bytes_ / 4); }
 
 SegmentBuilder::Queue& SegmentBuilder::queue(std::string_view topic, std::int64_t queue_id) {
   const auto [at, is_new] = queues_.try_emplace({std::string(topic), queue_id});
@@ -85,12 +90,18 @@ Result<void> SegmentBuilder::seal(Queue& queue) {
   if (queue.buffer.empty()) return {};
   Block block = std::exchange(queue.open, {});
   block.part = segment_.parts;
-  block.extent = append_piece(part_, queue.buffer);
+  block.extent = append_piece(part_, queue.buffer,
+                              queue.light_blocks > 0 ? Compression::kLight : Compression::kNormal);
   block.record_bytes = std::ssize(queue.buffer);
+  if (queue.light_blocks > 0) {
+    --queue.light_blocks;
+  } else if (block.extent.bytes > block.record_bytes - block.record_bytes / 4) {
+    queue.light_blocks = kLightBlocks;
+  }
   queue.stored.blocks.push_back(block);
   buffered_bytes_ -= queue.buffer.capacity();
-  std::string().swap(queue.buffer);
-  return part_.size() >= std::min(kPartBytes, memory_bytes_ / 4) ? put_part() : Result<void>();
+  queue.buffer.clear();
+  return part_.size() >= part_bytes() ? put_part() : Result<void>();
 }
 
 // Quiet queues keep their buffers, and so get few blocks.
@@ -101,6 +112,7 @@ Result<void> SegmentBuilder::seal_largest() {
   for (Queue* const queue : by_size) {
     if (buffered_bytes_ <= memory_bytes_ / 4) break;
     GANTRY_TRY(seal(*queue));
+    queue->buffer.shrink_to_fit();
   }
   return {};
 }
@@ -140,7 +152,10 @@ Result<state::Segment> SegmentBuilder::finish(LogPosition from, LogPosition to) 
   segment_.from = from;
   segment_.to = to;
   if (positions_.empty()) return segment_;
-  for (auto& [name, queue] : queues_) GANTRY_TRY(seal(queue));
+  for (auto& [name, queue] : queues_) {
+    GANTRY_TRY(seal(queue));
+    queue.buffer.shrink_to_fit();
+  }
   GANTRY_TRY(put_part());
 
   std::string index(kObjectHeader);

@@ -18,6 +18,7 @@ class SegmentBuilder {
     std::string buffer;  // the records of `open`
     Block open;
     std::size_t ordinal = 0;  // in the order of their creation
+    int light_blocks = 0;     // so many more get Compression::kLight
   };
 
   // `memory_bytes`: half for buffered records, and half for the indexes.
@@ -33,7 +34,8 @@ class SegmentBuilder {
   Result<state::Segment> finish(LogPosition from, LogPosition to);
 
  private:
-  Result<void> seal(Queue& queue);
+  std::size_t part_bytes() const;
+  Result<void> seal(Queue& queue);  // its buffer keeps its memory
   Result<void> seal_largest();
   Result<void> put_part();
   std::vector<Fence> write_directory(std::string& index);

@@ -17,7 +17,6 @@
 namespace gantry::tier {
 namespace {
 
-constexpr int kCompressionLevel = 1;
 constexpr std::size_t kPlainBytesMax = 1U << 30;
 constexpr std::int64_t kStoredNumberMax = std::int64_t{1} << 62;
 
@@ -176,11 +175,13 @@ std::optional<std::string> decompressed(std::string_view stored) {
                                                                                   &ZSTD_freeDCtx);
   const auto size = ZSTD_getFrameContentSize(stored.data(), stored.size());
   if (size > kPlainBytesMax) return std::nullopt;  // also zstd's error values
-  std::string plain(size, '\0');
-  if (ZSTD_decompressDCtx(context.get(), plain.data(), size, stored.data(), stored.size()) !=
-      size) {
-    return std::nullopt;
-  }
+  std::string plain;
+  plain.resize_and_overwrite(size, [&](char* out, std::size_t /*capacity*/) {
+    const auto written =
+        ZSTD_decompressDCtx(context.get(), out, size, stored.data(), stored.size());
+    return written == size ? written : 0;
+  });
+  if (plain.size() != size) return std::nullopt;
   return plain;
 }
 
@@ -213,13 +214,17 @@ std::string encode(const Root& root) { return encoded(root); }
 std::string encode(const DirectoryPage& page) { return encoded(page); }
 std::string encode(const PairPage& page) { return encoded(page); }
 
-Extent append_piece(std::string& object, std::string_view plain) {
+Extent append_piece(std::string& object, std::string_view plain, Compression compression) {
   thread_local const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
                                                                                   &ZSTD_freeCCtx);
   const std::size_t at = object.size();
-  object.resize(at + ZSTD_compressBound(plain.size()));
-  const std::size_t size = ZSTD_compressCCtx(context.get(), object.data() + at, object.size() - at,
-                                             plain.data(), plain.size(), kCompressionLevel);
+  const std::size_t bound = ZSTD_compressBound(plain.size());
+  std::size_t size = 0;
+  object.resize_and_overwrite(at + bound, [&](char* out, std::size_t /*capacity*/) {
+    size = ZSTD_compressCCtx(context.get(), out + at, bound, plain.data(), plain.size(),
+                             std::to_underlying(compression));
+    return at + std::min(size, bound);
+  });
   object.resize(at + size);  // throws for zstd's error values, which only mean a lack of memory
   const std::string_view stored = std::string_view(object).substr(at);
   return {static_cast<std::int64_t>(at), std::ssize(stored), crc32(stored)};

@@ -107,8 +107,11 @@ std::int64_t tag_bit(std::int64_t tags_code);
 std::string encode(const Root& root);
 std::string encode(const DirectoryPage& page);
 std::string encode(const PairPage& page);
+// zstd's levels. kLight finds repeated headers, but does no entropy coding.
+enum class Compression : std::int8_t { kNormal = 1, kLight = -4 };
 // Compresses records or an encoded page to the end of `object`.
-Extent append_piece(std::string& object, std::string_view plain);
+Extent append_piece(std::string& object, std::string_view plain,
+                    Compression compression = Compression::kNormal);
 
 // kCorrupt, with the name of the object.
 Result<Content> decode_piece(const Piece& piece, std::string_view stored);
