@@ -22,7 +22,9 @@ using protocol::ResponseCode;
 constexpr Logger kLog("clients");
 constexpr std::chrono::milliseconds kExpiryPeriod{10000};
 constexpr std::chrono::milliseconds kKeeperPeriod{500};
-// With kKeeperPeriod, less than the shortest election timeout.
+// Together, half of the shortest election timeout, so that a late check still precedes the
+// election.
+constexpr std::chrono::milliseconds kSilenceCheckPeriod{100};
 constexpr int kSilentLeaderTicks = 4;
 // Also the wait after a start: until each client's next heartbeat, at most 30 s later, the list of
 // a group's members is incomplete, and a rebalance with it would drop queues.
@@ -95,8 +97,9 @@ ClientManager::ClientManager(MessagingContext& context)
   expiry_timer_ = context_.loop.every(kExpiryPeriod, [this] { expire(); });
   keeper_timer_ = context_.loop.every(kKeeperPeriod, [this] {
     keeper().write_due([this](const std::string& name) { return consumers(name); });
-    wake_consumers_of_silent_leader();
   });
+  silence_timer_ =
+      context_.loop.every(kSilenceCheckPeriod, [this] { wake_consumers_of_silent_leader(); });
 }
 
 ClientManager::~ClientManager() { context_.storage.remove_role_observer(*this); }

@@ -164,7 +164,8 @@ class ClientManager final : private storage::RoleObserver {
   std::size_t bytes_ = 0;          // of the tables, with the growth by long_heartbeats_
   std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
   std::set<std::string> groups_to_notify_;
-  std::unique_ptr<runtime::Timer> expiry_timer_, keeper_timer_, heartbeat_timer_, notify_timer_;
+  std::unique_ptr<runtime::Timer> expiry_timer_, keeper_timer_, silence_timer_, heartbeat_timer_,
+      notify_timer_;
 };
 
 }  // namespace gantry::broker
