@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""SeaweedFS on loopback: a server with S3's API that checks signatures."""
+"""SeaweedFS on this machine: a server with S3's API that checks signatures."""
 
 import json
 import shutil
@@ -23,16 +23,20 @@ def program():
     return shutil.which("weed") or INSTALLED
 
 
-def start(work, processes, free_port=ports.reserve_block, volume_mb=64):
-    """Adds the server to `processes`. Returns the variables that lead to its bucket `backups`."""
+def start(work, processes, free_port=ports.reserve_block, volume_mb=64, address="127.0.0.1", tls=None):
+    """Adds the server to `processes`. Returns the variables that lead to its bucket `backups`. `tls`: key and certificate."""
     users, chosen = work / "s3.json", {name: free_port() for name in PORTS}
     identity = {"name": "it", "actions": ["Admin"], "credentials": [{"accessKey": "key", "secretKey": "secret"}]}
     users.write_text(json.dumps({"identities": [identity]}))
-    command = [program(), "server", "-ip=127.0.0.1", f"-dir={work}", "-s3", f"-s3.config={users}", "-s3.port.iceberg=0",
+    command = [program(), "server", f"-ip={address}", f"-dir={work}", "-s3", f"-s3.config={users}", "-s3.port.iceberg=0",
                "-volume.max=50", f"-master.volumeSizeLimitMB={volume_mb}", *(f"-{name}={port}" for name, port in chosen.items())]
+    if tls:
+        command += [f"-s3.key.file={tls[0]}", f"-s3.cert.file={tls[1]}"]
     processes.append(subprocess.Popen(command, cwd=work, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
-    url = f"http://127.0.0.1:{chosen['s3.port']}"
+    url = f"{'https' if tls else 'http'}://{address}:{chosen['s3.port']}"
     create = ["curl", "-sf", "--noproxy", "*", "-X", "PUT", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", "key:secret"]
+    if tls:
+        create += ["--cacert", tls[1]]
     deadline = time.monotonic() + START_SECONDS
     while subprocess.run([*create, f"{url}/backups"], capture_output=True).returncode != 0:
         if time.monotonic() > deadline:
