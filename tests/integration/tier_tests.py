@@ -9,7 +9,9 @@ import time
 from backup_tests import bucket
 from doctor_tests import findings
 from harness.broker import Load, check_acked, pull, pull_ext, read_queue, send_ext
+from harness.disk import SmallDisk
 from harness.group import Group, Recorder
+from harness.limited import little, peak_bytes
 from harness.mock_s3 import MockS3
 from harness.namesrv import NameServer
 from harness.runner import test
@@ -403,6 +405,33 @@ def cost(context):
         assert broker.metric("gantry_tier_transferred_bytes_total") >= sum(map(len, s3.objects.values()))
         broker.kill()
     assert puts[1] == puts[1000] == 1 + 2 * 3, puts
+
+
+@test("tier.a-small-broker-serves-twenty-times-its-volume")
+def small_broker(context):
+    volume_mb, size, memory = 128, 100_000, 1 << 30
+    count = 20 * (volume_mb << 20) // size + 1
+    inside, disk = little(context, memory), SmallDisk(context.work, volume_mb)
+    try:
+        disk.path.chmod(0o777)
+        settings = ("mappedFileSizeCommitLog=4194304", *SETTINGS[1:3], "tierRecoveryInterval=0")
+        broker = context.broker(*settings, f"tierPlace={context.work}/bucket", store=disk.path / "store", inside=inside)
+        broker.start()
+        with broker.connect() as client:
+            for number in range(count):
+                body = b"%09d" % number + bytes(size)
+                if number % 100 == 0:
+                    until("the uploads to catch up", lambda: status(broker)["localBytes"] < (volume_mb << 20) // 3)
+                assert client.call(310, send_ext("T", 0), body).code == 0
+            offset = 0
+            while offset < count:
+                for body in bodies(pull(client, "T", 0, offset)):
+                    assert body == b"%09d" % offset + bytes(size), offset
+                    offset += 1
+        assert peak_bytes(broker) < memory
+        print(f"    {count * size >> 20} MiB through a volume of {volume_mb} MiB, peak memory {peak_bytes(broker) >> 20} MiB")
+    finally:
+        disk.close()
 
 
 @test("tier.a-purged-topic-stays-empty-on-every-member")
