@@ -6,6 +6,7 @@ import contextlib
 import ctypes
 import queue
 import sys
+import time
 
 from driver import install
 from wire.framework import equal, unique, wait
@@ -47,6 +48,9 @@ def _running(context, one, user):
     if user or context.user:
         one.set_session_credentials(*(user or context.user), "ALIYUN")
     one.start()
+    # A send that overlaps the first tasks of the client's background thread can lose the broker's address, and then
+    # fails without connecting. The library does not say when they have run.
+    time.sleep(0.3)
     try:
         yield one
     finally:
