@@ -19,7 +19,7 @@ SMALL = {
     "namesrv": {"replicas": 1},
     "broker": {
         "resources": {"requests": {"cpu": "20m"}},
-        "config": {"mappedFileSizeCommitLog": "1Mi", "maxMessageSize": 400000, "tierRecoveryInterval": 1},
+        "config": {"mappedFileSizeCommitLog": "1MiB", "maxMessageSize": 400000, "tierRecoveryInterval": 1},
     },
 }
 SHELL = ("--namespace", NAMESPACE, "exec", "deployment/mq-gantry-operator", "-c", "console", "--", "bash", "-ec")
@@ -60,6 +60,7 @@ def restore():
             here("create", "secret", "generic", "bucket-ca", f"--from-literal=ca.crt={authority}")
             install()
             wait_until_ready()
+            kubectl(*SHELL, "gantry topic create history; gantry topic create busy")
             kubectl(*SHELL, f"seq -f %01000g {COUNT} | gantry produce history")
             load = ["kubectl", *SHELL, "while sleep 0.01; do echo more; done | gantry produce busy"]
             with subprocess.Popen(load, env=environment(), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as producer:
@@ -79,7 +80,10 @@ def restore():
             got = [int(body) for body in kubectl(*SHELL, "gantry consume history --from earliest --body").split()]
             expect(sorted(got) == list(range(1, COUNT + 1)), f"{len(set(got))} of {COUNT} messages are there")
             expect("more" in kubectl(*SHELL, "gantry consume busy --from earliest --body"), "the load's messages are lost")
-            kubectl(*SHELL, "echo new | gantry produce history; gantry tier check --read")
+            kubectl(*SHELL, "echo new | gantry produce history")
+            access = " ".join(f"{key}={value}" for key, value in {**variables, "AWS_CA_BUNDLE": "/dev/shm/ca.crt"}.items())
+            checked = kubectl(*SHELL, f"echo '{authority}' > /dev/shm/ca.crt; {access} gantry tier check --read")
+            expect(" 0 damaged" in checked, checked)
     finally:
         destroy()
         release.delete_namespace(NAMESPACE)
