@@ -10,6 +10,7 @@ class Mistake(NamedTuple):
     right: str
     wrong: str
     generation: int | None = None  # of the seeds; by default the newest
+    guard: "Mistake | None" = None  # a second check that would hide the mistake, and is removed with it
 
 
 LEADING, ELECTION = "libs/raft/leading.cc", "libs/raft/election.cc"
@@ -135,7 +136,9 @@ MISTAKES = [
             ""),
     Mistake("tier: the log is trimmed before its segment is added", "broker/messaging/retention/retention.cc",
             "keep = std::min(keep, tier.offloaded_end() - tier.offloaded_end().v % log.file_bytes());",
-            "keep = std::min(keep, log.committed());", TIERED),
+            "keep = std::min(keep, log.committed());", TIERED,
+            Mistake("the state machine's check", "libs/state/state_machine.cc",
+                    " || (tier_.is_enabled() && position > tier_.offloaded_end())", "")),
     Mistake("tier: garbage is deleted without a delay", "broker/messaging/tier/offloader.cc",
             " - 1000 * context_.config.tier_delete_after_s;",
             ";", TIERED),
