@@ -48,14 +48,14 @@ TEST_F(SegmentTest, KeepsEveryMessageWithLittleMemoryAndManyQueues) {
 }
 
 TEST_F(SegmentTest, ARewriteKeepsOnlyRetainedMessages) {
-  const state::Segment segment = build(2000, 1, 64 << 20);
-  const RetainedTopics retained = {{"odd", LogPosition(2000 * 1500)}};
+  const state::Segment segment = build(8000, 1, 64 << 20);
+  const RetainedTopics retained = {{"odd", LogPosition(2000 * 6000)}};
   const auto usage = measure_segment(*objects, segment, retained);
   ASSERT_TRUE(usage);
   EXPECT_GT(usage->dead_bytes, 3 * usage->live_bytes);
   const auto rewritten = rewrite_segment(*objects, segment, retained, "second", 64 << 20, {});
   ASSERT_TRUE(rewritten);
-  EXPECT_EQ(verify_segment(*objects, *rewritten).value_or(0), 250);
+  EXPECT_EQ(verify_segment(*objects, *rewritten).value_or(0), 1000);
   EXPECT_FALSE(measure_segment(*objects, *rewritten, retained)->has_dead_messages);
   EXPECT_EQ(rewrite_segment(*objects, segment, {}, "third", 64 << 20, {})->parts, 0);
 }
