@@ -8,6 +8,7 @@
 #include "backup/manifest.h"
 #include "backup/recovery_points.h"
 #include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/send/message_appender.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/time_units.h"
 #include "tier/segment_reader.h"
@@ -96,6 +97,34 @@ void Offloading::trim() {
 
 void Offloading::collect() {
   ask_leader(cluster_, [](SimulatedBroker& broker) { broker.context.tiering->collect(); });
+}
+
+// Leaders do not repeat a step by themselves. This repeats the newest delivery of a delayed message
+// until its log file is complete. Queues are not rebuilt afterwards, which would dispatch it.
+void Offloading::repeat_step() {
+  std::string newest;
+  for (const LogPosition at : ExpectedQueues(cluster_.committed_log()).positions()) {
+    const protocol::RecordView record =
+        *protocol::decode_record(cluster_.committed_log().substr(static_cast<std::size_t>(at.v)));
+    const storage::RecordStep step = storage::step_in(record.prepared_transaction_offset);
+    if (std::holds_alternative<storage::DelayStep>(step) &&
+        broker::is_offloaded_topic(record.topic)) {
+      newest = record.bytes;
+    }
+  }
+  if (newest.empty()) return;
+  ask_leader(cluster_, [this, bytes = std::move(newest)](SimulatedBroker& broker) {
+    const protocol::RecordView record = *protocol::decode_record(bytes);
+    broker::OutgoingMessage message = broker::written_again(record);
+    message.topic = record.topic;
+    message.queue_id = record.queue_id;
+    message.step = storage::step_in(record.prepared_transaction_offset);
+    const replog::Log& log = broker.context.storage.log();
+    const std::int64_t file = log.end().v / log.file_bytes();
+    while (log.end().v / log.file_bytes() == file && broker.context.appender->append(message)) {
+      ++counts_["repeated step"];
+    }
+  });
 }
 
 void Offloading::watch_catalog() {
@@ -207,6 +236,7 @@ void Offloading::check_for_orphans(const state::TierTable& catalog) const {
 void Offloading::check_done() {
   sim::World& world = cluster_.world;
   const std::int64_t until_us = world.now_us() + kSettlesWithinUs;
+  repeat_step();
   collect();
   // A recovery point from a clock that was days ahead keeps garbage for as long.
   const auto is_settled = [&] {

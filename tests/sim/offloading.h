@@ -29,6 +29,7 @@ class Offloading {
   void inject_fault(std::int64_t until_us);
   void trim();
   void collect();
+  void repeat_step();
   void watch_catalog();
   void check_removal(const std::string& name);
   void check_recovery_point(const std::string& lineage);
