@@ -69,6 +69,7 @@ gantry_library(NAME broker_app
     frontend/http/broker_http.cc
     frontend/http/broker_metrics.cc
     frontend/http/consumer_lag.cc
+    frontend/http/dedup_metrics.cc
     frontend/http/exporter_metrics.cc
     frontend/http/exporter_runtime.cc
     frontend/http/external_address_http.cc
@@ -161,6 +162,7 @@ gantry_library(NAME broker_app
     messaging/schedule/timer_times.cc
     messaging/schedule/timer_window.cc
     messaging/send/client_properties.cc
+    messaging/send/deduplicator.cc
     messaging/send/destination.cc
     messaging/send/message_appender.cc
     messaging/send/message_returns.cc

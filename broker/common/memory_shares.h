@@ -20,7 +20,7 @@ inline std::size_t held_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// For each of these: pulls and pops that wait for the disk, or for room for their answers.
+// For each of these: pulls, pops and sends that wait for the disk, or for room for their answers.
 inline std::size_t stalled_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 32);
 }

@@ -179,6 +179,13 @@ void check_topic(const TopicFacts& topic, Findings& out) {
                                topic.unreadable_queues),
                    "Raise its readQueueNums to its writeQueueNums."});
   }
+  if (topic.deduplicating_sets > 0 && topic.writable_sets > 1) {
+    const bool is_everywhere = topic.deduplicating_sets == topic.writable_sets;
+    out.push_back({kWarning, "dedup-on-several-sets", subject,
+                   fmt::format("It has dedup=true on {} of its {} broker sets. A {} that is retried on another set is stored twice.",
+                               topic.deduplicating_sets, topic.writable_sets, is_everywhere ? "remoting send" : "send"),
+                   is_everywhere ? "Keep the topic on one broker set, or send with gRPC clients." : "Set dedup=true on every broker set."});
+  }
   if (total < kSkewMessagesMin || topic.uneven_by_design || protocol::is_retry_topic(topic.name))
     return;
   const std::int64_t most = std::ranges::max(topic.messages);

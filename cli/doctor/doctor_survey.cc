@@ -110,6 +110,10 @@ class Surveyor {
     facts.attributes = listed.config.attributes;
     for (const auto& [set, config] : listed.brokers) {
       facts.unreadable_queues += std::max(0, config.write_queue_nums - config.read_queue_nums);
+      if ((config.perm & protocol::kPermWrite) != 0) {
+        ++facts.writable_sets;
+        if (config.deduplicates()) ++facts.deduplicating_sets;
+      }
       auto summary = sources_.at(set).topic(name);
       if (!known(summary, "topic " + name)) continue;
       for (std::size_t i = 0; i < summary->max_offsets.size(); ++i) {

@@ -32,6 +32,7 @@ struct TopicFacts {
   std::vector<std::int64_t> messages{};  // stored, for each queue
   std::int32_t unreadable_queues = 0;    // producers write to them all the same
   bool uneven_by_design = false;
+  std::size_t writable_sets = 0, deduplicating_sets = 0;  // the latter are among the former
   std::map<std::string, std::string, std::less<>> attributes{};
 };
 

@@ -112,6 +112,7 @@ struct BrokerConfig {
   FlushDiskType flush_disk_type = FlushDiskType::kAsyncFlush;
   std::int64_t flush_interval_commit_log_ms = 500;
   std::int64_t sync_flush_timeout_ms = 5000;
+  std::int64_t dedup_window_s = 120;
   std::int64_t file_reserved_time_hours = 72;
   bool topic_retention_enable = false;
   std::string tier_place;  // empty: no tiered storage

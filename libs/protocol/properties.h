@@ -51,6 +51,9 @@ inline constexpr std::string_view kLiteTopic = "__LITE_TOPIC";
 inline constexpr std::string_view kLiteQueue = "INNER_MULTI_DISPATCH";
 inline constexpr std::string_view kLiteOffset = "INNER_MULTI_QUEUE_OFFSET";
 inline constexpr std::string_view kLightQueueLinks = "__GANTRY_PREVIOUS";  // see light_queue.h
+// For deduplication: what an application calls the message, and what the broker computes of it.
+inline constexpr std::string_view kIdempotencyKey = "IDEMPOTENCY_KEY";
+inline constexpr std::string_view kDigest = "__GANTRY_DEDUP";
 inline constexpr std::string_view kTransactionId = "__transactionId__";
 // Messages with the same key stay in order. gRPC clients call it the message group.
 inline constexpr std::string_view kShardingKey = "__SHARDINGKEY";

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/ascii.h"
 #include "base/result.h"
 #include "protocol/data_version.h"
 #include "protocol/topic_queue_mapping.h"
@@ -24,6 +25,9 @@ inline constexpr std::int32_t kPermPriority = 8;
 // Bits of topicSysFlag.
 inline constexpr std::int32_t kTopicSysFlagUnit = 1;
 inline constexpr std::int32_t kTopicSysFlagUnitSub = 2;
+inline constexpr std::int32_t kTopicSysFlagDedup = 1 << 16;  // Gantry's own, only in routes
+
+inline constexpr std::string_view kDedupAttribute = "dedup";
 
 enum class TopicFilterType : std::uint8_t { kSingleTag = 0, kMultiTag = 1 };
 std::string_view topic_filter_type_name(TopicFilterType type);  // "SINGLE_TAG", "MULTI_TAG"
@@ -48,6 +52,13 @@ struct TopicConfig {
     return type == attributes.end() ? std::string_view() : type->second;
   }
   bool has_lites() const { return message_type() == "LITE"; }
+  bool deduplicates() const {
+    const auto found = attributes.find(kDedupAttribute);
+    return found != attributes.end() && is_true(found->second);
+  }
+  std::int32_t sys_flag_in_route() const {
+    return (topic_sys_flag & ~kTopicSysFlagDedup) | (deduplicates() ? kTopicSysFlagDedup : 0);
+  }
 
   std::string to_json() const;
   static Result<TopicConfig> from_json(std::string_view body);

@@ -168,7 +168,9 @@ std::string topics_json(const StateMachine& machine) {
   write_version(out, machine.topics().data_version());
   out.key("topicConfigTable").begin_object();
   for (const protocol::TopicConfig* config : machine.topics().all()) {
-    out.key(config->topic_name).raw(config->to_json());
+    protocol::TopicConfig shown = *config;
+    shown.attributes.erase(std::string(protocol::kDedupAttribute));  // RocketMQ would reject it
+    out.key(config->topic_name).raw(shown.to_json());
   }
   out.end_object().end_object();
   return out.take();

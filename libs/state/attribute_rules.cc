@@ -34,7 +34,7 @@ using Rules = std::span<const AttributeRule>;
 
 // The names stand in the order in which RocketMQ lists them in its remark.
 constexpr std::int64_t kAny = std::numeric_limits<std::int64_t>::max();
-constexpr std::array<AttributeRule, 5> kTopicRules = {{
+constexpr std::array<AttributeRule, 6> kTopicRules = {{
     {"queue.type", false, {"SimpleCQ", "BatchCQ"}},
     {"cleanup.policy", false, {"DELETE", "COMPACTION"}},
     {"message.type",
@@ -42,6 +42,7 @@ constexpr std::array<AttributeRule, 5> kTopicRules = {{
      {"UNSPECIFIED", "MIXED", "TRANSACTION", "PRIORITY", "FIFO", "DELAY", "LITE", "NORMAL"}},
     {"reserve.time", true, {}, -1, kAny},
     {"lite.topic.expiration", true, {}, -1, 43200},
+    {"dedup", true, {"true", "false"}},
 }};
 constexpr std::array<AttributeRule, 8> kGroupRules = {{
     {"priority.factor", true, {}, 0, 100},

@@ -34,7 +34,7 @@ namespace gantry::state {
 // The replicated feature level every group starts with.
 inline constexpr std::int32_t kBaseFeatureLevel = 1;
 // The highest feature level whose commands this build understands.
-inline constexpr std::int32_t kSupportedFeatureLevel = 13;
+inline constexpr std::int32_t kSupportedFeatureLevel = 14;
 // From here on members compare their state (compare_state_command).
 inline constexpr std::int32_t kCompareStateLevel = 2;
 // From here on the subscriptions of consumer groups are replicated (put_subscriptions_command).
@@ -69,6 +69,8 @@ inline constexpr std::int32_t kStaticTopicsLevel = 12;
 inline constexpr std::int32_t kExpiringReceiptsLevel = 12;
 // From here on topics have a start (TopicStart), and there is tiered storage (TierTable).
 inline constexpr std::int32_t kHistoryLevel = 13;
+// From here on every member has a deduplication window.
+inline constexpr std::int32_t kDedupLevel = 14;
 
 // What the leader's clock and term were when it decided: they become the data version's.
 struct CommandStamp {

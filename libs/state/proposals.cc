@@ -166,6 +166,13 @@ const protocol::TopicConfig* Proposals::find_topic(std::string_view name) const 
   return find(machine_.topics(), overlays_->topics, name);
 }
 
+bool Proposals::is_topic_unsettled(std::string_view name) const {
+  const auto changes = overlays_->topics.by_name.find(name);
+  if (changes == overlays_->topics.by_name.end()) return false;
+  return machine_.topics().find(name) == nullptr ||
+         std::ranges::any_of(changes->second, [](const auto& change) { return !change.config; });
+}
+
 const protocol::SubscriptionGroupConfig* Proposals::find_group(std::string_view name) const {
   if (const auto* const stored = find(machine_.groups(), overlays_->groups, name)) return stored;
   if (!has_light_groups_ || !protocol::is_valid_light_queue_name(name) ||

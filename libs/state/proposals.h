@@ -60,6 +60,8 @@ class Proposals {
 
   // The leader's view. Pointers are valid until the next change of the view.
   const protocol::TopicConfig* find_topic(std::string_view name) const;
+  // Its creation or deletion is not committed yet, so it is not known where it begins.
+  bool is_topic_unsettled(std::string_view name) const;
   const protocol::SubscriptionGroupConfig* find_group(std::string_view name) const;
   const GroupSubscriptions* find_subscriptions(std::string_view group) const;
 

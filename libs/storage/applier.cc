@@ -183,6 +183,7 @@ void Applier::apply_message(const protocol::RecordView& record, LogPosition end)
     if (record.topic == state::kTimerTopic) {
       if (const auto timer = timer_entry(entry)) parts_.timers.add(*timer, end);
     }
+    if (!facts.digest.empty()) parts_.dedup.add(record, facts.digest);
   }
   parts_.index.add(record, facts);
   if (replaying_ || !queued) return;

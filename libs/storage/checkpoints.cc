@@ -28,7 +28,7 @@ void warn(const Error& error) {
 struct Checkpoints::Work {
   LogPosition position;
   std::optional<state::SnapshotDraft> snapshot;  // none: the newest one is of this position
-  index::QueueStore::SyncWork queues, timers;
+  index::QueueStore::SyncWork queues, timers, dedup;
   replog::Log::SyncWork log;
   replog::Checkpoint record;
 };
@@ -65,6 +65,9 @@ Result<Checkpoints::Work> Checkpoints::begin(bool clean) {
   auto timers = parts_.timers.begin_sync();
   if (!timers) return std::unexpected(timers.error());
   work.timers = std::move(*timers);
+  auto dedup = parts_.dedup.files().begin_sync();
+  if (!dedup) return std::unexpected(dedup.error());
+  work.dedup = std::move(*dedup);
   work.log = log.begin_sync();
   const auto newest = parts_.snapshots.durable_position();
   if (!newest || *newest < work.position) work.snapshot = encode_state(work.position);
@@ -96,7 +99,7 @@ Result<void> Checkpoints::run(Work& work) {
   replog::Log& log = *parts_.log;
   log.run_sync(work.log);
   // What the disk refused to keep is not refused again: the next sync would succeed without it.
-  for (const auto* queues : {&work.queues, &work.timers}) {
+  for (const auto* queues : {&work.queues, &work.timers, &work.dedup}) {
     if (const auto synced = queues->run(parts_.files); !synced) {
       log.die("sync of the consume queues failed", synced.error());
     }
@@ -192,6 +195,9 @@ void Checkpoints::trim_files() {
   kLog.info("log files deleted begin={} freed_bytes={}", log.begin().v, *freed);
   if (const auto trimmed = parts_.queues.trim(log.begin()); !trimmed) {
     kLog.warn("trimming consume queues failed: {}", trimmed.error().message);
+  }
+  if (const auto trimmed = parts_.dedup.files().trim(log.begin()); !trimmed) {
+    kLog.warn("trimming the deduplication index failed: {}", trimmed.error().message);
   }
   if (const auto trimmed = parts_.timers.trim(log.begin()); !trimmed) {
     kLog.warn("trimming the index of timers failed: {}", trimmed.error().message);

@@ -76,6 +76,7 @@ void Member::on_following() {
   store_time_.end_term();
   proposals_.end_term();
   parts_.queues.reset_next();
+  parts_.dedup.window().drop_from(parts_.log->committed());
   for (RoleObserver* observer : parts_.role_observers) observer->on_following();
 }
 
@@ -141,11 +142,13 @@ Result<void> Member::install_snapshot(LogPosition begin, const io::Spool& snapsh
   parts_.index.close();
   GANTRY_TRY(parts_.queues.clear());
   GANTRY_TRY(parts_.timers.clear());
+  GANTRY_TRY(parts_.dedup.files().clear());
   GANTRY_TRY(parts_.files.remove_recursively(parts_.path("keyindex")));
   GANTRY_TRY(parts_.state.load_snapshot_in_place(snapshot));
   GANTRY_TRY(parts_.snapshots.save(parts_.state.applied(), snapshot));
   GANTRY_TRY(parts_.queues.load(begin, begin));
   GANTRY_TRY(parts_.timers.load(begin, begin));
+  GANTRY_TRY(parts_.dedup.load(begin, begin));
   parts_.index.open(log, LogPosition(0), begin, false);
   return log.save_checkpoint(log.make_checkpoint(begin, begin, parts_.index.begins_at(), false));
 }

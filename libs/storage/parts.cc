@@ -38,6 +38,7 @@ Parts::Parts(runtime::Loop& l, io::FileSystem& f, const config::BrokerConfig& c,
       snapshots(f, path("raft")),
       queues(f, path("consumequeue"), c.mapped_file_size_consume_queue),
       timers(f, path("timers")),
+      dedup(f, path("dedup"), c, k, state.clock_steps()),
       index(f, c, apache) {}
 
 Result<io::Spool> Parts::spool_state() const {

@@ -18,6 +18,7 @@
 #include "state/state_machine.h"
 #include "state/system_topics.h"
 #include "storage/apache_store.h"
+#include "storage/dedup_index.h"
 #include "storage/delay_levels.h"
 #include "storage/index_feeder.h"
 #include "storage/observers.h"
@@ -45,6 +46,7 @@ struct Parts {
   state::SnapshotStore snapshots;
   index::QueueStore queues;
   TimerIndex timers;
+  DedupIndex dedup;
   IndexFeeder index;
   std::unique_ptr<replog::Log> log;  // null until the store is opened
 

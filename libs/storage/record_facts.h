@@ -21,6 +21,7 @@ struct RecordFacts {
   std::string_view lite;          // its lite topic
   std::int64_t lite_offset = -1;  // in the queue of that; -1: it is in none
   bool has_light_queues = false;
+  std::string_view digest;  // for deduplication
 
   static RecordFacts of(std::string_view properties) {
     RecordFacts facts;
@@ -46,6 +47,9 @@ struct RecordFacts {
           } else if (name == protocol::property::kLiteTopic) {
             facts.lite = value;
           }
+          break;
+        case 14:
+          if (name == protocol::property::kDigest) facts.digest = value;
           break;
         case 17:
           if (name == protocol::property::kTimerRecalledKey) facts.recalled_key = value;

@@ -160,6 +160,7 @@ Result<void> load_derived(Parts& parts, Found& found) {
   const bool writes_lost = !(checkpoint && checkpoint->clean) && !found.queues_whole;
   GANTRY_TRY(parts.queues.load(log.begin(), found.queues_end, writes_lost));
   GANTRY_TRY(parts.timers.load(log.begin(), found.queues_end, writes_lost));
+  GANTRY_TRY(parts.dedup.load(log.begin(), found.queues_end, writes_lost));
   if (writes_lost || found.queues_end < parts.state.applied()) remove_outdated_queues(parts);
   parts.index.open(log, found.index_from, found.replay_from, found.taken_over_now);
   const index::KeyIndex* const index = parts.index.index();
@@ -207,6 +208,7 @@ Result<void> follow_log_end(Parts& parts, const Found& found, LogPosition end) {
   if (end < found.queues_end) {
     GANTRY_TRY(parts.queues.reload(parts.log->begin(), end, !found.queues_whole));
     GANTRY_TRY(parts.timers.reload(parts.log->begin(), end, !found.queues_whole));
+    GANTRY_TRY(parts.dedup.load(parts.log->begin(), end, !found.queues_whole));
   }
   return {};
 }

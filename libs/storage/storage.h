@@ -69,6 +69,7 @@ class Storage final {
   Result<io::Spool> spool_state() const { return parts_.spool_state(); }
   index::QueueStore& queues() { return parts_.queues; }
   TimerIndex& timers() { return parts_.timers; }
+  DedupIndex& dedup() { return parts_.dedup; }
   index::KeyIndex* index() { return parts_.index.index(); }  // null: there is none
   const state::SystemTopics& system_topics() const { return parts_.system_topics; }
   const DelayLevels& delay_levels() const { return parts_.delay_levels; }

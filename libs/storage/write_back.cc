@@ -47,6 +47,7 @@ void WriteBack::write_some() {
   parts_.queues.limit_memory();
   if (then_) return std::exchange(then_, nullptr)(written);
   if (written) written = parts_.timers.write_back();
+  if (written) written = parts_.dedup.files().write_back();
   static RateLimit limit(30000);
   if (!written) kLog.warn(limit, "writing consume queues failed: {}", written.error().message);
 }

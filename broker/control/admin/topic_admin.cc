@@ -40,6 +40,16 @@ std::optional<Refusal> refuse_name(const BrokerContext& context, std::string_vie
   return std::nullopt;
 }
 
+Result<void> check_deduplication(const BrokerContext& context, std::string_view topic) {
+  if (protocol::is_retry_topic(topic) || protocol::is_dlq_topic(topic)) {
+    return make_error(ErrorCode::kInvalidArgument, "retry and dead-letter topics cannot have dedup=true");
+  }
+  const std::int32_t level = context.storage.proposals().feature_level();
+  if (level >= state::kDedupLevel) return {};
+  return make_error(ErrorCode::kUnsupported,
+                    fmt::format("dedup=true needs feature level {}, the broker set is at level {}: a member runs an older release or is not connected", state::kDedupLevel, level));
+}
+
 Result<protocol::TopicConfig> complete(BrokerContext& context, TopicChange change,
                                        Arrival arrival) {
   protocol::TopicConfig& config = change.config;
@@ -62,6 +72,7 @@ Result<protocol::TopicConfig> complete(BrokerContext& context, TopicChange chang
       current != nullptr ? &current->attributes : nullptr, change.attributes);
   if (!attributes) return std::unexpected(std::move(attributes).error());
   config.attributes = std::move(*attributes);
+  if (config.deduplicates()) GANTRY_TRY(check_deduplication(context, config.topic_name));
   return std::move(config);
 }
 

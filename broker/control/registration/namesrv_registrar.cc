@@ -234,6 +234,7 @@ protocol::Command NamesrvRegistrar::registration(
     protocol::TopicConfig& shown =
         body.topic_configs.topics.emplace(topic->topic_name, *topic).first->second;
     shown.perm = visible_perm(*topic);
+    shown.topic_sys_flag = topic->sys_flag_in_route();
     if (topic->mapping)
       body.topic_configs.mapping_infos.emplace(topic->topic_name, *topic->mapping);
   }
@@ -391,7 +392,7 @@ void NamesrvRegistrar::send_topic(const std::string& address, const protocol::To
                                .read_queue_nums = topic.read_queue_nums,
                                .write_queue_nums = topic.write_queue_nums,
                                .perm = visible_perm(topic),
-                               .topic_sys_flag = topic.topic_sys_flag});
+                               .topic_sys_flag = topic.sys_flag_in_route()});
   auto request = make_request(protocol::RequestCode::kRegisterTopicInNamesrv,
                               protocol::RegisterTopicHeader{topic.topic_name});
   request.body = route.to_json();

@@ -63,6 +63,7 @@ bool is_system_property(std::string_view name) {
                                                               kBornHost,
                                                               kBornTimestamp,
                                                               kTraceContext,
+ kDigest,
                                                               protocol::kCrcPropertyName,
                                                               "RECONSUME_TIME",
                                                               "MAX_RECONSUME_TIMES",

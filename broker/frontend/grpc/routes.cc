@@ -38,6 +38,7 @@ Result<Route> route_of(const Result<protocol::Command>& answer) {
     if (broker == data->broker_datas.end() || broker->broker_addrs.empty()) continue;
     route.sets.push_back({queues.broker_name, broker->broker_addrs.begin()->second});
     set_queues(route.sets.back(), queues, queues.perm);
+    route.sets.back().deduplicates = (queues.topic_sys_flag & protocol::kTopicSysFlagDedup) != 0;
     route.sets.back().is_closed = route.sets.back().writable == 0;
   }
   return route;
@@ -134,6 +135,7 @@ void Routes::put_own_set(const std::string& topic, Route& route) const {
   }
   if (!is_listed) own = route.sets.insert(own, {name});
   own->missing_since_us = 0;
+  own->deduplicates = config->deduplicates();
   set_queues(*own, *config, config->perm & context_.config.broker_permission);
   if (own->is_closed) own->writable = 0;  // all brokers must choose the same queue for a group
 }

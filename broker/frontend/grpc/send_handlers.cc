@@ -12,6 +12,7 @@
 #include "broker/messaging/send/message_sender.h"
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/compression.h"
+#include "protocol/properties.h"
 #include "protocol/recall_handle.h"
 #include "protocol/tags.h"
 
@@ -26,6 +27,18 @@ constexpr int kMessagesMax = 1024;
 const std::string& order_key(const wire::Message& message) {
   const wire::SystemProperties& system = message.system();
   return system.message_group().empty() ? system.lite() : system.message_group();
+}
+
+// Messages with the same one go to the same queue, so all attempts meet in one broker set. Empty:
+// any queue will do.
+std::string_view placement_key(const Route& route, const wire::Message& message) {
+  if (!order_key(message).empty() || std::ranges::none_of(route.sets, &Route::Set::deduplicates)) {
+    return order_key(message);
+  }
+  for (const wire::Property& property : message.properties()) {
+    if (property.name() == protocol::property::kIdempotencyKey && !property.value().empty()) return property.value();
+  }
+  return message.system().message_id();
 }
 
 // Jump consistent hashing, with which Apache RocketMQ's proxy chooses too: a message group keeps
@@ -69,11 +82,12 @@ std::optional<Place> place_for(Service& service, const CallPtr& call, const wire
   if (!call->chosen_set.empty()) return Place{call->chosen_set, call->chosen_queue};
   const Route* const route = service.relay.route_for(call, first.topic().name());
   if (route == nullptr) return std::nullopt;
-  if (!order_key(first).empty() && !route->trouble.empty()) {
+  const std::string_view key = placement_key(*route, first);
+  if (!key.empty() && !route->trouble.empty()) {
     service.relay.again(call, {wire::INTERNAL_SERVER_ERROR, route->trouble, Cause::kUnreachable});
     return std::nullopt;
   }
-  auto place = choose(service, *route, order_key(first));
+  auto place = choose(service, *route, key);
   if (!place)
     call->refuse({wire::FORBIDDEN, "the topic has no writable queue", Cause::kNotWritable});
   return place;
@@ -140,8 +154,7 @@ std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& 
   return std::nullopt;
 }
 
-// Returns the end of the message in the log.
-std::expected<LogPosition, Refusal> store(BrokerContext& context, const wire::Message& message,
+std::expected<Sent, SendRefusal> store(BrokerContext& context, const wire::Message& message,
                                           SendRequest send, wire::SendResult& result) {
   const wire::SystemProperties& system = message.system();
   const std::string properties = stored_properties(message);
@@ -150,18 +163,19 @@ std::expected<LogPosition, Refusal> store(BrokerContext& context, const wire::Me
   send.properties = properties;
   send.body = message.body();
   if (system.encoding() == wire::GZIP) send.sys_flag = protocol::sys_flag::kCompressed;
-  const auto sent = context.sender->send(send);
-  if (!sent) return std::unexpected(sent.error());
+  auto sent = context.sender->send(send);
+  if (!sent) return sent;
+  if (sent->is_duplicate) result.set_message_id(as_utf8(sent->uniq_key));
   set_ok(*result.mutable_status());
   result.set_offset(sent->queue_offset.v);
   if (!sent->recall_handle.empty()) result.set_recall_handle(std::string(sent->recall_handle));
-  result.set_transaction_id(system.message_id());
+  result.set_transaction_id(result.message_id());
   if (system.type() == wire::TRANSACTION) {
     const LogPosition half = protocol::decode_message_id(sent->message_ids)->position;
     result.set_transaction_id(
         TransactionId{context.config.broker_name, half, sent->queue_offset}.text());
   }
-  return sent->end;
+  return sent;
 }
 
 void answer_when_committed(Service& service, const CallPtr& call, LogPosition end,
@@ -197,13 +211,16 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
   send.born_host = protocol::RecordHost::parse(host, port).value_or(protocol::RecordHost{});
   wire::SendResponse response;
   std::optional<LogPosition> end;
-  std::optional<Refusal> refusal;  // nothing is stored after it, so the order stays
+  std::optional<SendRefusal> refusal;  // nothing is stored after it, so the order stays
   for (const wire::Message& message : request.messages()) {
     wire::SendResult& result = *response.add_results();
     result.set_message_id(message.system().message_id());
     const auto stored = refusal ? std::unexpected(*refusal) : store(context, message, send, result);
     if (stored) {
-      end = *stored;
+      end = stored->end;
+    } else if (const auto& missing = stored.error().missing) {
+      // The messages before this one are duplicates then.
+      return context.storage.log().fetch(missing->position, missing->size, service.guard([&service, call] { service.serve(call); }));
     } else {
       refusal = stored.error();
       set(*result.mutable_status(), problem_of(*refusal));

@@ -3,6 +3,7 @@
 
 #include "broker/control/replication/group_peers.h"
 #include "broker/control/replication/state_comparison.h"
+#include "broker/frontend/http/dedup_metrics.h"
 #include "broker/frontend/http/tier_metrics.h"
 #include "broker/frontend/remoting/leader_gate.h"
 
@@ -159,6 +160,7 @@ void collect_group_metrics(const MetricSources& sources, Sink& sink) {
   collect_peers(sources.peers, sources.gate, sink);
   collect_state(storage.state(), sources.comparison, sink);
   collect_tier_metrics(*sources.context.tiering, sink);
+  collect_dedup_metrics(sources.context, sink);
 }
 
 }  // namespace gantry::broker

@@ -226,6 +226,12 @@ void LeaderGate::serve(const Waiting& entry) {
   serve_(closed, protocol::to_view(entry.request));
 }
 
+bool LeaderGate::serve_again(protocol::Command request, const LateReply& late) {
+  if (!context_.storage.accepting()) return false;
+  serve({std::move(request), late, 0, false});
+  return true;
+}
+
 void LeaderGate::sweep() {
   settle_waiting();
   const std::int64_t now_us = context_.clock.steady_us();

@@ -49,6 +49,9 @@ class LeaderGate {
 
   // True: serve the request here. False: it has been forwarded or answered.
   bool admit(const Row& row, Exchange& exchange);
+  // For a request that was admitted, and has waited elsewhere: leadership may have changed since.
+  // False: this member cannot serve it any more.
+  bool serve_again(protocol::Command request, const LateReply& late);
   // The role, the leader or the readiness to take appends is another one.
   void on_group_changed();
   // The store is closed: from now on the leader also serves pulls and other reads.

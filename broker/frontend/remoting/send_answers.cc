@@ -45,6 +45,7 @@ void SendAnswers::add(Exchange& exchange, const Sent& sent) {
                           .opaque = request.opaque,
                           .code = request.code,
                           .staged_bytes = static_cast<std::uint32_t>(staged_.size() - begin)});
+  if (sent.is_duplicate) on_committed(context_.storage.log().committed());
 }
 
 void SendAnswers::on_committed(LogPosition position) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "broker/common/memory_shares.h"
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/leader_gate.h"
@@ -14,6 +15,7 @@
 #include "broker/messaging/send/message_sender.h"
 #include "broker/messaging/send/reply.h"
 #include "protocol/request_headers.h"
+#include "runtime/process_limits.h"
 
 namespace gantry::broker {
 namespace {
@@ -45,6 +47,24 @@ constexpr auto kRows = std::to_array<Row>({
 
 std::span<const Row> send_requests() { return kRows; }
 
+SendHandlers::SendHandlers(BrokerContext& context)
+    : context_(context), answers_(context), stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)) {}
+
+bool SendHandlers::send_again_after(const replog::Log::Missing& missing, const Exchange& exchange) {
+  protocol::Command request = protocol::to_command(exchange.request());
+  std::size_t bytes = sizeof request + request.body.size();
+  for (const auto& field : request.ext) bytes += sizeof field + field.second.size();
+  auto claim = stalled_.claim(bytes);
+  if (!claim) return false;
+  context_.storage.log().fetch(
+      missing.position, missing.size,
+      lifetime_.guard([this, request = std::move(request), late = exchange.late(), claim = std::move(claim)]() mutable {
+        if (context_.gate->serve_again(std::move(request), late)) return;
+        late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, "service not available now: the leader has changed");
+      }));
+  return true;
+}
+
 void SendHandlers::refuse(Exchange& exchange, Refusal refusal) const {
   exchange.reply(response_of(std::move(refusal))
                      .with("MSG_REGION", context_.config.region_id)
@@ -73,7 +93,8 @@ void SendHandlers::on_send(Exchange& exchange) {
   send->born_host = born_host(exchange);
   if (context_.config.enable_multi_dispatch) send->check = context_.access->topic_check(exchange);
   std::optional<std::int32_t> logical_id;
-  if (const auto* const mapping = mapping_for(context_, exchange, send->topic)) {
+  const auto* const mapping = mapping_for(context_, exchange, send->topic);
+  if (mapping != nullptr) {
     const bool chooses = send->queue_id < 0 && !mapping->curr_id_map.empty();
     logical_id = chooses ? mapping->curr_id_map.begin()->first : send->queue_id;
     const auto own_id = own_queue_id(context_, exchange, send->topic, *logical_id);
@@ -81,7 +102,15 @@ void SendHandlers::on_send(Exchange& exchange) {
     send->queue_id = *own_id;
   }
   auto sent = context_.sender->send(*send);
-  if (!sent) return refuse(exchange, std::move(sent).error());
+  if (!sent) {
+    if (sent.error().missing && send_again_after(*sent.error().missing, exchange)) return;
+    return refuse(exchange, std::move(sent).error());
+  }
+  if (mapping != nullptr && sent->is_duplicate) {
+    for (const auto& [logical, physical] : mapping->curr_id_map) {
+      if (physical == sent->queue_id) logical_id = logical;
+    }
+  }
   if (logical_id) sent->queue_id = *logical_id;
   if (!exchange.request().is_oneway()) answers_.add(exchange, *sent);
 }

@@ -199,6 +199,11 @@ LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const 
     const std::int64_t files = (*oldest - log.begin()) / log.file_bytes();
     allowed = std::min(allowed, log.begin() + files * log.file_bytes());
   }
+  // A duplicate is compared with its original, and sends never wait for the bucket.
+  const storage::DedupEntry* const original = context_.storage.dedup().window().oldest();
+  if (original != nullptr && round.reach != Reach::kOldest) {
+    allowed = std::min(allowed, original->position - original->position.v % log.file_bytes());
+  }
   return allowed;
 }
 

@@ -13,15 +13,6 @@ namespace {
 namespace property = protocol::property;
 constexpr std::string_view kReservedPrefix = "__GANTRY";
 
-// What a client may not say, or what the broker says itself.
-bool dropped(std::string_view name) {
-  return name == property::kPopCk || name == property::kCluster ||
-         name == protocol::kCrcPropertyName || name == property::kTraceOn ||
-         name == property::kMsgRegion || name == property::kLiteQueue ||
-         name == property::kLiteOffset || name == property::kTimerPostponedMs ||
-         name.starts_with(kReservedPrefix);
-}
-
 struct Seen {
   ClientProperties result;
   std::size_t uniq_key_at = 0, uniq_key_size = 0;
@@ -92,7 +83,7 @@ Seen copy_allowed(std::string_view text, std::string& out) {
   protocol::for_each_property(text, [&](std::string_view name, std::string_view value) {
     // RocketMQ drops entries with an empty value when it writes the text anew.
     if (name.empty() || value.empty()) return;
-    if (dropped(name)) {
+    if (is_dropped_property(name)) {
       if (name == property::kLiteQueue) seen.result.light_queues = value;
       return;
     }
@@ -108,6 +99,14 @@ Seen copy_allowed(std::string_view text, std::string& out) {
 }
 
 }  // namespace
+
+bool is_dropped_property(std::string_view name) {
+  return name == property::kPopCk || name == property::kCluster ||
+         name == protocol::kCrcPropertyName || name == property::kTraceOn ||
+         name == property::kMsgRegion || name == property::kLiteQueue ||
+         name == property::kLiteOffset || name == property::kTimerPostponedMs ||
+         name.starts_with(kReservedPrefix);
+}
 
 void BrokerProperties::set(std::string_view region, bool trace_on, std::string_view cluster) {
   if (!text_.empty() && region == region_ && trace_on == trace_on_ && cluster == cluster_) return;

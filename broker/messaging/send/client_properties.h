@@ -52,6 +52,9 @@ struct ClientProperties {
       light_queues{};  // INNER_MULTI_DISPATCH, which is dropped; into the client's text
 };
 
+// Only the broker may set it, so a client's value is not stored.
+bool is_dropped_property(std::string_view name);
+
 // Clears `out` and writes the stored form of `text` to it. The views in the result point into
 // `out`, unless something else is said.
 ClientProperties rewrite_properties(std::string_view text, const BrokerProperties& broker,

@@ -151,11 +151,13 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
   queue.take_next();
   context_.stats.count_put(message.topic, message.type, size, message.body.size());
   return Appended{place->position, place->position + static_cast<std::int64_t>(size),
-                  fields.queue_offset};
+                  fields.queue_offset, fields.store_timestamp_ms};
 }
 
 void MessageAppender::when_committed(LogPosition end, OnCommit done) {
   waiters_.add(end, {context_.clock.steady_us(), std::move(done)});
+  const LogPosition committed = context_.storage.log().committed();
+  if (end <= committed) on_committed(committed);
 }
 
 void MessageAppender::on_committed(LogPosition position) {

@@ -51,6 +51,7 @@ struct Appended {
   LogPosition position;
   LogPosition end;
   QueueOffset queue_offset;
+  std::int64_t store_ms = 0;
 };
 
 // RocketMQ's answer to an append that has failed.
@@ -67,7 +68,7 @@ class MessageAppender final : private storage::CommitObserver {
   ~MessageAppender() override;
 
   Result<Appended> append(const OutgoingMessage& message);
-  // `end` must not be below that of the call before.
+  // `end` must not be below that of the call before. If it is committed, `done` runs at once.
   void when_committed(LogPosition end, OnCommit done);
   std::size_t waiting() const { return waiters_.size(); }
   // Answers what still waits with kStopped.

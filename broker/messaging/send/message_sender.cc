@@ -21,6 +21,7 @@
 #include "runtime/process_limits.h"
 #include "state/commands.h"
 #include "state/name_rules.h"
+#include "storage/record_facts.h"
 
 namespace gantry::broker {
 namespace {
@@ -44,6 +45,13 @@ std::optional<Refusal> refuses_for_room(std::string_view properties, std::size_t
                  fmt::format("the properties have {} bytes including the broker's own, but a "
                              "message that is delivered later may have only {}",
                              properties.size(), most)};
+}
+
+// nullopt: it is stored in any case. A consumer sends a message again with its first id.
+std::optional<MessageDigest> digest_for(const SendRequest& send, const protocol::TopicConfig& topic,
+                                        const protocol::BatchItem& message) {
+  if (!topic.deduplicates() || send.reconsume_times != 0) return std::nullopt;
+  return MessageDigest::of(send.topic, message);
 }
 
 }  // namespace
@@ -81,7 +89,7 @@ std::optional<Refusal> MessageSender::refuses_all() const {
   return std::nullopt;
 }
 
-std::expected<Sent, Refusal> MessageSender::send(const SendRequest& send) {
+std::expected<Sent, SendRefusal> MessageSender::send(const SendRequest& send) {
   if (auto refusal = refuses_all()) return std::unexpected(*std::move(refusal));
   const auto topic = topics_.for_send(send.topic, send.default_topic, send.default_topic_queue_nums,
                                       send.unit_mode);
@@ -240,8 +248,20 @@ std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
                   state::kTimersLevel, level));
 }
 
-std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
-                                                        const protocol::TopicConfig& topic) {
+std::expected<Sent, SendRefusal> MessageSender::send_single(const SendRequest& send, const protocol::TopicConfig& topic) {
+  const protocol::BatchItem message{send.flag, send.body, send.properties};
+  const auto digest = digest_for(send, topic, message);
+  message_ids_.clear();
+  if (digest) {
+    const auto original = deduplicator_.find(send.topic, message, *digest);
+    if (!original) return std::unexpected(original.error());
+    if (*original) return sent_before(**original);
+  }
+  return store_single(send, topic, digest);
+}
+
+std::expected<Sent, SendRefusal> MessageSender::store_single(const SendRequest& send, const protocol::TopicConfig& topic,
+    const std::optional<MessageDigest>& digest) {
   Target target{topic.topic_name, choose_queue(send, topic)};
   const std::int32_t last_queue = std::max(1, topic.write_queue_nums) - 1;
   bool dead = false;
@@ -288,10 +308,11 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
       light_queues->empty() ? properties.lite.size()
                             : kLightQueueBytes * protocol::light_queue_names(*light_queues).size();
   if (properties.sharding) target.type = MessageType::kFifo;
-  if (delayed || dead || half || out_ms > 0) {
+  if (delayed || dead || half || out_ms > 0 || digest) {
     uniq_key_ = properties.uniq_key;  // it points into what is edited now
     properties.uniq_key = uniq_key_;
   }
+  if (digest) digest->append_to(properties_);
   if (dead) {
     edit(properties_, [](auto& p) { p.set(protocol::property::kDelay, "-1"); });
   } else if (half) {
@@ -325,7 +346,7 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
     ++context_.stats.group_topic(send.topic, send.topic.substr(state::kRetryTopicPrefix.size()))
           .dead_letters;
   }
-  message_ids_.clear();
+  if (digest) deduplicator_.add(*digest, *appended);
   protocol::append_message_id(message_ids_, context_.store_host, appended->position);
   Sent sent{appended->end, queue_id, appended->queue_offset, message_ids_, properties.uniq_key};
   if (out_ms > 0) sent.recall_handle = recall_handle_;
@@ -333,7 +354,7 @@ std::expected<Sent, Refusal> MessageSender::send_single(const SendRequest& send,
   return sent;
 }
 
-std::expected<Sent, Refusal> MessageSender::send_batch(const SendRequest& send,
+std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& send,
                                                        const protocol::TopicConfig& topic) {
   if (send.topic.size() > protocol::kTopicBytesMaxV1) {
     return refuse(ResponseCode::kMessageIllegal, Cause::kBadName,
@@ -351,32 +372,64 @@ std::expected<Sent, Refusal> MessageSender::send_batch(const SendRequest& send,
   target.store_ms = context_.storage.log().store_time_ms();
   message_ids_.clear();
   Sent sent;
-  sent.queue_id = target.queue_id;
   for (const protocol::BatchItem& item : *items) {
-    ClientProperties properties =
-        rewrite_properties(item.properties, broker_properties(), ids_, context_.clock, properties_);
-    sent.wait = sent.wait && properties.wait;
-    if (!topic.has_lites()) properties.lite = {};
-    if (!properties.lite.empty()) {
-      if (auto refusal = refuses_lite(topic_name, properties.lite))
-        return std::unexpected(*std::move(refusal));
+    const bool is_first = message_ids_.empty();
+    if (!is_first) message_ids_.push_back(',');
+    // Items before one that fails are stored, and the sender sends the whole batch again.
+    const auto one = send_item(send, topic, target, item);
+    if (!one) return one;
+    if (is_first) {
+      sent.queue_id = one->queue_id;
+      sent.queue_offset = one->queue_offset;
     }
-    const auto light_queues = light_queues_of(send, properties);
-    if (!light_queues) return std::unexpected(light_queues.error());
-    // Items before one that fails are stored; the sender is told that the batch failed and sends it
-    // again: at least once, as for every failed send.
-    const auto appended =
-        append(send, target, item.flag, item.body, properties.lite, *light_queues);
-    if (!appended) return std::unexpected(appended.error());
-    if (message_ids_.empty()) {
-      sent.queue_offset = appended->queue_offset;
-    } else {
-      message_ids_.push_back(',');
-    }
-    protocol::append_message_id(message_ids_, context_.store_host, appended->position);
-    sent.end = appended->end;
+    sent.end = one->end;
+    sent.is_duplicate = sent.is_duplicate || one->is_duplicate;
+    sent.wait = sent.is_duplicate || (sent.wait && one->wait);
   }
   sent.message_ids = message_ids_;
+  return sent;
+}
+
+std::expected<Sent, SendRefusal> MessageSender::send_item(const SendRequest& send, const protocol::TopicConfig& topic,
+                                                          const Target& target, const protocol::BatchItem& item) {
+  const auto digest = digest_for(send, topic, item);
+  if (digest) {
+    const auto original = deduplicator_.find(send.topic, item, *digest);
+    if (!original) return std::unexpected(original.error());
+    if (*original) return sent_before(**original);
+  }
+  ClientProperties properties =
+      rewrite_properties(item.properties, broker_properties(), ids_, context_.clock, properties_);
+  if (digest) digest->append_to(properties_);
+  if (!topic.has_lites()) properties.lite = {};
+  if (!properties.lite.empty()) {
+    if (auto refusal = refuses_lite(target.topic, properties.lite))
+      return std::unexpected(*std::move(refusal));
+  }
+  const auto light_queues = light_queues_of(send, properties);
+  if (!light_queues) return std::unexpected(light_queues.error());
+  const auto appended = append(send, target, item.flag, item.body, properties.lite, *light_queues);
+  if (!appended) return std::unexpected(appended.error());
+  if (digest) deduplicator_.add(*digest, *appended);
+  protocol::append_message_id(message_ids_, context_.store_host, appended->position);
+  Sent sent{appended->end, target.queue_id, appended->queue_offset, {}, {}};
+  sent.wait = properties.wait;
+  return sent;
+}
+
+// The original may not be committed, and responses wait in log order: so it waits for the log's end.
+Sent MessageSender::sent_before(const protocol::RecordView& original) {
+  const storage::RealTarget target = sent_to(original);
+  const storage::RecordFacts facts = storage::RecordFacts::of(original.properties);
+  uniq_key_ = facts.uniq_key;
+  protocol::append_message_id(message_ids_, original.store_host, original.position);
+  Sent sent{context_.storage.log().end(), target.queue_id, original.queue_offset, message_ids_, uniq_key_};
+  if (original.topic == state::kTimerTopic) {
+    recall_handle_ = protocol::encode_recall_handle(target.topic, context_.config.broker_name,
+                                                    facts.timer_out_ms + 1, uniq_key_);
+    sent.recall_handle = recall_handle_;
+  }
+  sent.is_duplicate = true;
   return sent;
 }
 

@@ -11,6 +11,7 @@
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/send/client_properties.h"
+#include "broker/messaging/send/deduplicator.h"
 #include "broker/messaging/send/message_appender.h"
 #include "broker/messaging/send/send_request.h"
 #include "broker/messaging/send/target.h"
@@ -29,20 +30,27 @@ struct Sent {
   std::string_view uniq_key;         // none of a batch
   std::string_view recall_handle{};  // of one that waits for its time
   bool wait = true;                  // for the disk and for other members
+  bool is_duplicate = false;  // the rest describes the original; `end` may be committed already
 };
 
 class MessageSender {
  public:
   explicit MessageSender(MessagingContext& context);
 
-  std::expected<Sent, Refusal> send(const SendRequest& send);
+  std::expected<Sent, SendRefusal> send(const SendRequest& send);
+  const Deduplicator& deduplicator() const { return deduplicator_; }
 
  private:
   std::optional<Refusal> refuses_all() const;
-  std::expected<Sent, Refusal> send_single(const SendRequest& send,
-                                           const protocol::TopicConfig& topic);
-  std::expected<Sent, Refusal> send_batch(const SendRequest& send,
-                                          const protocol::TopicConfig& topic);
+  std::expected<Sent, SendRefusal> send_single(const SendRequest& send, const protocol::TopicConfig& topic);
+  std::expected<Sent, SendRefusal> store_single(const SendRequest& send, const protocol::TopicConfig& topic,
+                                                const std::optional<MessageDigest>& digest);
+  std::expected<Sent, SendRefusal> send_batch(const SendRequest& send, const protocol::TopicConfig& topic);
+  // Appends the item's id to message_ids_.
+  std::expected<Sent, SendRefusal> send_item(const SendRequest& send, const protocol::TopicConfig& topic,
+                                             const Target& target, const protocol::BatchItem& item);
+  // The result of the attempt that stored it. Appends its id to message_ids_.
+  Sent sent_before(const protocol::RecordView& original);
   // Whether a message that a consumer sends back to %RETRY%group has been delivered often enough:
   // it is dead then.
   std::expected<bool, Refusal> is_dead(const SendRequest& send);
@@ -65,6 +73,7 @@ class MessageSender {
 
   MessagingContext& context_;
   TopicResolver topics_;
+  Deduplicator deduplicator_{context_};
   protocol::UniqueIdGenerator ids_;
   const std::size_t open_transactions_max_, lites_max_;
   memory::Ceiling transaction_ceiling_, lite_ceiling_;

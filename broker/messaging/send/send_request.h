@@ -6,8 +6,10 @@
 #include <optional>
 #include <string_view>
 
+#include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
 #include "protocol/record.h"
+#include "replog/log.h"
 
 namespace gantry::broker {
 
@@ -29,6 +31,13 @@ struct SendRequest {
   std::string_view body;
   protocol::RecordHost born_host;
   TopicCheck check{};  // for the light message queues that it names; empty: all are allowed
+};
+
+struct SendRefusal : Refusal {
+  SendRefusal(Refusal refusal) : Refusal(std::move(refusal)) {}  // NOLINT: converts
+
+  // Instead of refusing, a caller that can keep the request fetches this and sends again.
+  std::optional<replog::Log::Missing> missing;
 };
 
 }  // namespace gantry::broker

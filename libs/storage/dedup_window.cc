@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/dedup_window.h"
+
+#include <algorithm>
+#include <bit>
+
+namespace gantry::storage {
+namespace {
+
+constexpr std::uint64_t kDedupTimeMask = (std::uint64_t{1} << DedupEntry::kTimeBits) - 1;
+constexpr std::size_t kDedupSlotsMin = 1024;
+constexpr int kDedupStepsMax = 64;  // bounds the cost of digests that are equal on purpose
+
+}  // namespace
+
+DedupEntry DedupEntry::of(std::uint64_t digest, LogPosition position, std::int64_t store_ms) {
+  const auto seconds = static_cast<std::uint64_t>(store_ms / 1000 + 1);
+  return {position, (digest & ~kDedupTimeMask) | (seconds & kDedupTimeMask)};
+}
+
+std::int64_t DedupEntry::store_ms(std::int64_t near_ms) const {
+  constexpr unsigned kOtherBits = 64 - kTimeBits;
+  const std::int64_t near_s = near_ms / 1000;
+  const std::uint64_t ahead = (code - static_cast<std::uint64_t>(near_s)) << kOtherBits;
+  return 1000 * (near_s + (static_cast<std::int64_t>(ahead) >> kOtherBits));
+}
+
+std::size_t DedupWindow::slot_of(std::uint64_t code) const {
+  const std::uint64_t mixed = ((code >> DedupEntry::kTimeBits) ^ seed_) * 0x9E3779B97F4A7C15U;
+  return mixed >> (64 - std::countr_zero(slots_.size()));
+}
+
+void DedupWindow::link(Node& node, std::uint32_t number) {
+  std::uint32_t& newest = slots_[slot_of(node.entry.code)];
+  node.back = number - newest;
+  newest = number;
+}
+
+void DedupWindow::grow() {
+  auto number = static_cast<std::uint32_t>(next_number_ - nodes_.size());
+  slots_.assign(std::max(kDedupSlotsMin, 2 * slots_.size()), number - 1);
+  for (Node& node : nodes_) link(node, number++);
+}
+
+void DedupWindow::add(const DedupEntry& entry) {
+  if (!nodes_.empty() && entry.position <= nodes_.back().entry.position) return;
+  if (nodes_.size() >= capacity_) drop_oldest();
+  if (nodes_.size() >= slots_.size()) grow();
+  link(nodes_.emplace_back(entry), next_number_++);
+}
+
+void DedupWindow::find(std::uint64_t digest, std::vector<LogPosition>& out) const {
+  out.clear();
+  if (nodes_.empty()) return;
+  // Counted from the end: the newest node has the distance 1.
+  std::size_t distance = next_number_ - slots_[slot_of(digest)];
+  for (int step = 0; step < kDedupStepsMax && distance > 0 && distance <= nodes_.size(); ++step) {
+    const Node& node = nodes_[nodes_.size() - distance];
+    if (((node.entry.code ^ digest) & ~kDedupTimeMask) == 0) out.push_back(node.entry.position);
+    if (node.back == 0 || out.size() == kCandidatesMax) return;
+    distance += node.back;
+  }
+}
+
+void DedupWindow::drop_from(LogPosition position) {
+  for (; !nodes_.empty() && nodes_.back().entry.position >= position; nodes_.pop_back()) {
+    --next_number_;
+    slots_[slot_of(nodes_.back().entry.code)] = next_number_ - nodes_.back().back;
+  }
+}
+
+void DedupWindow::clear() {
+  nodes_.clear();
+  slots_ = std::vector<std::uint32_t>();
+}
+
+}  // namespace gantry::storage
