@@ -82,6 +82,7 @@ gantry_library(NAME broker_app
     frontend/http/metric_exporters.cc
     frontend/http/metrics_path.cc
     frontend/http/node_status.cc
+    frontend/http/quota_metrics.cc
     frontend/http/scrape.cc
     frontend/http/tier_metrics.cc
     frontend/remoting/assignment_handlers.cc
@@ -101,6 +102,7 @@ gantry_library(NAME broker_app
     frontend/remoting/pop_handlers.cc
     frontend/remoting/pull_handlers.cc
     frontend/remoting/query_handlers.cc
+    frontend/remoting/quota_handlers.cc
     frontend/remoting/remoting_session.cc
     frontend/remoting/request_filters.cc
     frontend/remoting/request_needs.cc
@@ -151,6 +153,10 @@ gantry_library(NAME broker_app
     messaging/pull/read_plan.cc
     messaging/query/find_messages.cc
     messaging/query/tag_queries.cc
+    messaging/quota/creation_quota.cc
+    messaging/quota/quota_accounts.cc
+    messaging/quota/read_quota.cc
+    messaging/quota/send_quota.cc
     messaging/retention/retention.cc
     messaging/retention/retention_rules.cc
     messaging/schedule/delay_delivery.cc

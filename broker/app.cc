@@ -103,6 +103,7 @@ class Serving final : private storage::RoleObserver {
     void on_request(net::Connection& connection, protocol::CommandView& request) override {
       broker_.client_connections_.note(connection.id(), request);
       Exchange exchange(broker_.hooks_, connection, request, fast_);
+      const Quotas::Acting acting = broker_.act_for(request);
       broker_.requests_.dispatch(exchange);
     }
     void on_close(net::Connection& connection) override { broker_.on_close(connection.id()); }
@@ -130,11 +131,15 @@ class Serving final : private storage::RoleObserver {
   void note_answer(const remoting::Answered& answered);
   std::unique_ptr<runtime::Timer> sample_stats();
   Result<void> begin();
+  Quotas::Acting act_for(const protocol::CommandView& request) const {
+    return {*context_.quotas, [&] { return access_.quota_user(request); }};
+  }
   void on_close(net::ConnectionId id) {
     client_connections_.forget(id);
     access_.on_connection_closed(id);
     gate_.on_connection_closed(id);
     grpc_.on_remoting_closed(id);
+    context_.quotas->reads.drop_session(id);
     context_.pulls->on_session_ended(id);
     context_.pops->on_session_ended(id);
     context_.clients->on_session_ended(id);
@@ -182,6 +187,7 @@ class Serving final : private storage::RoleObserver {
   LeaderGate gate_{context_, shard_, leader_route_,
                    [this](net::Connection& connection, const protocol::CommandView& request) {
                      Exchange exchange(hooks_, connection, request);
+                     const Quotas::Acting acting = act_for(request);
                      requests_.serve(*requests_.find(request.code), exchange);
                    },
                    [this] { context_.pulls->send_away(); }};
@@ -214,7 +220,7 @@ class Serving final : private storage::RoleObserver {
        lock_requests(),       offset_requests(),      query_requests(),   topic_requests(),
        group_requests(),      consumer_requests(),    relayed_requests(), broker_requests(),
        user_requests(),       grpc_requests(),        backup_requests(),  member_requests(),
-       tier_requests()},
+       tier_requests(),       quota_requests()},
       &lists_};
 };
 

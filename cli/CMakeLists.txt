@@ -40,6 +40,7 @@ gantry_library(NAME cli
     commands/offline_log.cc
     commands/produce_command.cc
     commands/pull_loop.cc
+    commands/quota_commands.cc
     commands/reset_offset.cc
     commands/timer_commands.cc
     commands/topic_commands.cc

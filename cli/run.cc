@@ -94,6 +94,7 @@ void add_all_commands(Command tool, Context& context) {
   add_mirror_command(tool, context);
   add_backup_commands(tool, context);
   add_tier_commands(tool, context);
+  add_quota_commands(tool, context);
   add_store_commands(tool, context);
   add_log_commands(tool, context);
   add_completion_command(tool, context);

@@ -43,6 +43,7 @@ gantry_library(NAME operator_app
     resources/group_kind.cc
     resources/resource_copies.cc
     resources/resource_keeper.cc
+    resources/resource_quotas.cc
     resources/topic_kind.cc
     resources/user_kind.cc
   DEPS access base errors logging json metrics config http membership_client kube protocol client secrets tls

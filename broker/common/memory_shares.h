@@ -57,6 +57,11 @@ inline std::size_t setting_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 64);
 }
 
+// Of each kind. Each takes some 400 bytes.
+inline std::size_t quota_accounts_max(std::int64_t memory_bytes) {
+  return static_cast<std::size_t>(memory_bytes / 128 / 400);
+}
+
 // For each of these: what heartbeats have said, and heartbeats that wait for their turn.
 inline std::size_t client_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);

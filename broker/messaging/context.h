@@ -27,6 +27,7 @@ class MessageSender;
 class PopService;
 class PullService;
 class QueueLocks;
+class Quotas;
 class RecreatedTopics;
 class Retention;
 class TagQueries;
@@ -48,6 +49,7 @@ struct MessagingContext {
 
   // The services of Messaging, which sets them.
   MessageAppender* appender = nullptr;
+  Quotas* quotas = nullptr;
   QueueLocks* locks = nullptr;
   ClientManager* clients = nullptr;
   MessageSender* sender = nullptr;

@@ -24,6 +24,7 @@ void limit_tables(storage::Storage& storage) {
 
 Messaging::Messaging(MessagingContext& context) : context_(context) {
   context_.appender = &appender_;
+  context_.quotas = &quotas_;
   context_.locks = &locks_;
   context_.clients = &clients_;
   context_.sender = &sender_;
@@ -80,6 +81,7 @@ void Messaging::on_following() {
   scheduler_.stop();
   transactions_.forget_pending();
   appender_.stop();
+  quotas_.reads.time_out_all();
   pulls_.stop();
   pops_.stop();
   lites_.begin_term();  // nobody asks a follower
@@ -90,6 +92,8 @@ void Messaging::leave() {
   retention_.stop();
   expiry_.stop();
   tiering_.stop();
+  quotas_.sends.stop();
+  quotas_.reads.time_out_all();
   pulls_.stop();
   pops_.stop();
   transactions_.leave();

@@ -15,6 +15,7 @@
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/pull/pull_service.h"
 #include "broker/messaging/query/tag_queries.h"
+#include "broker/messaging/quota/quotas.h"
 #include "broker/messaging/retention/retention.h"
 #include "broker/messaging/schedule/delay_delivery.h"
 #include "broker/messaging/schedule/scheduler.h"
@@ -48,6 +49,7 @@ class Messaging final : private storage::RoleObserver {
   void on_following() override;
 
   MessagingContext& context_;
+  Quotas quotas_{context_};
   Lites lites_{context_};
   MessageAppender appender_{context_};
   QueueLocks locks_{context_.config.lock_max_live_time_ms};

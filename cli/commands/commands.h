@@ -29,6 +29,7 @@ void add_doctor_command(Command app, Context& context);
 void add_explain_command(Command app, Context& context);
 void add_mirror_command(Command app, Context& context);
 void add_backup_commands(Command app, Context& context);
+void add_quota_commands(Command app, Context& context);
 void add_tier_commands(Command app, Context& context);
 void add_store_commands(Command app, Context& context);
 void add_log_commands(Command app, Context& context);

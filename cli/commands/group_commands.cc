@@ -70,6 +70,7 @@ Outcome show_lag(Context& context, const std::string& name, const std::string& t
   }
   const auto stats = collect_stats(context, name, topic, group->brokers);
   if (!stats) return std::unexpected(stats.error());
+  const std::string quota = throttling_quota(context, name, group->brokers);
   if (context.options.json) {
     Json queues = Json::array();
     for (const auto& [queue, offsets] : stats->offset_table) {
@@ -85,6 +86,7 @@ Outcome show_lag(Context& context, const std::string& name, const std::string& t
     print_json(context, {{"group", name},
                          {"lag", total_lag(*stats)},
                          {"tps", stats->consume_tps},
+                         {"throttledBy", quota.empty() ? Json() : Json(quota)},
                          {"queues", queues}});
     return {};
   }
@@ -108,6 +110,11 @@ Outcome show_lag(Context& context, const std::string& name, const std::string& t
   context.env.out << table.text()
                   << fmt::format("\nLag {}, consumed per second {:.1f}\n",
                                  format_count(total_lag(*stats)), stats->consume_tps);
+  if (!quota.empty()) {
+    context.env.out << fmt::format(
+        "The group is limited by the quota of {}, so more consumers will not help.\n",
+        printable(quota));
+  }
   return {};
 }
 

@@ -127,4 +127,13 @@ protocol::SubscriptionGroupConfig as_request(protocol::SubscriptionGroupConfig c
   return config;
 }
 
+std::string throttling_quota(Context& context, const std::string& group,
+                             const std::vector<BrokerNode>& brokers) {
+  for (const BrokerNode& node : brokers) {
+    std::string subject = context.broker(node.address).throttling_of(group).value_or("");
+    if (!subject.empty()) return subject;
+  }
+  return {};
+}
+
 }  // namespace gantry::cli

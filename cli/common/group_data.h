@@ -65,4 +65,9 @@ std::int64_t total_lag(const protocol::ConsumeStats& stats);
 // In a request, attributes are changes.
 protocol::SubscriptionGroupConfig as_request(protocol::SubscriptionGroupConfig config);
 
+// The subject of a quota for which the group has lately waited at one of these brokers. Empty:
+// there is none, or no broker says.
+std::string throttling_quota(Context& context, const std::string& group,
+                             const std::vector<BrokerNode>& brokers);
+
 }  // namespace gantry::cli

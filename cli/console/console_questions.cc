@@ -58,6 +58,12 @@ std::vector<ConsoleQuestion> console_questions() {
       {"allow", {"acl", "allow"}, {"user", "actions", "resource"}, {"from"}, kChanges},
       {"deny", {"acl", "deny"}, {"user", "actions", "resource"}, {"from"}, kChanges},
       {"delete_rule", {"acl", "remove"}, {"user", "resource"}, {}, kDestroys},
+
+      {"quotas", {"quota", "list"}, {}, {}, kReadsPrivate},
+      {"set_quota", {"quota", "set"}, {},
+       {"user", "topic", "group", "broker", "send-rate", "send-bytes", "receive-rate",
+        "receive-bytes", "cold-read-bytes", "connections", "topics", "groups"}, kChanges},
+      {"delete_quota", {"quota", "delete"}, {}, {"user", "topic", "group", "broker"}, kChanges},
   };
   // clang-format on
 }

@@ -182,9 +182,12 @@ void check_topic(const TopicFacts& topic, Findings& out) {
   if (topic.deduplicating_sets > 0 && topic.writable_sets > 1) {
     const bool is_everywhere = topic.deduplicating_sets == topic.writable_sets;
     out.push_back({kWarning, "dedup-on-several-sets", subject,
-                   fmt::format("It has dedup=true on {} of its {} broker sets. A {} that is retried on another set is stored twice.",
-                               topic.deduplicating_sets, topic.writable_sets, is_everywhere ? "remoting send" : "send"),
-                   is_everywhere ? "Keep the topic on one broker set, or send with gRPC clients." : "Set dedup=true on every broker set."});
+                   fmt::format("It has dedup=true on {} of its {} broker sets. A {} that is "
+                               "retried on another set is stored twice.",
+                               topic.deduplicating_sets, topic.writable_sets,
+                               is_everywhere ? "remoting send" : "send"),
+                   is_everywhere ? "Keep the topic on one broker set, or send with gRPC clients."
+                                 : "Set dedup=true on every broker set."});
   }
   if (total < kSkewMessagesMin || topic.uneven_by_design || protocol::is_retry_topic(topic.name))
     return;
@@ -211,7 +214,12 @@ void check_group(const GroupFacts& group, std::int64_t patience_ms, Findings& ou
     const std::string backlog =
         fmt::format("Consumer lag is {}, and the oldest message has waited for {}.",
                     format_count(group.lag), format_age(group.waiting_ms));
-    if (group.members.empty()) {
+    if (!group.throttled_by.empty()) {
+      out.push_back(
+          {kWarning, "throttled", subject,
+           fmt::format("The quota of {} limits the group. {}", group.throttled_by, backlog),
+           "More consumers will not help. Raise the limit that gantry quota list shows."});
+    } else if (group.members.empty()) {
       out.push_back({kWarning, "no-consumers", subject, "No consumer is online. " + backlog,
                      "Start its consumers, or delete the group if nobody needs it."});
     } else {

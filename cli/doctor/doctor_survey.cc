@@ -149,6 +149,13 @@ class Surveyor {
       for (const auto& [queue, offsets] : stats->offset_table)
         add_backlog(facts, leader, queue, offsets);
     }
+    for (const BrokerNode& leader : info.brokers) {
+      const auto [at, is_new] = quotas_.try_emplace(leader.name);
+      if (is_new)
+        at->second = context_.broker(leader.address).quotas().value_or(protocol::QuotaList());
+      if (const auto found = at->second.throttled.find(name); found != at->second.throttled.end())
+        facts.throttled_by = found->second;
+    }
     return facts;
   }
 
@@ -175,6 +182,7 @@ class Surveyor {
   Survey survey_;
   std::vector<BrokerNode> leaders_;                            // that answer
   std::map<std::string, SummarySource, std::less<>> sources_;  // by broker set
+  std::map<std::string, protocol::QuotaList> quotas_;          // by broker set
   // By broker set and topic, then by queue id.
   std::map<std::pair<std::string, std::string>, std::vector<std::int64_t>> first_offsets_;
 };

@@ -42,6 +42,7 @@ struct GroupFacts {
   std::int64_t lag = 0;
   std::int64_t waiting_ms = 0;  // age of the oldest message that it has not consumed
   std::int64_t missed = 0;      // messages that were deleted before it consumed them
+  std::string throttled_by{};   // the subject of a quota
 };
 
 struct Survey {

@@ -19,6 +19,7 @@
 #include "protocol/consume_stats.h"
 #include "protocol/kv_table.h"
 #include "protocol/message_queue.h"
+#include "protocol/quota.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/summaries.h"
 #include "protocol/tier_status.h"
@@ -67,6 +68,14 @@ class Broker {
   Result<protocol::Summaries> summaries(const protocol::SummariesHeader& wanted);
   Result<std::vector<std::string>> system_topics();
   Result<std::vector<std::string>> groups_of_topic(std::string_view topic);
+
+  // Quotas. Gantry only.
+  // Replaces the subject's quota. Without limits, deletes it.
+  Result<void> set_quota(const protocol::QuotaSpec& quota);
+  Result<protocol::QuotaList> quotas();
+  // The subject of the quota for which the group has lately waited. Empty: there is none, or the
+  // broker has no quotas.
+  Result<std::string> throttling_of(std::string_view group);
 
   // Groups and offsets.
   Result<std::map<std::string, protocol::SubscriptionGroupConfig, std::less<>>> groups();

@@ -30,6 +30,24 @@ Result<void> Broker::update_user(const protocol::UserInfo& user) {
   return done(ask(with_user(RequestCode::kAuthUpdateUser, user)));
 }
 
+Result<void> Broker::set_quota(const protocol::QuotaSpec& quota) {
+  protocol::Command request = make_request(RequestCode::kSetQuota, protocol::GetQuotasHeader{});
+  request.body = quota.to_json();
+  return done(ask(std::move(request)));
+}
+
+Result<protocol::QuotaList> Broker::quotas() {
+  return ask_body<protocol::QuotaList>(
+      make_request(RequestCode::kGetQuotas, protocol::GetQuotasHeader{}));
+}
+
+Result<std::string> Broker::throttling_of(std::string_view group) {
+  const auto list = ask_body<protocol::QuotaList>(
+      make_request(RequestCode::kGetQuotas, protocol::GetQuotasHeader{group}));
+  if (!list && list.error().code != ErrorCode::kUnsupported) return std::unexpected(list.error());
+  return list && !list->throttled.empty() ? list->throttled.begin()->second : std::string();
+}
+
 Result<void> Broker::delete_user(std::string_view name) {
   return done(ask(make_request(RequestCode::kAuthDeleteUser, protocol::UserHeader{name})));
 }

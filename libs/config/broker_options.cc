@@ -394,7 +394,8 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::dedup_window_s>(
         {.key = "dedupWindow",
          .type = OptionType::kDuration,
-         .description = "How long a topic with [deduplication](../guide/deduplication.md) recognises a message.",
+         .description =
+             "How long a topic with [deduplication](deduplication.md) recognises a message.",
          .change = Change::kLive,
          .unit = TimeUnit::kSeconds,
          .min = 1,

@@ -27,6 +27,7 @@ enum class Cause : std::uint16_t {
   kNotLoggedIn = 110,
   kWrongConsoleAddress = 111,
   kNoRoom = 112,
+  kQuotaExceeded = 113,
 
   // Topics and sending
   kNoTopic = 201,

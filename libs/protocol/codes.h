@@ -178,6 +178,9 @@ enum class RequestCode : std::int32_t {
   kPurgeTopic = 290008,
   kGetTierStatus = 290009,
   kDropSegment = 290010,
+  // Gantry's own, for quotas.
+  kSetQuota = 290011,
+  kGetQuotas = 290012,
 };
 
 enum class ResponseCode : std::int32_t {
@@ -598,6 +601,10 @@ inline constexpr std::array kRequestCodes = {
     RequestCodeInfo{RequestCode::kGetTierStatus, "GANTRY_GET_TIER_STATUS", HandlerSide::kBroker,
                     CodePriority::kP2},
     RequestCodeInfo{RequestCode::kDropSegment, "GANTRY_DROP_SEGMENT", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kSetQuota, "GANTRY_SET_QUOTA", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kGetQuotas, "GANTRY_GET_QUOTAS", HandlerSide::kBroker,
                     CodePriority::kP2},
 };
 

@@ -322,6 +322,22 @@ EncodedCommand change_tier_command(const CommandStamp& stamp, const TierChange& 
   return seal(command, stamp, kHistoryLevel);
 }
 
+EncodedCommand put_quota_command(const CommandStamp& stamp, const protocol::Quota& quota) {
+  proto::Command command;
+  to_proto(quota, *command.mutable_put_quota());
+  return seal(command, stamp, kQuotasLevel);
+}
+
+EncodedCommand set_creator_command(const CommandStamp& stamp, protocol::QuotaKind kind,
+                                   std::string_view user, std::span<const std::string> names) {
+  proto::Command command;
+  proto::Creator& body = *command.mutable_set_creator();
+  body.set_kind(std::to_underlying(kind));
+  body.set_user(std::string(user));
+  for (const std::string& name : names) body.add_names(name);
+  return seal(command, stamp, kQuotasLevel);
+}
+
 EncodedCommand pop_command(const CommandStamp& stamp, std::span<const PopStep> steps) {
   proto::Command command;
   command.mutable_pop();

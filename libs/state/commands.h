@@ -16,6 +16,7 @@
 #include "base/types.h"
 #include "protocol/data_version.h"
 #include "protocol/query_assignment.h"
+#include "protocol/quota.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/topic_config.h"
 #include "state/clock_steps.h"
@@ -71,6 +72,8 @@ inline constexpr std::int32_t kExpiringReceiptsLevel = 12;
 inline constexpr std::int32_t kHistoryLevel = 13;
 // From here on every member has a deduplication window.
 inline constexpr std::int32_t kDedupLevel = 14;
+// From here on there are quotas (QuotaTable).
+inline constexpr std::int32_t kQuotasLevel = 14;
 
 // What the leader's clock and term were when it decided: they become the data version's.
 struct CommandStamp {
@@ -213,6 +216,12 @@ EncodedCommand delete_lites_command(const CommandStamp& stamp, std::string_view 
 EncodedCommand change_user_command(const CommandStamp& stamp, const UserChange& change);
 EncodedCommand delete_user_command(const CommandStamp& stamp, std::string_view name);
 EncodedCommand change_rules_command(const CommandStamp& stamp, const RulesChange& change);
+
+// Without limits, the quota is deleted.
+EncodedCommand put_quota_command(const CommandStamp& stamp, const protocol::Quota& quota);
+// For those of the topics or groups that exist and have no creator yet.
+EncodedCommand set_creator_command(const CommandStamp& stamp, protocol::QuotaKind kind,
+                                   std::string_view user, std::span<const std::string> names);
 
 // The content of an Apache store's config/*.json, and the transactions that are open in its log.
 struct ImportedState {

@@ -439,6 +439,15 @@ void Proposals::change_rules(const RulesChange& change, Done done) {
                  users.growth_by(change), std::move(done));
 }
 
+void Proposals::put_quota(const protocol::Quota& quota, Done done) {
+  append(put_quota_command(stamp(), quota), std::move(done));
+}
+
+void Proposals::set_creator(protocol::QuotaKind kind, std::string_view user,
+                            std::span<const std::string> names, Done done) {
+  append(set_creator_command(stamp(), kind, user, names), std::move(done));
+}
+
 void Proposals::import(const ImportedState& imported, Done done) {
   std::vector<EncodedCommand> commands = import_state_commands(stamp(), imported);
   auto join = std::make_shared<Join>(commands.size(), std::move(done));

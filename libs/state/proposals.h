@@ -109,6 +109,9 @@ class Proposals {
   void change_user(const UserChange& change, Done done);
   void delete_user(std::string_view name, Done done);
   void change_rules(const RulesChange& change, Done done);
+  void put_quota(const protocol::Quota& quota, Done done);
+  void set_creator(protocol::QuotaKind kind, std::string_view user,
+                   std::span<const std::string> names, Done done);
   // Replaces the tables, see import_state_commands(). Not visible before it is applied.
   void import(const ImportedState& imported, Done done);
 

@@ -27,6 +27,7 @@ class LiteSubscriptionChange;
 class OpenTransaction;
 class PopStep;
 class PopWindow;
+class Quota;
 class RequestMode;
 class Segment;
 class TopicStart;
@@ -69,6 +70,8 @@ Result<TopicStart> from_proto(const proto::TopicStart& in);
 
 void to_proto(const Segment& in, proto::Segment& out);
 Result<Segment> from_proto(const proto::Segment& in);
+
+void to_proto(const protocol::Quota& in, proto::Quota& out);
 
 void to_proto(const access::User& in, proto::User& out);
 // kCorrupt: no name, or a rule for something that is no resource.

@@ -209,6 +209,23 @@ void tier_to_proto(const TierTable& table, Writer& out) {
   }
 }
 
+void quotas_to_proto(const QuotaTable& table, Writer& out) {
+  using enum protocol::QuotaKind;
+  for (const protocol::QuotaKind kind : {kUser, kTopic, kGroup}) {
+    for (const auto& [name, quota] : table.all(kind)) to_proto(quota, *out.part.add_quotas());
+    out.write();
+  }
+  for (const protocol::QuotaKind kind : {kTopic, kGroup}) {
+    for (const auto& [name, user] : table.creators(kind).users) {
+      proto::Creator& creator = *out.part.add_creators();
+      creator.set_kind(std::to_underlying(kind));
+      creator.set_user(user);
+      creator.add_names(name);
+      out.write();
+    }
+  }
+}
+
 void request_modes_to_proto(const protocol::MessageRequestModeTable& table, proto::Snapshot& out) {
   for (const auto& [topic, groups] : table.modes) {
     for (const auto& [group, mode] : groups) to_proto(mode, *out.add_request_modes());
@@ -308,6 +325,7 @@ void StateMachine::serialize(LogPosition applied,
     writer.write();
   }
   tier_to_proto(tier_, writer);
+  quotas_to_proto(quotas_, writer);
 }
 
 std::uint64_t StateMachine::digest() const {

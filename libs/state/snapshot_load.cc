@@ -137,6 +137,7 @@ void StateMachine::take_tables(StateMachine&& from) {
   lite_subscriptions_ = std::move(from.lite_subscriptions_);
   users_.replace(std::move(from.users_));
   tier_ = std::move(from.tier_);
+  quotas_ = std::move(from.quotas_);
   request_modes_ = std::move(from.request_modes_);
   clock_steps_ = std::move(from.clock_steps_);
   timers_ = std::move(from.timers_);
@@ -156,6 +157,8 @@ Result<void> StateMachine::load_lists(const proto::Snapshot& in) {
   GANTRY_TRY(load_pops(in));
   GANTRY_TRY(load_lites(in));
   GANTRY_TRY(load_segments(in));
+  for (const proto::Quota& quota : in.quotas()) GANTRY_TRY(put_quota(quota));
+  for (const proto::Creator& creator : in.creators()) GANTRY_TRY(set_creators(creator));
   return load_users(in);
 }
 

@@ -138,6 +138,10 @@ Result<void> StateMachine::apply_command(LogPosition record_end, const proto::Co
       return {};
     case proto::Command::kChangeRules:
       return apply_change_rules(command);
+    case proto::Command::kPutQuota:
+      return put_quota(command.put_quota());
+    case proto::Command::kSetCreator:
+      return set_creators(command.set_creator());
     case proto::Command::BODY_NOT_SET:
       break;
   }
@@ -178,6 +182,7 @@ void StateMachine::apply_delete_topics(const proto::Command& command) {
       forget_progress(queues);
     }
     request_modes_.modes.erase(name);
+    quotas_.erase_creator(protocol::QuotaKind::kTopic, name);
   }
   subscriptions_.forget_starts(named);
   if (forget_progress(named)) bump(offsets_.mutable_version(), command);
@@ -210,6 +215,7 @@ void StateMachine::apply_delete_group(const proto::Command& command) {
   const std::vector<std::string> names = {body.name()};
   const bool deleted = groups_.erase(body.name());
   locks_.remove(body.name());
+  quotas_.erase_creator(protocol::QuotaKind::kGroup, body.name());
   subscriptions_.remove(body.name());
   for (auto& [topic, groups] : request_modes_.modes) groups.erase(body.name());
   std::erase_if(request_modes_.modes, [](const auto& of_topic) { return of_topic.second.empty(); });
@@ -521,6 +527,7 @@ void StateMachine::begin_import(const proto::Command& command) {
   lites_ = {};
   tier_ = {};  // its objects stay, and keep a new catalog from using their prefix
   lite_subscriptions_ = {};
+  quotas_.clear_creators();
   request_modes_.modes.clear();
   timers_.delivered_ = {body.timers().out_ms(), LogPosition(body.timers().position())};
   timers_.moved_below_ = LogPosition(0);

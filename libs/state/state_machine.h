@@ -32,6 +32,7 @@
 #include "state/lock_table.h"
 #include "state/offset_table.h"
 #include "state/pop_table.h"
+#include "state/quota_table.h"
 #include "state/subscription_table.h"
 #include "state/tier_table.h"
 #include "state/timer_table.h"
@@ -43,7 +44,9 @@ namespace gantry::state {
 
 namespace proto {
 class Command;
+class Creator;
 class LiteTopics;
+class Quota;
 class Snapshot;
 }  // namespace proto
 
@@ -141,6 +144,7 @@ class StateMachine {
   const LiteTable& lites() const { return lites_; }
   const LiteSubscriptions& lite_subscriptions() const { return lite_subscriptions_; }
   const UserTable& users() const { return users_; }
+  const QuotaTable& quotas() const { return quotas_; }
   const protocol::MessageRequestModeTable& request_modes() const { return request_modes_; }
   const TierTable& tier() const { return tier_; }
   const ClockSteps& clock_steps() const { return clock_steps_; }
@@ -203,6 +207,8 @@ class StateMachine {
   void apply_delete_lites(const proto::Command& command);
   Result<void> apply_change_user(const proto::Command& command);
   Result<void> apply_change_rules(const proto::Command& command);
+  Result<void> put_quota(const proto::Quota& in);
+  Result<void> set_creators(const proto::Creator& in);
   // Removes the offsets and POP windows in these topics or lite topics. True if there were offsets.
   bool forget_progress(std::span<const std::string> topics);
   bool has_queues_of(std::string_view topic) const;
@@ -242,6 +248,7 @@ class StateMachine {
   LiteTable lites_;
   LiteSubscriptions lite_subscriptions_;
   UserTable users_;
+  QuotaTable quotas_;
   TierTable tier_;
   protocol::MessageRequestModeTable request_modes_;
   ClockSteps clock_steps_;

@@ -30,7 +30,8 @@ class DedupWindow {
   // `seed` keeps clients from choosing a slot of the table.
   DedupWindow(std::size_t capacity, std::uint64_t seed) : capacity_(capacity), seed_(seed) {}
 
-  // Ignores an entry that is not behind all others. The oldest one is evicted if the window is full.
+  // Ignores an entry that is not behind all others. The oldest one is evicted if the window is
+  // full.
   void add(const DedupEntry& entry);
   // The newest first.
   void find(std::uint64_t digest, std::vector<LogPosition>& out) const;

@@ -28,7 +28,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A topic on every broker set of a Gantry cluster.
+          description: A topic on every broker set of a Gantry cluster, or on one of them.
           required: [spec]
           x-kubernetes-validations:
             - rule: has(self.spec.topic) || !self.metadata.name.contains('.')
@@ -44,6 +44,8 @@ spec:
                   message: a topic cannot be renamed; create a new resource
                 - rule: '!has(oldSelf.cluster) || (has(self.cluster) && self.cluster == oldSelf.cluster)'
                   message: a topic cannot move to another cluster; create a new resource
+                - rule: "!has(self.brokerSet) || (has(self.attributes) && 'dedup' in self.attributes && self.attributes['dedup'] == 'true')"
+                  message: 'brokerSet needs the attribute dedup: "true"'
               properties:
                 cluster:
                   type: string
@@ -89,6 +91,20 @@ spec:
                   x-kubernetes-validations:
                     - rule: "!('message.type' in self)"
                       message: set spec.type instead of the attribute message.type
+                quota:
+                  type: object
+                  description: Limits on each broker set. Unlisted limits are removed. Without this field, the quota is left as it is.
+                  properties:
+                    sendRate: {type: integer, format: int64, minimum: 1, maximum: 1000000000, description: Messages sent per second.}
+                    sendBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes sent per second.}
+                    receiveRate: {type: integer, format: int64, minimum: 1, maximum: 1000000000, description: Messages received per second.}
+                    receiveBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes received per second.}
+                    coldReadBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes of old messages received per second.}
+                brokerSet:
+                  type: string
+                  minLength: 1
+                  maxLength: 127
+                  description: The only broker set that gets the topic, so that deduplication covers remoting clients.
                 deletionPolicy:
                   type: string
                   enum: [Retain, Delete]

@@ -2,6 +2,8 @@
 #include "operator/autoscaling/group_lag.h"
 
 #include <algorithm>
+#include <optional>
+#include <set>
 
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
@@ -50,6 +52,24 @@ Result<GroupLag> lag_in_topic(client::Broker& leader, const std::string& group,
   return *lites ? lag_in_lites(leader, group) : lag_in_queues(leader, group, topic);
 }
 
+// How many consumers the group has, if a quota limits it at one of these leaders.
+Result<std::optional<std::int64_t>> consumers_if_throttled(const std::string& group,
+                                                           const std::set<std::string>& leaders,
+                                                           client::Connections& connections) {
+  std::optional<std::int64_t> consumers;
+  for (const std::string& address : leaders) {
+    client::Broker leader(connections, address);
+    const auto quota = leader.throttling_of(group);
+    if (!quota) return std::unexpected(quota.error());
+    if (quota->empty()) continue;
+    const auto members = leader.consumers(group);
+    if (!members && members.error().code != ErrorCode::kNotFound)
+      return std::unexpected(members.error());
+    consumers = std::max(consumers.value_or(1), members ? std::ssize(members->connection_set) : 0);
+  }
+  return consumers;
+}
+
 }  // namespace
 
 Result<bool> consumes_lites(client::Broker& leader, const std::string& group,
@@ -77,6 +97,7 @@ Result<GroupLag> lag_of(const std::string& group, const std::vector<std::string>
     all.push_back(protocol::pop_retry_topic_v2(group, topic));
   }
   GroupLag total;
+  std::set<std::string> leaders_with_lag;
   for (const std::string& topic : all) {
     const bool holds_retries = std::ranges::find(topics, topic) == topics.end();
     std::int64_t queues = 0;
@@ -87,11 +108,15 @@ Result<GroupLag> lag_of(const std::string& group, const std::vector<std::string>
           holds_retries ? lag_in_queues(leader, group, topic) : lag_in_topic(leader, group, topic);
       if (!lag) return std::unexpected(lag.error());
       total.messages += lag->messages;
+      if (lag->messages > 0) leaders_with_lag.insert(set.leader);
       total.of_lites |= lag->of_lites;
       queues += lag->queues;
     }
     total.queues = std::max(total.queues, queues);
   }
+  const auto consumers = consumers_if_throttled(group, leaders_with_lag, connections);
+  if (!consumers) return std::unexpected(consumers.error());
+  total.queues = std::min(total.queues, consumers->value_or(total.queues));
   return total;
 }
 

@@ -17,7 +17,8 @@ namespace gantry::ops {
 struct GroupLag {
   std::int64_t messages = 0;
   // More consumers than that have nothing to do: those of the topic with the most, on all sets.
-  // Each lite topic with messages that wait counts as a queue.
+  // Each lite topic with messages that wait counts as a queue. While a quota limits the group, it
+  // is at most the number of its consumers.
   std::int64_t queues = 0;
   bool of_lites = false;  // brokers have looked at all lite topics, which can take long
 

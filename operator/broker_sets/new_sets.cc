@@ -49,6 +49,7 @@ Result<void> equip_topics(client::Broker& from, client::Broker& to) {
     if (there->contains(name) || std::ranges::find(*system, name) != system->end()) continue;
     // A broker makes these when the first message needs them.
     if (protocol::is_retry_topic(name) || protocol::is_dlq_topic(name)) continue;
+    if (config.deduplicates()) continue;  // a second set would weaken its guarantee
     GANTRY_TRY(to.update_topic(config, attribute_changes(nullptr, config)));
   }
   return {};
@@ -65,6 +66,19 @@ Result<void> equip_groups(client::Broker& from, client::Broker& to) {
   return {};
 }
 
+Result<void> equip_quotas(client::Broker& from, client::Broker& to) {
+  const auto wanted = from.quotas();
+  if (!wanted && wanted.error().code != ErrorCode::kUnsupported)
+    return std::unexpected(wanted.error());
+  if (!wanted || wanted->quotas.empty()) return {};
+  const auto there = to.quotas();
+  if (!there) return std::unexpected(there.error());
+  for (const protocol::QuotaSpec& quota : wanted->quotas) {
+    if (there->find(quota.kind, quota.name) == nullptr) GANTRY_TRY(to.set_quota(quota));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<void> equip(client::Broker& from, client::Broker& to) {
@@ -72,7 +86,8 @@ Result<void> equip(client::Broker& from, client::Broker& to) {
   GANTRY_TRY(equip_users(from, to));
   GANTRY_TRY(equip_rules(from, to));
   GANTRY_TRY(equip_topics(from, to));
-  return equip_groups(from, to);
+  GANTRY_TRY(equip_groups(from, to));
+  return equip_quotas(from, to);  // last, or a lowered limit could refuse the copies
 }
 
 bool NewSets::pass(const std::vector<BrokerSet>& sets) {

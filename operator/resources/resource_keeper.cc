@@ -117,6 +117,7 @@ std::vector<ResourceKeeper::Claim> ResourceKeeper::claims(const kube::CopyView& 
 
 void ResourceKeeper::look(const ClusterView& cluster) {
   sets_ = cluster.sets;
+  quotas_.forget();
   for (BrokerSet& set : sets_) {
     if (set.leader.empty()) continue;
     client::Broker leader(connections_, set.leader);
@@ -173,12 +174,42 @@ ResourceKeeper::Judgement ResourceKeeper::judge(const Claim& claim, const Claim*
   return bring_about(claim, *spec, cluster, stop);
 }
 
+Finding ResourceKeeper::compare(const BrokerSet& set, const std::string& name, const Json& spec) {
+  Finding finding = kind_.compare(set.name, name, spec);
+  client::Broker leader(connections_, set.leader);
+  if (finding.is != Finding::Is::kSame || quotas_.is_as_specified(leader, set.name, name, spec))
+    return finding;
+  return {Finding::Is::kDifferent, "another quota"};
+}
+
+std::string ResourceKeeper::refuses_placement(const std::string& name, const Json& spec) const {
+  const std::string wanted = text_at(spec, "/brokerSet");
+  if (wanted.empty()) return {};
+  std::string names, others;
+  for (const BrokerSet& set : sets_) {
+    add(names, set.name, ", ");
+    if (set.name != wanted && !set.leader.empty() &&
+        kind_.compare(set.name, name, spec).is != Finding::Is::kMissing)
+      add(others, set.name, ", ");
+  }
+  if (std::ranges::count(sets_, wanted, &BrokerSet::name) == 0) {
+    return fmt::format("spec.brokerSet is {}; expected one of {}", wanted, names);
+  }
+  if (others.empty()) return {};
+  return fmt::format(
+      "{} {} is also on {}: delete it there once its messages are consumed, or remove "
+      "spec.brokerSet",
+      kind_.thing(), name, others);
+}
+
 ResourceKeeper::Judgement ResourceKeeper::bring_about(const Claim& claim, const Json& spec,
                                                       const ClusterView& cluster,
                                                       const std::stop_token& stop) {
   const CustomResource& resource = claim.resource;
   const bool was_ready = readiness_of(resource).value_or(Condition{}).status == Truth::kYes;
-  std::string impossible, problems, refusals, would, drift, there;
+  std::string impossible = refuses_placement(claim.name, spec);
+  std::string problems, refusals, would, drift, there;
+  const std::string only_set = text_at(spec, "/brokerSet");
   std::vector<const BrokerSet*> wanting;
   Json sets = Json::array();
   const auto is_there = [&](const BrokerSet& set) {
@@ -186,12 +217,13 @@ ResourceKeeper::Judgement ResourceKeeper::bring_about(const Claim& claim, const 
     sets.push_back(set.name);
   };
   for (const BrokerSet& set : sets_) {
+    if (!only_set.empty() && set.name != only_set) continue;
     if (set.leader.empty()) {
       add(problems, set.problem);
       if (was_there(resource, set.name)) sets.push_back(set.name);
       continue;
     }
-    const Finding finding = kind_.compare(set.name, claim.name, spec);
+    const Finding finding = compare(set, claim.name, spec);
     if (finding.is == Finding::Is::kSame) {
       is_there(set);
       continue;
@@ -223,7 +255,8 @@ ResourceKeeper::Judgement ResourceKeeper::bring_about(const Claim& claim, const 
   }
   for (const BrokerSet* set : wanting) {
     client::Broker leader(connections_, set->leader);
-    const auto done = kind_.put(leader, set->name, claim.name, spec);
+    auto done = kind_.put(leader, set->name, claim.name, spec);
+    if (done) done = quotas_.put(leader, claim.name, spec);
     if (done) {
       kLog.info("{} {} is as {} {} asks for now broker_set={}", kind_.thing(), claim.name,
                 kind_.object().kind, resource.name, set->name);

@@ -22,6 +22,7 @@
 #include "operator/broker_sets/broker_sets.h"
 #include "operator/resources/custom_resource.h"
 #include "operator/resources/managed_kind.h"
+#include "operator/resources/resource_quotas.h"
 
 namespace gantry::ops {
 
@@ -73,6 +74,9 @@ class ResourceKeeper {
   void look(const ClusterView& cluster);
   Judgement judge(const Claim& claim, const Claim* holder, const ClusterView& cluster,
                   const std::stop_token& stop);
+  Finding compare(const BrokerSet& set, const std::string& name, const nlohmann::json& spec);
+  // Why it cannot be on spec.brokerSet alone; empty: it can, or the spec names none.
+  std::string refuses_placement(const std::string& name, const nlohmann::json& spec) const;
   Judgement bring_about(const Claim& claim, const nlohmann::json& spec, const ClusterView& cluster,
                         const std::stop_token& stop);
   bool remove(const std::string& name, const ClusterView& cluster);
@@ -80,6 +84,7 @@ class ResourceKeeper {
             const std::stop_token& stop);
 
   ManagedKind& kind_;
+  ResourceQuotas quotas_{kind_.name_field()};
   kube::Events& events_;
   client::Connections& connections_;
   client::NameServer& names_;

@@ -299,3 +299,19 @@ tests:
               runbook_url: docs/operations/runbooks.md#gantrytierbehind
               summary: The uploads of broker set broker-0 are falling behind
               description: The log grows faster than it is offloaded, so the volumes will fill up.
+
+  - name: the deduplication window is full briefly, and later for long
+    interval: 1m
+    input_series:
+      - {series: 'gantry_dedup_window_seconds{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",pod="p0"}', values: '60x3 120x10 60x20'}
+      - {series: 'gantry_dedup_configured_window_seconds{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",pod="p0"}', values: '120x40'}
+    alert_rule_test:
+      - {alertname: GantryDedupWindowShort, eval_time: 12m, exp_alerts: []}
+      - alertname: GantryDedupWindowShort
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
+            exp_annotations:
+              runbook_url: docs/operations/runbooks.md#gantrydedupwindowshort
+              summary: The deduplication window of broker set broker-0 is full
+              description: Messages leave it before dedupWindow has passed, so a late retry is stored twice.

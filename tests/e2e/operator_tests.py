@@ -84,6 +84,27 @@ def wait_for_one_operator():
     until("operators that were killed to be gone", lambda: len(cluster.processes("gantry-operator")) < 2)
 
 
+@test("operator.sets-quotas-and-places-topics")
+def quotas_and_placement():
+    def limits():
+        listed = namespaced("exec", f"deployment/{CLUSTER}-operator", "-c", "console", "--", "gantry", "--json", "quota", "list")
+        return {(quota["kind"], quota["name"]): quota["limits"] for quota in json.loads(listed)["quotas"]}
+
+    (broker_set,) = release.get("gantrytopic", "orders")["status"]["brokerSets"]
+    once = {"attributes": {"dedup": "true"}, "brokerSet": broker_set, "deletionPolicy": "Delete"}
+    apply("GantryTopic", "once", {**once, "quota": {"sendRate": 100}})
+    apply("GantryConsumerGroup", "slow", {"quota": {"receiveBytes": 2**33}, "deletionPolicy": "Delete"})
+    wanted = {("topic", "once"): {"sendRate": 100}, ("group", "slow"): {"receiveBytes": 2**33}}
+    until("both quotas", lambda: limits() == wanted, detail=limits)
+    expect(at_brokers("topic", "once")["attributes"]["dedup"] == "true", "the topic has no deduplication")
+    expect("greater than or equal to 1" in refusal("GantryTopic", "zero", {"quota": {"sendRate": 0}}), "a limit of 0")
+    expect("needs the attribute dedup" in refusal("GantryTopic", "plain", {"brokerSet": broker_set}), "placement without dedup")
+    apply("GantryTopic", "once", {**once, "quota": {}})
+    apply("GantryConsumerGroup", "slow", {"quota": {}, "deletionPolicy": "Delete"})
+    until("no quotas", lambda: not limits(), detail=limits)
+    namespaced("delete", "gantrytopic/once", "gantryconsumergroup/slow")
+
+
 @test("operator.goes-on-after-it-was-killed")
 def killed():
     for round_number in range(3):

@@ -21,7 +21,7 @@ DESTRUCTIVE = {
     "delete_rule": {"user": "alice", "resource": "Topic:things"},
 }
 CHANGES = (*DESTRUCTIVE, "create_topic", "create_group", "update_group", "send", "resend", "create_user", "enable_user",
-           "allow", "deny")
+           "allow", "deny", "set_quota", "delete_quota")
 
 
 def secured(context):

@@ -5,6 +5,8 @@ import json
 import re
 from pathlib import Path
 
+import dedup_tests
+import quota_tests
 import tier_tests
 from harness.broker import send_ext
 from harness.group import Group
@@ -163,3 +165,20 @@ def tiered_storage(context):
     for title, label, value in (("Recovery point age", "namespace", "shop"), ("Bucket traffic", "direction", "out"),
                                 ("Bucket requests", "method", "put")):
         until(title, lambda title=title, wanted=(label, value): any(wanted in each.items() for each, _ in board.series(title)))
+
+
+@test("dashboards.show-deduplication-and-quotas")
+def tenants(context):
+    board = Dashboard(context)
+    dedup_tests.create(board.leader)
+    quota_tests.limit(board.leader, "topic", dedup_tests.TOPIC, sendRate=5)
+    board.shows("Deduplication window", [120])
+    with board.leader.connect() as client:
+
+        def moves(title):
+            quota_tests.flood(client, 30, send_ext(dedup_tests.TOPIC, 0, "UNIQ_KEY\x01id\x02"))
+            return any(value > 0 for _, value in board.series(title))
+
+        for title in ("Duplicate sends", "Quota usage", "Requests delayed by quotas", "Requests refused by quotas"):
+            until(title, lambda title=title: moves(title))
+            board.shows(title, [0], "bank")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_executable(NAME raft_sim SRCS clock_faults.cc cluster.cc consumers.cc expected_queues.cc ledger.cc lite_clients.cc main.cc node.cc operator.cc
-                       object_store.cc offloading.cc orderly_clients.cc pod.cc pod_churn.cc producers.cc scenario.cc set_api.cc stranger.cc takers.cc
+                       object_store.cc offloading.cc orderly_clients.cc pod.cc pod_churn.cc producers.cc retrying_producers.cc
+                       scenario.cc set_api.cc stranger.cc takers.cc
                   DEPS broker_app sidecar_app sim LINK CLI11::CLI11)
 add_test(NAME raft_sim COMMAND raft_sim --seeds 100 --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
 gantry_count_test(raft_sim sim product)
@@ -15,7 +16,8 @@ if(GANTRY_SANITIZE)
 endif()
 add_test(NAME pod_churn_sim COMMAND raft_sim --generation 100 --seeds ${pod_seeds})
 add_test(NAME tier_sim COMMAND raft_sim --generation 101 --seeds ${tier_seeds})
-set_tests_properties(pod_churn_sim tier_sim PROPERTIES LABELS "sim;product" TIMEOUT 900 COST 900)
+add_test(NAME dedup_sim COMMAND raft_sim --generation 102 --seeds ${tier_seeds})
+set_tests_properties(pod_churn_sim tier_sim dedup_sim PROPERTIES LABELS "sim;product" TIMEOUT 900 COST 900)
 # Seeds that differ from run to run: only in ./dev test full.
 add_test(NAME raft_sim_fresh COMMAND raft_sim --seeds 0 --fresh 20)
 set_tests_properties(raft_sim_fresh PROPERTIES LABELS "fresh;product" TIMEOUT 900 COST 800)

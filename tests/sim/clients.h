@@ -13,6 +13,7 @@
 #include "tests/sim/lite_clients.h"
 #include "tests/sim/orderly_clients.h"
 #include "tests/sim/producers.h"
+#include "tests/sim/retrying_producers.h"
 #include "tests/sim/takers.h"
 
 namespace gantry::simtest {
@@ -27,6 +28,7 @@ class Clients {
         orderly_(cluster, counts),
         takers_(cluster, counts),
         lites_(cluster, counts),
+        retrying_(cluster, counts),
         options_(cluster.options) {}
 
   // The consumers come and go for as long as the producers send.
@@ -36,13 +38,14 @@ class Clients {
     orderly_.begin(until_us);
     if (options_.pops) takers_.begin(until_us);
     if (options_.lites) lites_.begin(until_us);
+    if (options_.retries) retrying_.send_until(until_us);
   }
   // Retention would spare the log from here on.
   LogPosition needed_from() const {
     LogPosition needed = ledger_.needed_from();
     if (options_.pops) needed = std::min(needed, takers_.needed_from());
     if (options_.lites) needed = std::min(needed, lites_.needed_from());
-    return needed;
+    return std::min(needed, retrying_.needed_from());
   }
   // Everything is consumed. Throws Violation.
   void check_done() {
@@ -50,6 +53,7 @@ class Clients {
     consumers_.check_done();
     if (options_.pops) takers_.check_done();
     if (options_.lites) lites_.check_done();
+    retrying_.check_done();
   }
 
  private:
@@ -59,6 +63,7 @@ class Clients {
   OrderlyClients orderly_;
   Takers takers_;
   LiteClients lites_;
+  RetryingProducers retrying_;
   const ClusterOptions& options_;
 };
 

@@ -46,6 +46,7 @@ struct ClusterOptions {
   bool timers = false;         // producers send messages with a delivery time of their own
   bool pops = false;           // some consumers take messages by POP
   bool lites = false;          // some messages are in lite topics
+  bool retries = false;        // some producers repeat their sends
   bool tiered = false;         // old messages move to a bucket
   std::int64_t recovery_interval_s = 0;   // of recovery points in it
   std::int64_t append_bytes_max = 0;      // of a message to a follower; 0: as in production

@@ -92,9 +92,11 @@ void run(const Run& chosen, bool verbose, Totals& totals) {
 Generation to_generation(int number) {
   if (number == static_cast<int>(Generation::kPods)) return Generation::kPods;
   if (number == static_cast<int>(Generation::kTiered)) return Generation::kTiered;
+  if (number == static_cast<int>(Generation::kRetries)) return Generation::kRetries;
   if (number < 1 || number > static_cast<int>(simtest::kNewestGeneration)) {
-    throw std::runtime_error(fmt::format("there is no generation {}: expected 1 to {}, 100 or 101",
-                                         number, static_cast<int>(simtest::kNewestGeneration)));
+    throw std::runtime_error(
+        fmt::format("there is no generation {}: expected 1 to {}, or 100 to 102", number,
+                    static_cast<int>(simtest::kNewestGeneration)));
   }
   return static_cast<Generation>(number);
 }
@@ -159,7 +161,7 @@ int main(int argc, char** argv) {
   app.add_option(
       "--generation", options.generation,
       "Which faults the seeds stand for; the newest has all. 100: pods that come and go. "
-      "101: tiered storage");
+      "101: tiered storage. 102: deduplication");
   app.add_option("--list", options.list,
                  "Further runs: a generation and a seed a line, '#' for comments")
       ->check(CLI::ExistingFile);

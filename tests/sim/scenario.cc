@@ -42,6 +42,7 @@ ClusterOptions options_for(std::uint64_t seed, Generation generation) {
   options.timers = generation >= Generation::kTimers;
   options.pops = generation >= Generation::kPops;
   options.lites = generation >= Generation::kLites;
+  options.retries = generation == Generation::kRetries;
   options.tiered = generation == Generation::kTiered;
   options.recovery_interval_s = seed / 4 % 2 == 0 ? 0 : 2;
   if (generation >= Generation::kElectionStorms && seed % 5 < 3) {

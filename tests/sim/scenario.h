@@ -41,6 +41,7 @@ enum class Generation : std::uint8_t {
   kLostCaches = 14,      // volumes lose their page cache while the machine runs on
   kPods = 100,           // a scenario of its own: sidecars let the members follow their pods
   kTiered = 101,         // all of kLostCaches, with tiered storage and a failing bucket
+  kRetries = 102,        // all of kLostCaches, with deduplication and a quota
 };
 constexpr Generation kNewestGeneration = Generation::kLostCaches;
 

@@ -10,6 +10,7 @@
 
 #include "broker/common/stats.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/quota/quotas.h"
 #include "state/attribute_rules.h"
 #include "state/name_rules.h"
 #include "state/topic_rules.h"
@@ -52,6 +53,7 @@ std::optional<Refusal> refuse_names(const BrokerContext& context,
 
 void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupConfig> groups,
                 Arrival arrival, WhenDone done) {
+  std::vector<std::string> created;
   for (auto& group : groups) {
     if (auto refusal = refuse_group(group)) return done(std::move(refusal));
     const auto* const current = context.storage.proposals().find_group(group.group_name);
@@ -69,8 +71,15 @@ void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupC
                   fmt::format("{} (group {})", attributes.error().message, group.group_name)});
     }
     group.attributes = *std::move(attributes);
+    if (current == nullptr) created.push_back(group.group_name);
+  }
+  Quotas& quotas = *context.quotas;
+  if (auto refusal =
+          quotas.creations.refuses(quotas.user(), protocol::QuotaKind::kGroup, created)) {
+    return done(std::move(refusal));
   }
   context.storage.proposals().put_groups(std::move(groups), when_applied(std::move(done)));
+  quotas.creations.note(quotas.user(), protocol::QuotaKind::kGroup, created);
 }
 
 void delete_group(BrokerContext& context, std::string_view group, state::CleanOffsets clean,

@@ -12,6 +12,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/offset/offset_by_time.h"
 #include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/quota/quotas.h"
 #include "config/unsupported_settings.h"
 #include "logging/log.h"
 #include "protocol/group_topics.h"
@@ -42,12 +43,15 @@ std::optional<Refusal> refuse_name(const BrokerContext& context, std::string_vie
 
 Result<void> check_deduplication(const BrokerContext& context, std::string_view topic) {
   if (protocol::is_retry_topic(topic) || protocol::is_dlq_topic(topic)) {
-    return make_error(ErrorCode::kInvalidArgument, "retry and dead-letter topics cannot have dedup=true");
+    return make_error(ErrorCode::kInvalidArgument,
+                      "retry and dead-letter topics cannot have dedup=true");
   }
   const std::int32_t level = context.storage.proposals().feature_level();
   if (level >= state::kDedupLevel) return {};
   return make_error(ErrorCode::kUnsupported,
-                    fmt::format("dedup=true needs feature level {}, the broker set is at level {}: a member runs an older release or is not connected", state::kDedupLevel, level));
+                    fmt::format("dedup=true needs feature level {}, the broker set is at level {}: "
+                                "a member runs an older release or is not connected",
+                                state::kDedupLevel, level));
 }
 
 Result<protocol::TopicConfig> complete(BrokerContext& context, TopicChange change,
@@ -171,6 +175,7 @@ void put_static_topic(BrokerContext& context, protocol::TopicConfig config,
 void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arrival arrival,
                 WhenDone done) {
   std::vector<protocol::TopicConfig> topics;
+  std::vector<std::string> created;
   for (TopicChange& change : changes) {
     const std::string name = change.config.topic_name;
     if (auto refusal = refuse_name(context, name)) return done(std::move(refusal));
@@ -182,6 +187,12 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arriva
     }
     warn_of_unsupported_attributes(context, *topic);
     topics.push_back(*std::move(topic));
+    if (context.storage.proposals().find_topic(name) == nullptr) created.push_back(name);
+  }
+  Quotas& quotas = *context.quotas;
+  if (auto refusal =
+          quotas.creations.refuses(quotas.user(), protocol::QuotaKind::kTopic, created)) {
+    return done(std::move(refusal));
   }
   // Programs such as RocketMQ Streams look up the route as soon as they have the response.
   context.storage.proposals().put_topics(
@@ -191,6 +202,7 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arriva
         context.registrar->after_routes_are_updated(
             [done = std::move(done)]() mutable { done(std::nullopt); });
       }));
+  quotas.creations.note(quotas.user(), protocol::QuotaKind::kTopic, created);
 }
 
 void delete_topics(BrokerContext& context, std::vector<std::string> topics, WhenDone done) {

@@ -193,6 +193,19 @@ bool AccessControl::is_super(const protocol::CommandView& request) const {
   return user.empty() || is_anonymous(user) || is_super(user);
 }
 
+std::string_view AccessControl::quota_user(const protocol::CommandView& request) const {
+  const std::string_view signer = request.ext.get(access::kUser);
+  if (is_anonymous(signer) || is_listed(context_.config.authentication_whitelist, request.code))
+    return {};
+  return quota_user(request.ext.find(kForwardedUser).value_or(signer));
+}
+
+std::string_view AccessControl::quota_user(std::string_view claimed) const {
+  const bool counts = context_.config.authentication_enabled && !is_anonymous(claimed) &&
+                      claimed != context_.member.get().user;
+  return counts ? claimed : std::string_view();
+}
+
 TopicCheck AccessControl::topic_check(const Exchange& exchange) const {
   if (!context_.config.authorization_enabled || is_super(exchange.request())) return {};
   const protocol::ExtFields& fields = exchange.request().ext;

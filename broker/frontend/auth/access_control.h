@@ -47,6 +47,10 @@ class AccessControl {
 
   // Of a request that was admitted. Without access control everybody is one.
   bool is_super(const protocol::CommandView& request) const;
+  // The user for whose quotas a request counts, if it is admitted. Empty: none, because it is
+  // anonymous or a member's own.
+  std::string_view quota_user(const protocol::CommandView& request) const;
+  std::string_view quota_user(std::string_view claimed) const;
   // For what turns out after the request was admitted; may outlive it.
   TopicCheck topic_check(const Exchange& exchange) const;
 

@@ -63,7 +63,7 @@ bool is_system_property(std::string_view name) {
                                                               kBornHost,
                                                               kBornTimestamp,
                                                               kTraceContext,
- kDigest,
+                                                              kDigest,
                                                               protocol::kCrcPropertyName,
                                                               "RECONSUME_TIME",
                                                               "MAX_RECONSUME_TIMES",

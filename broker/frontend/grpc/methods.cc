@@ -8,6 +8,7 @@
 #include <array>
 
 #include "broker/frontend/grpc/service.h"
+#include "broker/messaging/quota/quotas.h"
 #include "state/name_rules.h"
 
 namespace gantry::broker::grpc {
@@ -139,6 +140,15 @@ void has_settings(const Request& request, Names& names) {
     names.topic(one.topic(), access::kSub);
 }
 
+// The address of the peer stands for its connection, and differs from all ids of remoting.
+std::optional<Refusal> refuses_connection(Quotas& quotas, const Call& call) {
+  if (quotas.user().empty() || call.stream == nullptr) return std::nullopt;
+  const auto& peer = call.stream->peer();
+  return quotas.refuses_connection(
+      reinterpret_cast<std::uintptr_t>(peer.get()) | std::uint64_t{1} << 63U,
+      [&] { return [peer] { return peer->is_connected; }; });
+}
+
 template <class Request, void (*Handle)(Service&, const CallPtr&, Request&),
           void (*Name)(const Request&, Names&)>
 void serve(Service& service, const CallPtr& call) {
@@ -164,6 +174,8 @@ void serve(Service& service, const CallPtr& call) {
   Names names(service.context);
   Name(request, names);
   if (const auto problem = names.refuses(*call)) return call->refuse(*problem);
+  if (const auto refusal = refuses_connection(*service.context.quotas, *call))
+    return call->refuse(problem_of(*refusal));
   Handle(service, call, request);
 }
 

@@ -21,7 +21,7 @@ struct Route {
     std::int32_t readable = 0, writable = 0;  // queues
     bool is_closed = false;                   // the NameServer says that it takes no messages
     bool deduplicates = false;
-    std::int64_t missing_since_us = 0;        // 0: the NameServer has named it
+    std::int64_t missing_since_us = 0;  // 0: the NameServer has named it
   };
   std::vector<Set> sets;  // by name; empty: there is no such topic
   std::string trouble;    // no NameServer has answered yet, so there may be more sets

@@ -7,6 +7,7 @@
 #include "broker/frontend/grpc/handles.h"
 #include "broker/frontend/grpc/messages.h"
 #include "broker/frontend/grpc/service.h"
+#include "broker/messaging/quota/quotas.h"
 #include "broker/messaging/schedule/timer_recall.h"
 #include "broker/messaging/send/message_appender.h"
 #include "broker/messaging/send/message_sender.h"
@@ -36,7 +37,8 @@ std::string_view placement_key(const Route& route, const wire::Message& message)
     return order_key(message);
   }
   for (const wire::Property& property : message.properties()) {
-    if (property.name() == protocol::property::kIdempotencyKey && !property.value().empty()) return property.value();
+    if (property.name() == protocol::property::kIdempotencyKey && !property.value().empty())
+      return property.value();
   }
   return message.system().message_id();
 }
@@ -155,7 +157,7 @@ std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& 
 }
 
 std::expected<Sent, SendRefusal> store(BrokerContext& context, const wire::Message& message,
-                                          SendRequest send, wire::SendResult& result) {
+                                       SendRequest send, wire::SendResult& result) {
   const wire::SystemProperties& system = message.system();
   const std::string properties = stored_properties(message);
   send.producer_group = send.topic = message.topic().name();
@@ -179,12 +181,19 @@ std::expected<Sent, SendRefusal> store(BrokerContext& context, const wire::Messa
 }
 
 void answer_when_committed(Service& service, const CallPtr& call, LogPosition end,
-                           const wire::SendResponse& response) {
+                           std::int64_t due_us, const wire::SendResponse& response) {
   using Outcome = MessageAppender::Outcome;
   service.context.appender->when_committed(
-      end, service.guard([&service, call, status = response.status().code(),
+      end, service.guard([&service, call, due_us, status = response.status().code(),
                           frame = frame_of(response)](Outcome outcome) mutable {
-        if (outcome == Outcome::kCommitted) return call->answer(status, std::move(frame));
+        if (outcome == Outcome::kCommitted && due_us == 0)
+          return call->answer(status, std::move(frame));
+        if (outcome == Outcome::kCommitted) {
+          return service.context.quotas->sends.respond_at(
+              due_us, service.guard([call, status, frame = std::move(frame)]() mutable {
+                call->answer(status, std::move(frame));
+              }));
+        }
         service.fail(call, {outcome == Outcome::kFlushTimeout ? ResponseCode::kFlushDiskTimeout
                                                               : ResponseCode::kServiceNotAvailable,
                             Cause::kMaybeStored, "it is unknown whether the message was stored"});
@@ -211,6 +220,7 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
   send.born_host = protocol::RecordHost::parse(host, port).value_or(protocol::RecordHost{});
   wire::SendResponse response;
   std::optional<LogPosition> end;
+  std::int64_t due_us = 0;
   std::optional<SendRefusal> refusal;  // nothing is stored after it, so the order stays
   for (const wire::Message& message : request.messages()) {
     wire::SendResult& result = *response.add_results();
@@ -218,16 +228,19 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
     const auto stored = refusal ? std::unexpected(*refusal) : store(context, message, send, result);
     if (stored) {
       end = stored->end;
+      due_us = stored->due_us;
+      send.continues_request = true;
     } else if (const auto& missing = stored.error().missing) {
       // The messages before this one are duplicates then.
-      return context.storage.log().fetch(missing->position, missing->size, service.guard([&service, call] { service.serve(call); }));
+      return context.storage.log().fetch(missing->position, missing->size,
+                                         service.guard([&service, call] { service.serve(call); }));
     } else {
       refusal = stored.error();
       set(*result.mutable_status(), problem_of(*refusal));
     }
   }
   sum_up(response);
-  if (end) return answer_when_committed(service, call, *end, response);
+  if (end) return answer_when_committed(service, call, *end, due_us, response);
   if (refusal->code == ResponseCode::kServiceNotAvailable) service.relay.avoid(place->set);
   call->answer(response);
 }

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <cassert>
 
+#include "access/signature.h"
 #include "broker/common/memory_shares.h"
 #include "broker/common/stats.h"
+#include "broker/messaging/quota/quotas.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker::grpc {
@@ -113,7 +115,12 @@ void Service::start(const CallPtr& call) {
 }
 
 void Service::serve(const CallPtr& call) {
-  if (!call->is_cancelled()) call->method.serve(*this, call);
+  if (call->is_cancelled()) return;
+  const Quotas::Acting acting(*context.quotas, [&] {
+    return context.access->quota_user(
+        access::CallSignature::parse(call->caller.authorization).user);
+  });
+  call->method.serve(*this, call);
 }
 
 void Service::fail(const CallPtr& call, const Refusal& refusal) {

@@ -16,6 +16,7 @@ wire::Code code_of(protocol::ResponseCode code) {
   switch (code) {
     case kSystemBusy:
     case kPollingFull:
+    case kFlowControl:
       return wire::TOO_MANY_REQUESTS;
     case kFlushDiskTimeout:
       return wire::MASTER_PERSISTENCE_TIMEOUT;

@@ -4,6 +4,7 @@
 #include "broker/control/replication/group_peers.h"
 #include "broker/control/replication/state_comparison.h"
 #include "broker/frontend/http/dedup_metrics.h"
+#include "broker/frontend/http/quota_metrics.h"
 #include "broker/frontend/http/tier_metrics.h"
 #include "broker/frontend/remoting/leader_gate.h"
 
@@ -161,6 +162,7 @@ void collect_group_metrics(const MetricSources& sources, Sink& sink) {
   collect_state(storage.state(), sources.comparison, sink);
   collect_tier_metrics(*sources.context.tiering, sink);
   collect_dedup_metrics(sources.context, sink);
+  collect_quota_metrics(sources.context, sink);
 }
 
 }  // namespace gantry::broker

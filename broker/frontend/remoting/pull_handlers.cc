@@ -71,6 +71,9 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
                         "another member is now the leader at the leader's address");
     }
     if (answer.failure != nullptr) return late.reply(response_of(history_failure(*answer.failure)));
+    if (answer.code == ResponseCode::kFlowControl) {
+      return late.reply(answer.code, Cause::kQuotaExceeded, "too many pulls wait for a quota");
+    }
     if (answer.code == ResponseCode::kSystemBusy) {
       return late.reply(answer.code, Cause::kBusy,
                         "backpressure: too many pulls wait for the disk or for clients to read "

@@ -6,7 +6,9 @@
 #include <array>
 
 #include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/leader_gate.h"
+#include "broker/messaging/quota/quotas.h"
 #include "remoting/size_limits.h"
 
 namespace gantry::broker {
@@ -29,12 +31,28 @@ bool may_access(BrokerContext& context, const Row& row, Exchange& exchange) {
   return context.access->admit(row, exchange);
 }
 
+// A forwarded request has been counted where its client is connected. The request that raises the
+// limit is always served.
+bool within_connection_quota(BrokerContext& context, const Row& row, Exchange& exchange) {
+  if (context.quotas->user().empty() || row.code == protocol::RequestCode::kSetQuota ||
+      exchange.request().ext.find(kForwardedUser)) {
+    return true;
+  }
+  const net::ConnectionId id = exchange.connection().id();
+  auto refusal = context.quotas->refuses_connection(id, [&] {
+    return [&connections = context.connections, id] { return connections.find(id) != nullptr; };
+  });
+  if (!refusal) return true;
+  reply(exchange, *std::move(refusal));
+  return false;
+}
+
 bool may_decide(BrokerContext& context, const Row& row, Exchange& exchange) {
   return context.gate->admit(row, exchange);
 }
 
-constexpr std::array<RequestTable::Filter, 4> kFilters = {served_at_this_port, small_enough,
-                                                          may_access, may_decide};
+constexpr std::array<RequestTable::Filter, 5> kFilters = {
+    served_at_this_port, small_enough, may_access, within_connection_quota, may_decide};
 
 }  // namespace
 

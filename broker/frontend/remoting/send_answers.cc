@@ -6,6 +6,7 @@
 
 #include "broker/common/stats.h"
 #include "broker/frontend/remoting/connection_directory.h"
+#include "broker/messaging/quota/quotas.h"
 
 namespace gantry::broker {
 namespace {
@@ -22,7 +23,10 @@ SendAnswers::SendAnswers(BrokerContext& context) : context_(context) {
   timer_ = context_.loop.every(kSweepPeriod, [this] { sweep_timeouts(); });
 }
 
-SendAnswers::~SendAnswers() { context_.storage.remove_observer(*this); }
+SendAnswers::~SendAnswers() {
+  lifetime_.end();
+  context_.storage.remove_observer(*this);
+}
 
 void SendAnswers::add(Exchange& exchange, const Sent& sent) {
   const protocol::CommandView& request = exchange.request();
@@ -33,8 +37,9 @@ void SendAnswers::add(Exchange& exchange, const Sent& sent) {
                 staged_);
   // WAIT=false (waitStoreMsgOK): the sender waits for the write here, neither for the disk nor for
   // other members.
-  if (!sent.wait && (context_.storage.log().flush_mode() == replog::FlushMode::kSync ||
-                     context_.storage.replica().core().membership().voter_count() > 1)) {
+  if (!sent.wait && sent.due_us == 0 &&
+      (context_.storage.log().flush_mode() == replog::FlushMode::kSync ||
+       context_.storage.replica().core().membership().voter_count() > 1)) {
     exchange.connection().output().append(staged_, begin);
     exchange.connection().touch();
     staged_.resize(begin);
@@ -44,7 +49,8 @@ void SendAnswers::add(Exchange& exchange, const Sent& sent) {
                           .connection = exchange.connection().id(),
                           .opaque = request.opaque,
                           .code = request.code,
-                          .staged_bytes = static_cast<std::uint32_t>(staged_.size() - begin)});
+                          .staged_bytes = static_cast<std::uint32_t>(staged_.size() - begin),
+                          .due_us = sent.due_us});
   if (sent.is_duplicate) on_committed(context_.storage.log().committed());
 }
 
@@ -52,18 +58,20 @@ void SendAnswers::on_committed(LogPosition position) {
   if (!waiting_.ready(position)) return;
   const std::int64_t now_us = context_.clock.steady_us();
   while (waiting_.ready(position)) {
+    if (waiting_.front().due_us > now_us) {
+      delay_first(now_us);
+      continue;
+    }
     // Neighbours of one connection go as one piece: a connection's requests come in batches.
     const net::ConnectionId id = waiting_.front().connection;
     const bool wanted = !waiting_.front().flush_timeout_sent;
     std::size_t bytes = 0;
     do {
       const Waiting answer = waiting_.take();
-      context_.stats.count_put_latency((now_us - answer.since_us) / 1000);
-      context_.stats.rpc.record({answer.code, 0, false, RpcLatency::Result::kSuccess},
-                                now_us - answer.since_us);
+      count(answer, now_us);
       bytes += answer.staged_bytes;
     } while (waiting_.ready(position) && waiting_.front().connection == id &&
-             waiting_.front().flush_timeout_sent != wanted);
+             waiting_.front().flush_timeout_sent != wanted && waiting_.front().due_us <= now_us);
     net::Connection* const connection = wanted ? context_.connections.find(id) : nullptr;
     if (connection != nullptr) {
       connection->output().append(staged_, staged_begin_, bytes);
@@ -72,6 +80,28 @@ void SendAnswers::on_committed(LogPosition position) {
     staged_begin_ += bytes;
   }
   forget_written();
+}
+
+// The delay is not the broker's latency.
+void SendAnswers::delay_first(std::int64_t now_us) {
+  const Waiting answer = waiting_.take();
+  count(answer, now_us);
+  std::string frame(staged_, staged_begin_, answer.staged_bytes);
+  staged_begin_ += answer.staged_bytes;
+  if (answer.flush_timeout_sent) return;
+  context_.quotas->sends.respond_at(
+      answer.due_us, lifetime_.guard([this, id = answer.connection, frame = std::move(frame)] {
+        net::Connection* const connection = context_.connections.find(id);
+        if (connection == nullptr) return;
+        connection->output().append(frame);
+        connection->touch();
+      }));
+}
+
+void SendAnswers::count(const Waiting& answer, std::int64_t now_us) {
+  context_.stats.count_put_latency((now_us - answer.since_us) / 1000);
+  context_.stats.rpc.record({answer.code, 0, false, RpcLatency::Result::kSuccess},
+                            now_us - answer.since_us);
 }
 
 void SendAnswers::forget_written() {

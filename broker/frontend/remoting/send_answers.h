@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/lifetime.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/send/message_sender.h"
 #include "protocol/send_answer.h"
@@ -33,9 +34,12 @@ class SendAnswers final : private storage::CommitObserver {
     std::int32_t code = 0;  // of the request
     std::uint32_t staged_bytes = 0;
     bool flush_timeout_sent = false;
+    std::int64_t due_us = 0;  // see Sent
   };
 
   void on_committed(LogPosition position) override;
+  void delay_first(std::int64_t now_us);
+  void count(const Waiting& answer, std::int64_t now_us);
   void sweep_timeouts();
   void forget_written();
 
@@ -45,6 +49,7 @@ class SendAnswers final : private storage::CommitObserver {
   std::string staged_;  // their frames, from staged_begin_ on
   std::size_t staged_begin_ = 0;
   std::unique_ptr<runtime::Timer> timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker

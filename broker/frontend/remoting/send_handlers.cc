@@ -48,7 +48,9 @@ constexpr auto kRows = std::to_array<Row>({
 std::span<const Row> send_requests() { return kRows; }
 
 SendHandlers::SendHandlers(BrokerContext& context)
-    : context_(context), answers_(context), stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)) {}
+    : context_(context),
+      answers_(context),
+      stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)) {}
 
 bool SendHandlers::send_again_after(const replog::Log::Missing& missing, const Exchange& exchange) {
   protocol::Command request = protocol::to_command(exchange.request());
@@ -58,9 +60,11 @@ bool SendHandlers::send_again_after(const replog::Log::Missing& missing, const E
   if (!claim) return false;
   context_.storage.log().fetch(
       missing.position, missing.size,
-      lifetime_.guard([this, request = std::move(request), late = exchange.late(), claim = std::move(claim)]() mutable {
+      lifetime_.guard([this, request = std::move(request), late = exchange.late(),
+                       claim = std::move(claim)]() mutable {
         if (context_.gate->serve_again(std::move(request), late)) return;
-        late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, "service not available now: the leader has changed");
+        late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                   "service not available now: the leader has changed");
       }));
   return true;
 }

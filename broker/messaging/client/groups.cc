@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "broker/messaging/quota/quotas.h"
 #include "logging/log.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
@@ -23,6 +24,12 @@ protocol::SubscriptionGroupConfig default_group(std::string_view name) {
   return config;
 }
 
+std::optional<Refusal> refuses_creation(const MessagingContext& context,
+                                        const protocol::SubscriptionGroupConfig& group) {
+  return context.quotas->creations.refuses(context.quotas->user(), protocol::QuotaKind::kGroup,
+                                           {&group.group_name, 1});
+}
+
 }  // namespace
 
 const protocol::SubscriptionGroupConfig* find_or_create_group(MessagingContext& context,
@@ -37,11 +44,13 @@ const protocol::SubscriptionGroupConfig* find_or_create_group(MessagingContext& 
     defaults = std::move(config);
     return &defaults;
   }
-  if (!proposals.room_for({&config, 1})) return nullptr;
+  if (!proposals.room_for({&config, 1}) || refuses_creation(context, config)) return nullptr;
   kLog.info("creating subscription group {}", group);
   proposals.put_groups({config}, [name = std::string(group)](Result<void> done) {
     if (!done) kLog.warn("creating group {} failed: {}", name, done.error().message);
   });
+  context.quotas->creations.note(context.quotas->user(), protocol::QuotaKind::kGroup,
+                                 {&config.group_name, 1});
   return proposals.find_group(group);
 }
 
@@ -53,6 +62,9 @@ Refusal no_group(MessagingContext& context, std::string_view group, std::string 
   if (const auto admitted = context.storage.proposals().room_for({&config, 1}); !admitted) {
     refusal.cause = Cause::kNoRoom;
     refusal.remark += ": " + admitted.error().message;
+  } else if (const auto by_quota = refuses_creation(context, config)) {
+    refusal.cause = by_quota->cause;
+    refusal.remark += ": " + by_quota->remark;
   }
   return refusal;
 }

@@ -14,6 +14,7 @@
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/pull/held_requests.h"
 #include "broker/messaging/pull/message_filter.h"
+#include "broker/messaging/quota/read_quota.h"
 #include "memory/pool.h"
 
 namespace gantry::broker {
@@ -31,6 +32,7 @@ struct HeldPop {
   std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
   bool was_held = false;
   memory::Pool::Claim stall{};  // while it waits for the disk or for room
+  QuotaTicket ticket{};
 
   // A topic, or whatever comes for a consumer of lite topics.
   std::string waits_for() const {

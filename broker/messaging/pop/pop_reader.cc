@@ -191,7 +191,8 @@ PopReader::Outcome PopReader::read_sources(const PopRequest& request, const Mess
             .batch = batch,
             .outcome = {},
             .now_ms = context_.storage.store_time().passed_ms(),
-            .bytes_max = context_.config.max_transfer_bytes_on_message_in_memory,
+            .bytes_max = std::min<std::int64_t>(
+                context_.config.max_transfer_bytes_on_message_in_memory, request.bytes_max),
             .redeliveries_left = redeliveries_left};
   batch.popped_ms = context_.clock.wall_ms();
   batch.term = queues_.term();
@@ -371,6 +372,7 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
     const PullResult read =
         reader_.read(topic, queue_id, at, static_cast<std::int32_t>(pass.messages_left()),
                      pass.bytes_left(), pass.filter, pass.budget);
+    pass.batch.is_cold = pass.batch.is_cold || read.lagging;
     if (read.missing) {
       at = read.next_begin;
       pass.miss(*read.missing, context_.history->cache());

@@ -34,6 +34,7 @@ struct PopRequest {
   // For protocols in which a consumer can cancel one request. Empty: it cannot.
   std::function<bool()> is_cancelled{};
   Congested congested{};
+  std::int64_t bytes_max = INT64_MAX;  // set by a quota
 };
 
 // Which topic a queue belongs to, seen from the one that was asked for.
@@ -60,7 +61,8 @@ struct PopBatch {
   std::int64_t popped_ms = 0;
   std::uint64_t term = 0;     // see PopQueues
   std::int64_t left = 0;      // in the queues that were looked at
-  bool is_cut_short = false;  // its filter has used up the budget
+  bool is_cut_short = false;  // by its filter's budget, or by a quota
+  bool is_cold = false;       // see PullResult::lagging
 };
 
 struct PopAnswer {

@@ -10,6 +10,7 @@
 #include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pull/pull_rules.h"
+#include "broker/messaging/quota/quotas.h"
 #include "broker/messaging/send/message_returns.h"
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
@@ -81,6 +82,7 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
               .done = std::move(done),
               .deadline_ms = deadline_ms,
               .arrived_us = now_us};
+  pop.ticket.user = context_.quotas->user();
   if (uncommitted_.bytes() > kSmallPopResponseBytes || backlog_.has(pop.request.session) ||
       pop.is_congested()) {
     backlog_.add(std::move(pop));
@@ -118,6 +120,41 @@ bool PopService::has_room_for(std::size_t bytes) const {
          context_.buffers->make_room(uncommitted_.bytes() + bytes);
 }
 
+PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance, HeldPop& pop,
+                                           PopBatch& batch) {
+  const std::uint32_t wanted = pop.request.messages_max;
+  pop.request.messages_max = std::min(wanted, static_cast<std::uint32_t>(allowance.messages));
+  pop.request.bytes_max = allowance.bytes;
+  PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
+  if (batch.messages >= pop.request.messages_max || std::ssize(batch.records) >= allowance.bytes)
+    batch.is_cut_short = true;
+  pop.request.messages_max = wanted;
+  pop.request.bytes_max = INT64_MAX;
+  return found;
+}
+
+// It has taken nothing, so no invisible time runs while it waits.
+void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
+  ReadQuota& quota = context_.quotas->reads;
+  const std::int64_t deadline_ms = pop.deadline_ms + (pop.request.poll_ms == 0 ? kLookOnMs / 2 : 0);
+  ReadQuota::Waiter waiter{
+      pop.request.session, pop.request.group, deadline_ms, quota.claim(line, pop.memory()), {}};
+  if (!waiter.claim) {
+    return answer(pop, ResponseCode::kPollingFull,
+                  numbered(Cause::kQuotaExceeded, "too many POP requests wait for a quota"));
+  }
+  pop.ticket.passed |= line.bit();
+  pop.was_held = true;
+  pop.stall = nullptr;
+  waiter.resume = [this, pop = std::move(pop)](bool has_turn) mutable {
+    pop.arrived_us = context_.clock.steady_us();
+    if (has_turn && !pop.is_cancelled()) return execute(std::move(pop));
+    wake_another(pop.request);
+    answer(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
+  };
+  quota.wait(line, std::move(waiter));
+}
+
 void PopService::execute(HeldPop pop) {
   // If the group was deleted while it waited, the next request creates it again or is refused.
   if (!context_.storage.leading() ||
@@ -125,7 +162,17 @@ void PopService::execute(HeldPop pop) {
     return answer(pop, ResponseCode::kPollingTimeout);
   }
   PopBatch batch;
-  PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
+  ReadQuota& quota = context_.quotas->reads;
+  std::optional<ReadQuota::Allowance> allowance;
+  if (context_.quotas->any() && !pop.request.only_asks)
+    allowance = quota.allowance(pop.ticket, pop.request.topic, pop.request.group);
+  PopReader::Outcome found = allowance ? read_within(*allowance, pop, batch)
+                                       : reader_.read(pop.request, pop.filter, batch);
+  const auto* const line = allowance ? allowance->line_for(batch.is_cold) : nullptr;
+  if (line != nullptr && (batch.messages > 0 || found.missing)) {
+    reader_.put_back(pop.request, batch);
+    return wait_for_quota(std::move(pop), *line);
+  }
   if (found.missing) {
     if (!may_stall(pop)) return;
     if (pop.request.only_asks) return fetch(std::move(pop), *found.missing);
@@ -152,6 +199,8 @@ void PopService::execute(HeldPop pop) {
     // A connection may take the records over, and there is room only for their size.
     if (batch.records.size() >= kSharedBytesMin) batch.records.shrink_to_fit();
     uncommitted_.add(pop.request.session, batch.records.size());
+    if (allowance)
+      quota.charge(*allowance, batch.messages, std::ssize(batch.records), batch.is_cold);
     std::vector<state::PopStep> steps = begin_takes(std::move(found.gone), batch);
     return log_.add(std::move(steps),
                     lifetime_.guard([this, pop = std::move(pop), batch = std::move(batch)](

@@ -87,6 +87,9 @@ class PopService final : private storage::CommitObserver {
   bool must_wait(const HeldPop& pop) const;
   void take_turn(HeldPop pop);
   void execute(HeldPop pop);
+  PopReader::Outcome read_within(const ReadQuota::Allowance& allowance, HeldPop& pop,
+                                 PopBatch& batch);
+  void wait_for_quota(HeldPop pop, const ReadQuota::Line& line);
   bool has_room_for(std::size_t bytes) const;
   // Adds a step for each queue of the batch.
   std::vector<state::PopStep> begin_takes(std::vector<state::PopStep> steps, const PopBatch& batch);

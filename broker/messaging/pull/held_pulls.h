@@ -17,6 +17,7 @@
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_request.h"
 #include "broker/messaging/pull/queue_reader.h"
+#include "broker/messaging/quota/read_quota.h"
 #include "memory/pool.h"
 #include "protocol/codes.h"
 
@@ -43,6 +44,7 @@ struct HeldPull {
   std::uint16_t futile_fetches = 0;        // in a row, without getting past `read_from`
   QueueOffset read_from = request.offset;  // what lies between them is not wanted
   memory::Pool::Claim stall{};             // while it waits for the disk or for room
+  QuotaTicket ticket{};
 
   // What `done` keeps beside itself: a request to be answered, and when it came.
   static constexpr std::size_t kDoneBytes = 96;

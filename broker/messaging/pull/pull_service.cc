@@ -8,6 +8,7 @@
 #include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/recreated_topics.h"
+#include "broker/messaging/quota/quotas.h"
 #include "protocol/group_topics.h"
 
 namespace gantry::broker {
@@ -18,6 +19,7 @@ constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kCrowdedPeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 constexpr std::int64_t kBacklogMessages = 256;  // in one queue
+constexpr std::int64_t kQuotaWaitMinMs = 1000;  // also for a pull that does not want to wait
 constexpr int kFutileFetchesMax = 30;           // three seconds on a disk that fails
 constexpr int kFutileDownloadsMax = 300;  // the links of a lite topic may lead through 64 segments
 
@@ -77,6 +79,7 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
                 .done = std::move(done),
                 .congested = std::move(congested),
                 .arrived_us = context_.clock.steady_us()};
+  pull.ticket.user = context_.quotas->user();
   // No pull overtakes those of its session, or it could keep the connection congested for ever.
   if (backlog_.has(pull.request.session) || has_backlog(pull.request)) {
     backlog_.add(std::move(pull));
@@ -115,26 +118,78 @@ void PullService::fetch(HeldPull pull, Missing missing) {
   fetch_missing(context_, std::move(missing), std::move(fetched));
 }
 
-void PullService::execute(HeldPull pull, Pass pass) {
+PullResult PullService::read(const HeldPull& pull, const ReadQuota::Allowance* allowance) {
   const PullRequest& request = pull.request;
-  state::OffsetManager& offsets = context_.storage.offsets();
-  PullResult result;
-  auto reset = offsets.take_pending_reset(request.group, request.topic, request.queue_id);
+  auto reset =
+      context_.storage.offsets().take_pending_reset(request.group, request.topic, request.queue_id);
   if (!reset && context_.recreated_topics->is_stale(
                     {request.group, request.topic, request.queue_id}, request.offset)) {
     reset = queue_bounds(context_, request.topic, request.queue_id).value_or(QueueBounds()).min;
   }
   if (reset) {
+    PullResult result;
     result.status = PullStatus::kOffsetReset;
     result.next_begin = *reset;
     if (const auto queue = queue_bounds(context_, request.topic, request.queue_id)) {
       result.min = queue->min;
       result.max = queue->max;
     }
-  } else {
-    FilterBudget budget = FilterBudget::for_request();
-    result = reader_.read(request.topic, request.queue_id, pull.read_from, request.max_messages,
-                          request.max_bytes, pull.filter, budget);
+    return result;
+  }
+  std::int32_t messages = request.max_messages, bytes = request.max_bytes;
+  if (allowance != nullptr) {
+    messages = std::min(messages, allowance->messages);
+    bytes = bytes > 0 ? std::min(bytes, allowance->bytes) : allowance->bytes;
+  }
+  FilterBudget budget = FilterBudget::for_request();
+  return reader_.read(request.topic, request.queue_id, pull.read_from, messages, bytes, pull.filter,
+                      budget);
+}
+
+// If its time runs out, the client is told to pull again from the same offset. It is not told that
+// there is nothing, which a tool would take for the end of the queue.
+void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
+                                 const PullResult& found) {
+  ReadQuota& quota = context_.quotas->reads;
+  ReadQuota::Waiter waiter{pull.request.session,
+                           pull.request.group,
+                           pull.deadline_ms,
+                           quota.claim(line, pull.memory()),
+                           {}};
+  if (!waiter.claim) return pull.done({.code = ResponseCode::kFlowControl});
+  if (waiter.deadline_ms == 0) {
+    const std::int64_t poll_ms =
+        pull.request.has(PullRequest::kFlagSuspend) ? pull.request.suspend_timeout_ms : 0;
+    waiter.deadline_ms = pull.deadline_ms =
+        saturating_add(context_.clock.steady_us() / 1000, std::max(poll_ms, kQuotaWaitMinMs));
+  }
+  pull.ticket.passed |= line.bit();
+  pull.was_held = true;
+  pull.stall = nullptr;
+  waiter.resume = [this, pull = std::move(pull), min = found.min,
+                   max = found.max](bool has_turn) mutable {
+    pull.arrived_us = context_.clock.steady_us();
+    if (has_turn) return execute(std::move(pull), Pass::kWoken);
+    PullResult nothing;
+    nothing.status = PullStatus::kNoMatchedMessage;
+    nothing.next_begin = pull.read_from;
+    nothing.min = min;
+    nothing.max = max;
+    answer(pull, nothing, ResponseCode::kPullRetryImmediately);
+  };
+  quota.wait(line, std::move(waiter));
+}
+
+void PullService::execute(HeldPull pull, Pass pass) {
+  const PullRequest& request = pull.request;
+  ReadQuota& quota = context_.quotas->reads;
+  std::optional<ReadQuota::Allowance> allowance;
+  if (context_.quotas->any())
+    allowance = quota.allowance(pull.ticket, request.topic, request.group);
+  PullResult result = read(pull, allowance ? &*allowance : nullptr);
+  if (allowance && (result.messages > 0 || result.missing)) {
+    if (const auto* const line = allowance->line_for(result.lagging))
+      return wait_for_quota(std::move(pull), *line, result);
   }
   if (result.missing) {
     if (result.next_begin > pull.read_from) pull.futile_fetches = 0;
@@ -169,9 +224,12 @@ void PullService::execute(HeldPull pull, Pass pass) {
     return;
   }
   if (request.group != protocol::kToolsGroup) {
-    offsets.commit_pull_offset(request.group, request.topic, request.queue_id, result.next_begin);
+    context_.storage.offsets().commit_pull_offset(request.group, request.topic, request.queue_id,
+                                                  result.next_begin);
   }
   count_answer(pull, result);
+  if (allowance)
+    quota.charge(*allowance, result.messages, std::ssize(result.records), result.lagging);
   reader_.share(result);
   answer(pull, result, code);
 }

@@ -41,6 +41,8 @@ class PullService final : private storage::CommitObserver {
   void commit_offset(const PullRequest& request);
   void fetch(HeldPull pull, Missing missing);
   void execute(HeldPull pull, Pass pass);
+  PullResult read(const HeldPull& pull, const ReadQuota::Allowance* allowance);
+  void wait_for_quota(HeldPull pull, const ReadQuota::Line& line, const PullResult& found);
   void answer(HeldPull& pull, const PullResult& result, protocol::ResponseCode code);
   void count_answer(const HeldPull& pull, const PullResult& result);
   static std::int64_t reader_of_old_messages(const replog::Replica& replica);

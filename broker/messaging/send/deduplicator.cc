@@ -37,9 +37,9 @@ bool is_same_message(const protocol::RecordView& record, const protocol::BatchIt
                      const MessageDigest& digest) {
   using Entry = std::pair<std::string_view, std::string_view>;
   std::set<Entry> stored;
-  protocol::for_each_property(record.properties, [&](std::string_view name, std::string_view value) {
-    stored.emplace(name, value);
-  });
+  protocol::for_each_property(
+      record.properties,
+      [&](std::string_view name, std::string_view value) { stored.emplace(name, value); });
   if (!stored.contains(Entry(protocol::property::kDigest, fmt::format("{:x}", digest.value)))) {
     return false;
   }
@@ -47,40 +47,46 @@ bool is_same_message(const protocol::RecordView& record, const protocol::BatchIt
     return stored.contains({protocol::property::kIdempotencyKey, digest.idempotency_key});
   }
   bool is_same = record.flag == message.flag && record.body == message.body;
-  protocol::for_each_property(message.properties, [&](std::string_view name, std::string_view value) {
-    const bool is_stored = !name.empty() && !value.empty() && !is_dropped_property(name);
-    if (is_stored && !stored.contains({name, value})) is_same = false;
-  });
+  protocol::for_each_property(
+      message.properties, [&](std::string_view name, std::string_view value) {
+        const bool is_stored = !name.empty() && !value.empty() && !is_dropped_property(name);
+        if (is_stored && !stored.contains({name, value})) is_same = false;
+      });
   return is_same;
 }
 
 }  // namespace
 
-std::optional<MessageDigest> MessageDigest::of(std::string_view topic, const protocol::BatchItem& message) {
+std::optional<MessageDigest> MessageDigest::of(std::string_view topic,
+                                               const protocol::BatchItem& message) {
   namespace property = protocol::property;
   std::uint64_t properties = 0;  // a sum, because Go writes them in any order
   std::string_view key;
   bool has_id = false, is_transactional = false;
-  protocol::for_each_property(message.properties, [&](std::string_view name, std::string_view value) {
-    if (value.empty()) return;
-    properties += digest_of_text({name.data(), value.data() + value.size()});
-    if (name == property::kUniqKey) has_id = true;
-    if (name == property::kIdempotencyKey) key = value;
-    if (name == property::kTranMsg) is_transactional = is_true(value);
-  });
+  protocol::for_each_property(
+      message.properties, [&](std::string_view name, std::string_view value) {
+        if (value.empty()) return;
+        properties += digest_of_text({name.data(), value.data() + value.size()});
+        if (name == property::kUniqKey) has_id = true;
+        if (name == property::kIdempotencyKey) key = value;
+        if (name == property::kTranMsg) is_transactional = is_true(value);
+      });
   // Two local transactions must not share a half message: one could roll back the other's.
   if (!key.empty() && !is_transactional) {
-    return MessageDigest{digest_with(digest_with(digest_of_text(topic), 1), digest_of_text(key)), key};
+    return MessageDigest{digest_with(digest_with(digest_of_text(topic), 1), digest_of_text(key)),
+                         key};
   }
   if (!has_id) return std::nullopt;
-  const std::uint64_t content = std::uint64_t{crc32(message.body)} << 32U | static_cast<std::uint32_t>(message.flag);
+  const std::uint64_t content =
+      std::uint64_t{crc32(message.body)} << 32U | static_cast<std::uint32_t>(message.flag);
   return MessageDigest{digest_with(digest_with(digest_of_text(topic), properties), content), {}};
 }
 
 void MessageDigest::append_to(std::string& properties) const {
   std::array<char, 16> text{};
   const char* const end = std::to_chars(text.data(), text.data() + text.size(), value, 16).ptr;
-  protocol::append_property(properties, protocol::property::kDigest, std::string_view(text.data(), end));
+  protocol::append_property(properties, protocol::property::kDigest,
+                            std::string_view(text.data(), end));
 }
 
 storage::RealTarget sent_to(const protocol::RecordView& record) {
@@ -93,18 +99,21 @@ storage::RealTarget sent_to(const protocol::RecordView& record) {
 Deduplicator::Deduplicator(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kWindowExpiryPeriod, [this] { expire(); })) {}
 
-Deduplicator::Original Deduplicator::find(std::string_view topic, const protocol::BatchItem& message,
+Deduplicator::Original Deduplicator::find(std::string_view topic,
+                                          const protocol::BatchItem& message,
                                           const MessageDigest& digest) {
   context_.storage.dedup().window().find(digest.value, candidates_);
   for (const LogPosition position : candidates_) {
     Original candidate = read(position);
     if (!candidate) return candidate;
-    if (!*candidate || !is_same_message(**candidate, message, digest) || !still_counts(topic, **candidate)) {
+    if (!*candidate || !is_same_message(**candidate, message, digest) ||
+        !still_counts(topic, **candidate)) {
       continue;
     }
     if (context_.storage.proposals().is_topic_unsettled(topic)) {
-      return refuse(protocol::ResponseCode::kServiceNotAvailable, Cause::kBusy,
-                    fmt::format("topic {} is being created or deleted: send the message again", topic));
+      return refuse(
+          protocol::ResponseCode::kServiceNotAvailable, Cause::kBusy,
+          fmt::format("topic {} is being created or deleted: send the message again", topic));
     }
     ++duplicates_;
     return candidate;
@@ -116,22 +125,26 @@ Deduplicator::Original Deduplicator::find(std::string_view topic, const protocol
 Deduplicator::Original Deduplicator::read(LogPosition position) {
   replog::Log& log = context_.storage.log();
   std::optional<replog::Log::Missing> missing;
-  const auto record = position < log.committed() ? log.find_record(position, &missing)
-                                                 : protocol::decode_record(log.tail_cache().at(position));
+  const auto record = position < log.committed()
+                          ? log.find_record(position, &missing)
+                          : protocol::decode_record(log.tail_cache().at(position));
   if (record) return *record;
   if (!missing && record.error().code != ErrorCode::kIo) return std::nullopt;
   const std::int64_t now_us = context_.clock.steady_us();
-  SendRefusal refusal({protocol::ResponseCode::kServiceNotAvailable, Cause::kBusy,
-                       "the message may be a duplicate, and its original cannot be read at the moment"});
+  SendRefusal refusal(
+      {protocol::ResponseCode::kServiceNotAvailable, Cause::kBusy,
+       "the message may be a duplicate, and its original cannot be read at the moment"});
   if (now_us - missing_since_us_.try_emplace(position, now_us).first->second < kOriginalFetchUs) {
     refusal.missing = missing;
   }
   return std::unexpected(std::move(refusal));
 }
 
-bool Deduplicator::still_counts(std::string_view topic, const protocol::RecordView& original) const {
+bool Deduplicator::still_counts(std::string_view topic,
+                                const protocol::RecordView& original) const {
   storage::Storage& storage = context_.storage;
-  const std::int64_t age_ms = storage.store_time().now_ms(original.position) - original.store_timestamp_ms;
+  const std::int64_t age_ms =
+      storage.store_time().now_ms(original.position) - original.store_timestamp_ms;
   if (sent_to(original).topic != topic || age_ms > 1000 * context_.config.dedup_window_s ||
       storage.state().topics().begin(topic) > original.position) {
     return false;
@@ -145,7 +158,8 @@ bool Deduplicator::still_counts(std::string_view topic, const protocol::RecordVi
 }
 
 void Deduplicator::add(const MessageDigest& digest, const Appended& appended) {
-  context_.storage.dedup().window().add(storage::DedupEntry::of(digest.value, appended.position, appended.store_ms));
+  context_.storage.dedup().window().add(
+      storage::DedupEntry::of(digest.value, appended.position, appended.store_ms));
 }
 
 // A follower's own clock must not shorten the window that it will need as the leader.
@@ -158,7 +172,8 @@ std::int64_t Deduplicator::real_window_ms() const {
   storage::DedupIndex& index = context_.storage.dedup();
   const std::int64_t configured_ms = 1000 * context_.config.dedup_window_s;
   if (index.window().size() < index.window().capacity()) return configured_ms;
-  return std::clamp<std::int64_t>(index.age_ms(*index.window().oldest(), store_time_ms()), 0, configured_ms);
+  return std::clamp<std::int64_t>(index.age_ms(*index.window().oldest(), store_time_ms()), 0,
+                                  configured_ms);
 }
 
 void Deduplicator::expire() {

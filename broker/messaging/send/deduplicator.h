@@ -22,7 +22,8 @@ struct MessageDigest {
   std::string_view idempotency_key;  // if it has one, nothing else of the message counts
 
   // nullopt: the client has given the message no id.
-  static std::optional<MessageDigest> of(std::string_view topic, const protocol::BatchItem& message);
+  static std::optional<MessageDigest> of(std::string_view topic,
+                                         const protocol::BatchItem& message);
   void append_to(std::string& properties) const;
 };
 

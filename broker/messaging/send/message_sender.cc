@@ -12,6 +12,7 @@
 #include "broker/messaging/client/groups.h"
 #include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lock/queue_locks.h"
+#include "broker/messaging/quota/quotas.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/schedule/timer_times.h"
 #include "protocol/batch.h"
@@ -113,7 +114,22 @@ std::expected<Sent, SendRefusal> MessageSender::send(const SendRequest& send) {
                     "msg body of {0} bytes, limit {1}",
                     send.body.size(), context_.config.max_message_size));
   }
+  if (context_.quotas->any()) return send_within_quota(send, config);
   return send.batch ? send_batch(send, config) : send_single(send, config);
+}
+
+std::expected<Sent, SendRefusal> MessageSender::send_within_quota(
+    const SendRequest& send, const protocol::TopicConfig& topic) {
+  SendQuota& quota = context_.quotas->sends;
+  const SendQuota::Payers payers = quota.payers(context_.quotas->user(), send.topic);
+  if (!send.continues_request) {
+    if (auto refusal = quota.refuses(payers)) return std::unexpected(*std::move(refusal));
+  }
+  auto sent = send.batch ? send_batch(send, topic) : send_single(send, topic);
+  if (sent)
+    sent->due_us =
+        quota.charge(payers, sent->messages, std::ssize(send.body) + std::ssize(send.properties));
+  return sent;
 }
 
 std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
@@ -248,7 +264,8 @@ std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
                   state::kTimersLevel, level));
 }
 
-std::expected<Sent, SendRefusal> MessageSender::send_single(const SendRequest& send, const protocol::TopicConfig& topic) {
+std::expected<Sent, SendRefusal> MessageSender::send_single(const SendRequest& send,
+                                                            const protocol::TopicConfig& topic) {
   const protocol::BatchItem message{send.flag, send.body, send.properties};
   const auto digest = digest_for(send, topic, message);
   message_ids_.clear();
@@ -260,7 +277,8 @@ std::expected<Sent, SendRefusal> MessageSender::send_single(const SendRequest& s
   return store_single(send, topic, digest);
 }
 
-std::expected<Sent, SendRefusal> MessageSender::store_single(const SendRequest& send, const protocol::TopicConfig& topic,
+std::expected<Sent, SendRefusal> MessageSender::store_single(
+    const SendRequest& send, const protocol::TopicConfig& topic,
     const std::optional<MessageDigest>& digest) {
   Target target{topic.topic_name, choose_queue(send, topic)};
   const std::int32_t last_queue = std::max(1, topic.write_queue_nums) - 1;
@@ -355,7 +373,7 @@ std::expected<Sent, SendRefusal> MessageSender::store_single(const SendRequest& 
 }
 
 std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& send,
-                                                       const protocol::TopicConfig& topic) {
+                                                           const protocol::TopicConfig& topic) {
   if (send.topic.size() > protocol::kTopicBytesMaxV1) {
     return refuse(ResponseCode::kMessageIllegal, Cause::kBadName,
                   fmt::format("message topic length too long {}", send.topic.size()));
@@ -387,11 +405,14 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
     sent.wait = sent.is_duplicate || (sent.wait && one->wait);
   }
   sent.message_ids = message_ids_;
+  sent.messages = std::ssize(*items);
   return sent;
 }
 
-std::expected<Sent, SendRefusal> MessageSender::send_item(const SendRequest& send, const protocol::TopicConfig& topic,
-                                                          const Target& target, const protocol::BatchItem& item) {
+std::expected<Sent, SendRefusal> MessageSender::send_item(const SendRequest& send,
+                                                          const protocol::TopicConfig& topic,
+                                                          const Target& target,
+                                                          const protocol::BatchItem& item) {
   const auto digest = digest_for(send, topic, item);
   if (digest) {
     const auto original = deduplicator_.find(send.topic, item, *digest);
@@ -417,13 +438,15 @@ std::expected<Sent, SendRefusal> MessageSender::send_item(const SendRequest& sen
   return sent;
 }
 
-// The original may not be committed, and responses wait in log order: so it waits for the log's end.
+// The original may not be committed, and responses wait in log order: so it waits for the log's
+// end.
 Sent MessageSender::sent_before(const protocol::RecordView& original) {
   const storage::RealTarget target = sent_to(original);
   const storage::RecordFacts facts = storage::RecordFacts::of(original.properties);
   uniq_key_ = facts.uniq_key;
   protocol::append_message_id(message_ids_, original.store_host, original.position);
-  Sent sent{context_.storage.log().end(), target.queue_id, original.queue_offset, message_ids_, uniq_key_};
+  Sent sent{context_.storage.log().end(), target.queue_id, original.queue_offset, message_ids_,
+            uniq_key_};
   if (original.topic == state::kTimerTopic) {
     recall_handle_ = protocol::encode_recall_handle(target.topic, context_.config.broker_name,
                                                     facts.timer_out_ms + 1, uniq_key_);

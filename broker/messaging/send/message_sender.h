@@ -31,6 +31,8 @@ struct Sent {
   std::string_view recall_handle{};  // of one that waits for its time
   bool wait = true;                  // for the disk and for other members
   bool is_duplicate = false;  // the rest describes the original; `end` may be committed already
+  std::int64_t messages = 1;
+  std::int64_t due_us = 0;  // a quota delays the response until then; by the monotonic clock
 };
 
 class MessageSender {
@@ -42,12 +44,18 @@ class MessageSender {
 
  private:
   std::optional<Refusal> refuses_all() const;
-  std::expected<Sent, SendRefusal> send_single(const SendRequest& send, const protocol::TopicConfig& topic);
-  std::expected<Sent, SendRefusal> store_single(const SendRequest& send, const protocol::TopicConfig& topic,
+  std::expected<Sent, SendRefusal> send_within_quota(const SendRequest& send,
+                                                     const protocol::TopicConfig& topic);
+  std::expected<Sent, SendRefusal> send_single(const SendRequest& send,
+                                               const protocol::TopicConfig& topic);
+  std::expected<Sent, SendRefusal> store_single(const SendRequest& send,
+                                                const protocol::TopicConfig& topic,
                                                 const std::optional<MessageDigest>& digest);
-  std::expected<Sent, SendRefusal> send_batch(const SendRequest& send, const protocol::TopicConfig& topic);
+  std::expected<Sent, SendRefusal> send_batch(const SendRequest& send,
+                                              const protocol::TopicConfig& topic);
   // Appends the item's id to message_ids_.
-  std::expected<Sent, SendRefusal> send_item(const SendRequest& send, const protocol::TopicConfig& topic,
+  std::expected<Sent, SendRefusal> send_item(const SendRequest& send,
+                                             const protocol::TopicConfig& topic,
                                              const Target& target, const protocol::BatchItem& item);
   // The result of the attempt that stored it. Appends its id to message_ids_.
   Sent sent_before(const protocol::RecordView& original);

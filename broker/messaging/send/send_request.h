@@ -28,6 +28,9 @@ struct SendRequest {
   std::optional<std::int32_t> max_reconsume_times;  // absent: the group's
   bool batch = false;                               // the body is several messages
 
+  // An earlier message of the same request was stored, so no quota refuses this one.
+  bool continues_request = false;
+
   std::string_view body;
   protocol::RecordHost born_host;
   TopicCheck check{};  // for the light message queues that it names; empty: all are allowed

@@ -5,6 +5,7 @@
 
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/lite/light_queues.h"
+#include "broker/messaging/quota/quotas.h"
 #include "logging/log.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
@@ -32,6 +33,11 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoRoom,
                   fmt::format("topic[{}] not exist: {}", name, admitted.error().message));
   }
+  Quotas& quotas = *context_.quotas;
+  if (auto refusal =
+          quotas.creations.refuses(quotas.user(), protocol::QuotaKind::kTopic, {&name, 1})) {
+    return std::unexpected(*std::move(refusal));
+  }
   kLog.info("creating topic {} read_queues={} write_queues={} perm={}", name,
             config.read_queue_nums, config.write_queue_nums, config.perm);
   context_.storage.proposals().put_topics(
@@ -40,6 +46,7 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config) {
         if (!done) kLog.warn("creating topic {} failed: {}", name, done.error().message);
       },
       whom_);
+  quotas.creations.note(quotas.user(), protocol::QuotaKind::kTopic, {&name, 1});
   if (const auto* created = context_.storage.proposals().find_topic(name)) return created;
   return no_topic(name);
 }

@@ -127,6 +127,13 @@ spec:
                       minimum: 0
                       default: 300
                       description: Seconds without lag before the workload is scaled to zero.
+                quota:
+                  type: object
+                  description: Limits on each broker set. Unlisted limits are removed. Without this field, the quota is left as it is.
+                  properties:
+                    receiveRate: {type: integer, format: int64, minimum: 1, maximum: 1000000000, description: Messages received per second.}
+                    receiveBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes received per second.}
+                    coldReadBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes of old messages received per second.}
                 deletionPolicy:
                   type: string
                   enum: [Retain, Delete]

@@ -84,6 +84,18 @@ spec:
                         type: string
                         enum: [Allow, Deny]
                         default: Allow
+                quota:
+                  type: object
+                  description: Limits on each broker set. Unlisted limits are removed. Without this field, the quota is left as it is.
+                  properties:
+                    sendRate: {type: integer, format: int64, minimum: 1, maximum: 1000000000, description: Messages sent per second.}
+                    sendBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes sent per second.}
+                    receiveRate: {type: integer, format: int64, minimum: 1, maximum: 1000000000, description: Messages received per second.}
+                    receiveBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes received per second.}
+                    coldReadBytes: {type: integer, format: int64, minimum: 1, maximum: 1099511627776, description: Bytes of old messages received per second.}
+                    connections: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: Connections to each broker.}
+                    topics: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: Topics that the user may create.}
+                    groups: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: Consumer groups that the user may create.}
                 deletionPolicy:
                   type: string
                   enum: [Retain, Delete]

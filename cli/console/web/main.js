@@ -9,10 +9,11 @@ import { button, element, note, shown, update } from './elements.js';
 import { groups } from './groups.js';
 import { login } from './login.js';
 import { messages } from './messages.js';
+import { quotas } from './quotas.js';
 import { topics } from './topics.js';
 import { users } from './users.js';
 
-const pages = new Map(Object.entries({ overview, brokers, topics, groups, users, doctor, messages, login }));
+const pages = new Map(Object.entries({ overview, brokers, topics, groups, users, quotas, doctor, messages, login }));
 let current;         // the page, its `content`, and the state of its loads
 let nextNotice = '';  // for the page that a change leads to
 

@@ -63,6 +63,11 @@ constexpr auto kRows = std::to_array<Entry>({
      "Look for a client that keeps generating names, and delete unused entries. Otherwise raise "
      "the memory limit or add a broker set.",
      "operations/limits.md#table-limits"},
+    {Cause::kQuotaExceeded, "A quota is exceeded",
+     "The user, topic or group has reached the limit that the message names, and delaying its "
+     "requests has not helped. Nothing was stored.",
+     "Send fewer messages at a time, or raise the limit. `gantry quota list` shows all limits.",
+     "operations/quotas.md#what-clients-see"},
 });
 
 }  // namespace

@@ -15,7 +15,7 @@ class Mistake(NamedTuple):
 
 LEADING, ELECTION = "libs/raft/leading.cc", "libs/raft/election.cc"
 FOLLOWING, QUORUM = "libs/raft/following.cc", "libs/raft/quorum.cc"
-TIERED = 101
+TIERED, RETRIES = 101, 102
 
 MISTAKES = [
     Mistake("a prior term is committed by counting", LEADING,
@@ -148,4 +148,13 @@ MISTAKES = [
     Mistake("tier: a repeated step is uploaded", "libs/tier/log_upload.cc",
             "if (!*is_message) return {};",
             "", TIERED),
+    Mistake("dedup: a duplicate is acknowledged before its original is committed", "broker/messaging/send/message_sender.cc",
+            "Sent sent{context_.storage.log().end(),",
+            "Sent sent{context_.storage.log().committed(),", RETRIES),
+    Mistake("dedup: a term starts with an empty window", "libs/storage/member.cc",
+            "  queue_ends_.restore();\n",
+            "  queue_ends_.restore();\n  parts_.dedup.window().clear();\n", RETRIES),
+    Mistake("dedup: an entry is trusted without comparing its record", "broker/messaging/send/deduplicator.cc",
+            "record.flag == message.flag && record.body == message.body;",
+            "true;", RETRIES),
 ]

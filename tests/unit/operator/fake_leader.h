@@ -41,6 +41,8 @@ class FakeLeader {
                [this](const Command&) { return with_body(groups.to_json()); });
     server_.on(Code::kGetTimerMetrics,
                [this](const Command&) { return with_body(timers.to_json()); });
+    server_.on(Code::kGetQuotas, [this](const Command&) { return with_body(quotas.to_json()); });
+    server_.on(Code::kSetQuota, gantry::test::success());
     server_.on(Code::kAuthListUser,
                [this](const Command&) { return with_body(protocol::to_json(users)); });
     server_.on(Code::kAuthListAcl,
@@ -93,6 +95,7 @@ class FakeLeader {
   // Set before it is asked.
   protocol::KVTable info{.table = {{"gantryOpenTransactions", "0"}}};
   protocol::TimerMetrics timers;
+  protocol::QuotaList quotas;
   protocol::TopicConfigTable topics;
   protocol::SubscriptionGroupTable groups;
   std::vector<protocol::UserInfo> users;

@@ -59,6 +59,14 @@ TEST_F(GroupLagTest, AGroupThatIsNotBoundToTheTopicReadsItsQueues) {
   EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{14, 2, false}));
 }
 
+TEST_F(GroupLagTest, AThrottledGroupHasNoUseForMoreConsumers) {
+  bind_to("chats");
+  leader.quotas.throttled["agents"] = "group agents";
+  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{10, 1, true}));
+  leader.online["agents"].connection_set = {{.client_id = "a"}, {.client_id = "b"}};
+  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{10, 2, true}));
+}
+
 TEST_F(GroupLagTest, ABusyLeaderMakesTheLagUnknown) {
   leader.on(RequestCode::kGetLiteGroupInfo, refuse(ResponseCode::kSystemBusy, "busy"));
   EXPECT_FALSE(lag_on_two_sets());

@@ -56,6 +56,16 @@ TEST_F(NewSetsTest, GivesASetWhatTheOthersHaveOnce) {
   EXPECT_EQ(made_topics(fresh).size(), 1U);
 }
 
+TEST_F(NewSetsTest, ASetGetsQuotasButNoTopicWithDeduplication) {
+  sets.restore({"broker-0"});
+  old.topics.topics["orders"].attributes["dedup"] = "true";
+  old.quotas.quotas = {{"group", "shop*", {{"receiveRate", 5}}}};
+  EXPECT_TRUE(sets.pass({first, second}));
+  EXPECT_THAT(made_topics(fresh), IsEmpty());
+  ASSERT_EQ(fresh.asked(Code::kSetQuota), 1U);
+  EXPECT_EQ(fresh.requests(Code::kSetQuota)[0].body, old.quotas.quotas[0].to_json());
+}
+
 TEST_F(NewSetsTest, ASetGetsNoTopicBeforeItHasTheUsersAndTheirRules) {
   sets.restore({"broker-0"});
   old.users = {{"admin", "a", "Super", "enable"}, {"alice", "b", "Normal", "disable"}};

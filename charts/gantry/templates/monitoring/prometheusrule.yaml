@@ -93,6 +93,14 @@ spec:
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryTierBehind" "severity" "warning") | nindent 10 }}
             summary: '{{`The uploads of broker set {{ $labels.node_id }} are falling behind`}}'
             description: The log grows faster than it is offloaded, so the volumes will fill up.
+        - alert: GantryDedupWindowShort
+          expr: |-
+            min by (namespace, job, cluster, node_id) (gantry_dedup_window_seconds{ {{- $series -}} }
+              / gantry_dedup_configured_window_seconds{ {{- $series -}} }) < 1
+          for: 5m
+          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDedupWindowShort" "severity" "warning") | nindent 10 }}
+            summary: '{{`The deduplication window of broker set {{ $labels.node_id }} is full`}}'
+            description: Messages leave it before dedupWindow has passed, so a late retry is stored twice.
         - alert: GantryConsumerLagGrowing
           {{- $groups := "" }}
           {{- with $rule.ignoredGroups }}{{ $groups = printf ",consumer_group!~%s" (quote .) }}{{ end }}

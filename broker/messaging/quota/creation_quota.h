@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Limits the number of topics and groups, per user and per prefix. What the broker creates for a
+// group's retries and dead letters does not count. Leader only, log shard only.
+#pragma once
+
+#include <list>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "base/lifetime.h"
+#include "broker/messaging/quota/quota_accounts.h"
+
+namespace gantry::broker {
+
+class CreationQuota {
+ public:
+  CreationQuota(MessagingContext& context, QuotaAccounts& accounts)
+      : context_(context), accounts_(accounts) {}
+  ~CreationQuota() { lifetime_.end(); }
+
+  // `kind`: kTopic or kGroup. None of `names` exists yet.
+  std::optional<Refusal> refuses(std::string_view user, protocol::QuotaKind kind,
+                                 std::span<const std::string> names);
+  // After their creation has been proposed.
+  void note(std::string_view user, protocol::QuotaKind kind, std::span<const std::string> names);
+
+ private:
+  struct Pending {
+    protocol::QuotaKind kind;
+    std::string user;
+    std::vector<std::string> names;
+  };
+  bool counts(protocol::QuotaKind kind, std::string_view name) const;
+  bool is_committed(protocol::QuotaKind kind, std::string_view name) const;
+  const protocol::Quota* limiting(protocol::QuotaKind of, std::string_view name,
+                                  protocol::QuotaKind kind) const;
+  std::int64_t created_by(std::string_view user, const protocol::Quota& quota,
+                          protocol::QuotaKind kind) const;
+  std::int64_t named_like(const protocol::Quota& quota, std::span<const std::string> more) const;
+
+  MessagingContext& context_;
+  QuotaAccounts& accounts_;
+  std::list<Pending> pending_;  // until they are committed
+  Lifetime lifetime_;
+};
+
+}  // namespace gantry::broker

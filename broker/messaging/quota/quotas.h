@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Enforces the quotas of the broker set at this member (docs/adr/0044-quotas.md). Log shard only.
+#pragma once
+
+#include <string_view>
+#include <utility>
+
+#include "broker/messaging/quota/creation_quota.h"
+#include "broker/messaging/quota/quota_accounts.h"
+#include "broker/messaging/quota/read_quota.h"
+#include "broker/messaging/quota/send_quota.h"
+
+namespace gantry::broker {
+
+class Quotas {
+ public:
+  explicit Quotas(MessagingContext& context)
+      : accounts(context),
+        sends(context, accounts),
+        reads(context, accounts),
+        creations(context, accounts),
+        table_(context.storage.state().quotas()) {}
+
+  // Without any, callers skip everything else.
+  bool any() const { return table_.size() > 0; }
+
+  // While it exists, what the messaging layer does counts for this user. The frontends have one
+  // around each handler; work that a handler leaves for later has no user, unless it keeps one.
+  class Acting {
+   public:
+    // `find_user` is called only if there are quotas for users. Its result must outlive this.
+    Acting(Quotas& quotas, const auto& find_user)
+        : quotas_(quotas), before_(std::exchange(quotas.user_, {})) {
+      if (!quotas.table_.all(protocol::QuotaKind::kUser).empty()) quotas.user_ = find_user();
+    }
+    ~Acting() { quotas_.user_ = before_; }
+    Acting(const Acting&) = delete;
+    Acting& operator=(const Acting&) = delete;
+
+   private:
+    Quotas& quotas_;
+    const std::string_view before_;
+  };
+  std::string_view user() const { return user_; }  // empty: none
+
+  // For each request of the user that comes directly from its client. `make_is_open()` returns a
+  // function that says whether the connection is still open.
+  std::optional<Refusal> refuses_connection(std::uint64_t id, const auto& make_is_open) {
+    constexpr auto kLimit = protocol::QuotaLimit::kConnections;
+    const auto account = accounts.find(protocol::QuotaKind::kUser, user_);
+    if (!account || account->quota().limit(kLimit) == 0 || account->knows_connection(id) ||
+        account->add_connection(id, make_is_open())) {
+      return std::nullopt;
+    }
+    return account->refusal(protocol::ResponseCode::kFlowControl, kLimit);
+  }
+
+  QuotaAccounts accounts;
+  SendQuota sends;
+  ReadQuota reads;
+  CreationQuota creations;
+
+ private:
+  const state::QuotaTable& table_;
+  std::string_view user_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/quota/read_quota.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "broker/common/memory_shares.h"
+#include "broker/messaging/lite/light_queues.h"
+#include "protocol/lite.h"
+#include "runtime/process_limits.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::QuotaKind;
+using protocol::QuotaLimit;
+constexpr std::chrono::milliseconds kLineTurnPeriod{10}, kLineTimeoutPeriod{100};
+constexpr std::size_t kLineLengthMax = 10'000;
+constexpr int kTurnsAtOnce = 256;
+constexpr std::int64_t kThrottledForMs = 15'000;
+
+std::int32_t lowered_to(double balance, std::int32_t most) {
+  return static_cast<std::int32_t>(std::clamp(balance, 1.0, static_cast<double>(most)));
+}
+
+}  // namespace
+
+std::uint8_t ReadQuota::Line::bit() const {
+  return static_cast<std::uint8_t>((is_cold ? 2U : 1U)
+                                   << (2U * std::to_underlying(account->quota().kind)));
+}
+
+ReadQuota::ReadQuota(MessagingContext& context, QuotaAccounts& accounts)
+    : context_(context),
+      accounts_(accounts),
+      memory_(stalled_pull_bytes(runtime::process_limits().memory_bytes)) {}
+
+bool ReadQuota::has_tokens(const Line& line, std::int64_t now_us) const {
+  QuotaAccount& account = *line.account;
+  if (line.is_cold) return account.balance(QuotaLimit::kColdReadBytes, now_us) >= 1;
+  return account.balance(QuotaLimit::kReceiveRate, now_us) >= 1 &&
+         account.balance(QuotaLimit::kReceiveBytes, now_us) >= 1;
+}
+
+ReadQuota::Allowance ReadQuota::allowance(const QuotaTicket& ticket, std::string_view topic,
+                                          std::string_view group) {
+  const auto lite = protocol::split_lite_queue(topic);
+  Allowance allowance;
+  allowance.payers = {
+      accounts_.find(QuotaKind::kUser, ticket.user),
+      accounts_.find(QuotaKind::kTopic, lite ? lite->topic : statistics_name(context_, topic)),
+      accounts_.find(QuotaKind::kGroup, statistics_name(context_, group))};
+  const std::int64_t now_us = context_.clock.steady_us();
+  for (const auto& payer : allowance.payers) {
+    if (!payer) continue;
+    allowance.messages =
+        lowered_to(payer->balance(QuotaLimit::kReceiveRate, now_us), allowance.messages);
+    allowance.bytes =
+        lowered_to(payer->balance(QuotaLimit::kReceiveBytes, now_us), allowance.bytes);
+    for (const bool is_cold : {false, true}) {
+      const Line line{payer, is_cold};
+      if ((ticket.passed & line.bit()) == 0 &&
+          (lines_.contains(line) || !has_tokens(line, now_us))) {
+        (is_cold ? allowance.cold_line : allowance.line) = line;
+      }
+    }
+  }
+  if (allowance.line) allowance.messages = 1;  // enough to see whether there is any
+  return allowance;
+}
+
+void ReadQuota::charge(const Allowance& allowance, std::int64_t messages, std::int64_t bytes,
+                       bool is_cold) {
+  const std::int64_t now_us = context_.clock.steady_us();
+  for (const auto& payer : allowance.payers) {
+    if (!payer) continue;
+    payer->take(QuotaLimit::kReceiveRate, messages, now_us);
+    payer->take(QuotaLimit::kReceiveBytes, bytes, now_us);
+    if (is_cold) payer->take(QuotaLimit::kColdReadBytes, bytes, now_us);
+  }
+}
+
+memory::Pool::Claim ReadQuota::claim(const Line& line, std::size_t bytes) {
+  const auto found = lines_.find(line);
+  const bool is_full = found != lines_.end() && found->second.size() >= kLineLengthMax;
+  auto claim = is_full ? nullptr : memory_.claim(sizeof(Waiter) + bytes);
+  ++(claim ? line.account->usage().delayed : line.account->usage().refused);
+  return claim;
+}
+
+void ReadQuota::wait(const Line& line, Waiter waiter) {
+  throttled_[waiter.group] = {line.account->quota().subject(), context_.clock.steady_us() / 1000};
+  lines_[line].push_back(std::move(waiter));
+  if (!turn_timer_) turn_timer_ = context_.loop.every(kLineTurnPeriod, [this] { serve_lines(); });
+  if (!timeout_timer_) {
+    timeout_timer_ = context_.loop.every(kLineTimeoutPeriod,
+                                         [this] { time_out(context_.clock.steady_us() / 1000); });
+  }
+}
+
+// A request that is resumed may join another line, and its response may end a session.
+void ReadQuota::serve_lines() {
+  std::vector<Line> lines;
+  for (const auto& entry : lines_) lines.push_back(entry.first);
+  for (const Line& line : lines) {
+    accounts_.refresh(*line.account);
+    for (int turns = 0; turns < kTurnsAtOnce && has_tokens(line, context_.clock.steady_us());
+         ++turns) {
+      const auto found = lines_.find(line);
+      if (found == lines_.end()) break;
+      Waiter waiter = std::move(found->second.front());
+      found->second.pop_front();
+      if (found->second.empty()) lines_.erase(found);
+      waiter.resume(true);
+    }
+  }
+  if (lines_.empty()) turn_timer_.reset();
+}
+
+void ReadQuota::time_out(std::int64_t until_ms) {
+  const std::int64_t now_ms = context_.clock.steady_us() / 1000;
+  std::list<Waiter> overdue;
+  for (auto& [line, waiters] : lines_) {
+    for (auto at = waiters.begin(); at != waiters.end();) {
+      const auto waiter = at++;
+      throttled_[waiter->group].last_ms = now_ms;
+      if (waiter->deadline_ms <= until_ms) overdue.splice(overdue.end(), waiters, waiter);
+    }
+  }
+  std::erase_if(lines_, [](const auto& line) { return line.second.empty(); });
+  std::erase_if(throttled_,
+                [&](const auto& group) { return now_ms - group.second.last_ms > kThrottledForMs; });
+  for (Waiter& waiter : overdue) waiter.resume(false);
+  if (throttled_.empty()) timeout_timer_.reset();
+}
+
+void ReadQuota::time_out_all() { time_out(INT64_MAX); }
+
+void ReadQuota::drop_session(SessionId session) {
+  for (auto& [line, waiters] : lines_) {
+    waiters.remove_if([&](const Waiter& waiter) { return waiter.session == session; });
+  }
+  std::erase_if(lines_, [](const auto& line) { return line.second.empty(); });
+}
+
+std::map<std::string, std::string, std::less<>> ReadQuota::throttled() const {
+  std::map<std::string, std::string, std::less<>> groups;
+  for (const auto& [group, throttling] : throttled_) groups.emplace(group, throttling.subject);
+  return groups;
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Limits pulls and pops. A request that has found messages, but no tokens, waits in the line of
+// that account, first come, first served. Log shard only.
+#pragma once
+
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "broker/common/session_id.h"
+#include "broker/messaging/quota/quota_accounts.h"
+#include "memory/pool.h"
+
+namespace gantry::broker {
+
+// What a request carries for its quotas.
+struct QuotaTicket {
+  std::string user;
+  // A bit for each line that it has stood in. It does not wait there again, or two busy lines could
+  // pass it back and forth for ever.
+  std::uint8_t passed = 0;
+};
+
+class ReadQuota {
+ public:
+  struct Line {
+    std::shared_ptr<QuotaAccount> account;
+    bool is_cold = false;
+
+    auto operator<=>(const Line&) const = default;
+    std::uint8_t bit() const;
+  };
+  struct Allowance {
+    std::array<std::shared_ptr<QuotaAccount>, 3> payers;   // each may be null
+    std::int32_t messages = INT32_MAX, bytes = INT32_MAX;  // at least 1
+    std::optional<Line> line, cold_line;
+
+    // Where a request must wait that has found such messages; null: it may take them.
+    const Line* line_for(bool is_cold) const {
+      return line ? &*line : is_cold && cold_line ? &*cold_line : nullptr;
+    }
+  };
+  struct Waiter {
+    SessionId session = 0;
+    std::string group;
+    std::int64_t deadline_ms = 0;  // by the monotonic clock
+    memory::Pool::Claim claim;
+    std::move_only_function<void(bool has_turn)> resume;  // false: its time is over
+  };
+
+  ReadQuota(MessagingContext& context, QuotaAccounts& accounts);
+
+  Allowance allowance(const QuotaTicket& ticket, std::string_view topic, std::string_view group);
+  void charge(const Allowance& allowance, std::int64_t messages, std::int64_t bytes, bool is_cold);
+
+  // Null: too many wait, and the request is counted as refused.
+  memory::Pool::Claim claim(const Line& line, std::size_t bytes);
+  void wait(const Line& line, Waiter waiter);
+  void drop_session(SessionId session);
+  void time_out_all();
+
+  // The groups that wait, or have waited in the last seconds, with the subject of the quota.
+  std::map<std::string, std::string, std::less<>> throttled() const;
+
+ private:
+  struct Throttling {
+    std::string subject;
+    std::int64_t last_ms = 0;
+  };
+  bool has_tokens(const Line& line, std::int64_t now_us) const;
+  void serve_lines();
+  void time_out(std::int64_t until_ms);
+
+  MessagingContext& context_;
+  QuotaAccounts& accounts_;
+  memory::Pool memory_;
+  std::map<Line, std::list<Waiter>> lines_;
+  std::map<std::string, Throttling, std::less<>> throttled_;  // by group
+  std::unique_ptr<runtime::Timer> turn_timer_, timeout_timer_;
+};
+
+}  // namespace gantry::broker

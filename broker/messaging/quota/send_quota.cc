@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/quota/send_quota.h"
+
+#include <algorithm>
+
+#include "protocol/group_topics.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr std::int64_t kSendDebtMaxUs = 500'000;
+constexpr std::int64_t kSendDelayMaxUs = 2'000'000;  // clients give up after 3 seconds
+constexpr std::array kSendLimits = {protocol::QuotaLimit::kSendRate,
+                                    protocol::QuotaLimit::kSendBytes};
+
+}  // namespace
+
+SendQuota::Payers SendQuota::payers(std::string_view user, std::string_view topic) {
+  // A consumer sends there what it could not send back.
+  if (protocol::is_retry_topic(topic)) return {};
+  return {accounts_.find(protocol::QuotaKind::kUser, user),
+          accounts_.find(protocol::QuotaKind::kTopic, topic)};
+}
+
+std::optional<Refusal> SendQuota::refuses(const Payers& payers) const {
+  const std::int64_t now_us = context_.clock.steady_us();
+  for (const auto& payer : payers) {
+    for (const protocol::QuotaLimit limit : kSendLimits) {
+      if (payer && payer->debt_us(limit, now_us) >= kSendDebtMaxUs) {
+        return payer->refusal(protocol::ResponseCode::kFlowControl, limit);
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+std::int64_t SendQuota::charge(const Payers& payers, std::int64_t messages, std::int64_t bytes) {
+  const std::int64_t now_us = context_.clock.steady_us();
+  std::int64_t delay_us = 0;
+  for (const auto& payer : payers) {
+    if (!payer) continue;
+    payer->take(kSendLimits[0], messages, now_us);
+    payer->take(kSendLimits[1], bytes, now_us);
+    const std::int64_t debt_us =
+        std::max(payer->debt_us(kSendLimits[0], now_us), payer->debt_us(kSendLimits[1], now_us));
+    if (debt_us > 0) ++payer->usage().delayed;
+    delay_us = std::max(delay_us, debt_us);
+  }
+  return delay_us == 0 ? 0 : now_us + std::min(delay_us, kSendDelayMaxUs);
+}
+
+void SendQuota::respond_at(std::int64_t due_us, runtime::Loop::Task respond) {
+  if (has_stopped_) return respond();
+  const auto added = responses_.emplace(due_us, std::move(respond));
+  if (added == responses_.begin()) respond_until(context_.clock.steady_us());
+}
+
+void SendQuota::respond_until(std::int64_t until_us) {
+  while (!responses_.empty() && responses_.begin()->first <= until_us) {
+    responses_.extract(responses_.begin()).mapped()();
+  }
+  if (responses_.empty()) return timer_.reset();
+  const std::chrono::microseconds wait(responses_.begin()->first - until_us);
+  timer_ = context_.loop.after(std::chrono::ceil<std::chrono::milliseconds>(wait),
+                               [this] { respond_until(context_.clock.steady_us()); });
+}
+
+void SendQuota::stop() {
+  has_stopped_ = true;
+  respond_until(INT64_MAX);
+}
+
+}  // namespace gantry::broker

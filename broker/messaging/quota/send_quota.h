@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Limits sends: a message is stored at once, and its response waits until the debt is repaid. Only
+// a sender that does not wait for responses is refused. Log shard only.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "broker/messaging/quota/quota_accounts.h"
+
+namespace gantry::broker {
+
+class SendQuota {
+ public:
+  // The accounts of the user and the topic; each may be null.
+  using Payers = std::array<std::shared_ptr<QuotaAccount>, 2>;
+
+  SendQuota(MessagingContext& context, QuotaAccounts& accounts)
+      : context_(context), accounts_(accounts) {}
+
+  Payers payers(std::string_view user, std::string_view topic);
+  std::optional<Refusal> refuses(const Payers& payers) const;
+  // Returns when the response is due, by the monotonic clock; 0: at once.
+  std::int64_t charge(const Payers& payers, std::int64_t messages, std::int64_t bytes);
+
+  // For a response whose message is committed.
+  void respond_at(std::int64_t due_us, runtime::Loop::Task respond);
+  // Responds to all, and from now on at once.
+  void stop();
+
+ private:
+  void respond_until(std::int64_t until_us);
+
+  MessagingContext& context_;
+  QuotaAccounts& accounts_;
+  std::multimap<std::int64_t, runtime::Loop::Task> responses_;  // by when they are due
+  std::unique_ptr<runtime::Timer> timer_;
+  bool has_stopped_ = false;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,265 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Deduplication: a retried message is stored once, and a distinct one always."""
+
+import collections
+import functools
+import json
+import shutil
+import struct
+
+from doctor_tests import findings
+from driver import install
+from grpc_tests import start
+from harness import steady_clients
+from harness.broker import pull, read_queue
+from harness.group import Group
+from harness.lossy_proxy import LossyProxy
+from harness.namesrv import NameServer
+from harness.runner import Skip, test
+from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
+from harness.wait import until
+from rpc.agent import Agent
+from rpc.client import Client, message, ok, status
+from wire import remoting
+from wire.framework import send_ext
+
+TOPIC, QUEUES = "Once", 2
+
+
+def create(broker, topic=TOPIC, attributes="+dedup=true"):
+    ext = {"topic": topic, "defaultTopic": "TBW102", "readQueueNums": str(QUEUES), "writeQueueNums": str(QUEUES), "perm": "6"}
+    with broker.connect() as client:
+        fields = {**ext, "topicFilterType": "SINGLE_TAG", "attributes": attributes}
+        until("the feature level", lambda: client.call(17, fields).code == 0)
+
+
+def alone(context, *settings):
+    broker = context.broker(*settings)
+    start(broker)
+    create(broker)
+    return broker
+
+
+def send(broker, body=b"x", queue=0, topic=TOPIC, code=310, fields=None, **properties):
+    with broker.connect() as client:
+        answer = client.call(code, send_ext(topic, queue, properties, **(fields or {})), body)
+    assert answer.code == 0, answer
+    return answer.ext
+
+
+def stored(broker, topic=TOPIC):
+    return sorted(body for queue in range(QUEUES) for body in read_queue(broker, topic, queue).values())
+
+
+def batch(*items):
+    def encoded(body, properties):
+        text = remoting.properties_text(properties).encode()
+        rest = struct.pack(">iiii", 0, 0, 0, len(body)) + body + struct.pack(">h", len(text)) + text
+        return struct.pack(">i", 4 + len(rest)) + rest
+
+    return b"".join(encoded(*item) for item in items)
+
+
+def wait_for_route(names, sets=1):
+    def known():
+        with remoting.Connection(names.address) as client:
+            answer = client.call(105, {"topic": TOPIC})
+        return answer.code == 0 and len(remoting.lenient_json(answer.body)["queueDatas"]) == sets
+
+    until("the route", known)
+
+
+@test("dedup.every-attempt-gets-the-first-result")
+def same_result(context):
+    broker = alone(context, "recallMessageEnable=true", "messageDelayLevel=1s")
+    kinds = {"plain": {"a": "1", "b": "2"}, "level": {"DELAY": "1"}, "timer": {"TIMER_DELAY_MS": "900"}, "now": {"WAIT": "false"}}
+    for name, properties in kinds.items():
+        first = send(broker, name.encode(), 1, UNIQ_KEY=name, **properties)
+        assert send(broker, name.encode(), 0, **dict(reversed(properties.items())), UNIQ_KEY=name) == first, name
+        assert ("recallHandle" in first) == (name == "timer"), first
+    first = send(broker, b"order", UNIQ_KEY="first", IDEMPOTENCY_KEY="42")
+    assert send(broker, b"changed", 1, UNIQ_KEY="second", IDEMPOTENCY_KEY="42", TAGS="other") == first
+    entry = Client(broker.grpc).send(TOPIC, b"by gRPC", {"IDEMPOTENCY_KEY": "42"})
+    assert (entry.message_id, entry.offset) == ("first", int(first["queueOffset"])), entry
+
+    items = [(b"item%d" % number, {"UNIQ_KEY": str(number)}) for number in range(3)]
+    half, whole, again = (send(broker, batch(*items[:count]), code=320, fields={"m": "true"}) for count in (2, 3, 3))
+    assert whole == again and whole["msgId"].startswith(half["msgId"] + ",") and whole["queueOffset"] == half["queueOffset"]
+    expected = sorted([*(name.encode() for name in kinds), b"order", *(body for body, _ in items)])
+    until("the delayed messages", lambda: stored(broker) == expected)
+    send(broker, b"timer", UNIQ_KEY="timer", **kinds["timer"])  # after its delivery
+    assert broker.metric("gantry_dedup_duplicates_total") == 4 + 2 + 2 + 3 + 1
+    assert broker.metric("gantry_dedup_messages") == len(expected)
+    assert broker.metric("gantry_dedup_window_seconds") == 120
+
+
+@test("dedup.distinct-messages-are-all-stored")
+def distinct(context):
+    broker = alone(context)
+    create(broker, "Other")
+    create(broker, "Plain", "+dedup=false")
+    sends = [
+        *({"body": body, "UNIQ_KEY": "reused"} for body in (b"plumless", b"buckeroo", b"third")),  # two have the same CRC-32
+        *({"UNIQ_KEY": "reused", **more} for more in ({}, {"n": "1"}, {"n": "2"}, {"fields": {"flag": 1}})),
+        *({"IDEMPOTENCY_KEY": key, "UNIQ_KEY": "reused"} for key in "ab"),
+        *[{}, {"UNIQ_KEY": "reused", "fields": {"j": "1"}}] * 2,  # without an id, and from a consumer
+        *[{"body": batch((b"go", {})), "code": 320, "fields": {"m": "true"}}] * 2,
+    ]
+    for arguments in sends:
+        send(broker, **arguments)
+    assert len(stored(broker)) == len(sends)
+    for topic, count in (("Other", 1), ("Plain", 2)):
+        for _ in range(2):
+            send(broker, topic=topic, UNIQ_KEY="reused")
+        assert len(stored(broker, topic)) == count, topic
+    with broker.connect() as client:
+        (record,) = remoting.decode_records(pull(client, "Other", 0, 0).body)
+        send(broker, b"forged", topic="Other", UNIQ_KEY="reused", __GANTRY_DEDUP=record["properties"]["__GANTRY_DEDUP"])
+        assert len(stored(broker, "Other")) == 2
+        assert client.call(215, {"topic": "Other"}).code == 0
+    create(broker, "Other")
+    send(broker, topic="Other", UNIQ_KEY="reused")
+    assert stored(broker, "Other") == [b"x"]
+    broker.stop()
+    assert "dedup" not in json.dumps(json.loads((broker.store / "config/topics.json").read_text())["topicConfigTable"][TOPIC])
+
+
+@test("dedup.a-transaction-is-a-duplicate-while-it-is-open")
+def transactions(context):
+    broker = alone(context, NO_CHECKS)
+    with Producer(broker.address) as producer:
+        first = producer.half(TOPIC, 0, "paid", IDEMPOTENCY_KEY="42")
+        assert producer.half(TOPIC, 1, "paid", IDEMPOTENCY_KEY="42") == first
+        assert producer.half(TOPIC, 0, "another", IDEMPOTENCY_KEY="42").position != first.position
+        assert producer.end(first, ROLLBACK).code == 0
+        second = producer.half(TOPIC, 0, "paid", IDEMPOTENCY_KEY="42")
+        assert second != first and producer.half(TOPIC, 0, "paid", IDEMPOTENCY_KEY="42") == second
+        assert producer.end(second, COMMIT).code == 0
+    assert stored(broker) == [b"paid"]
+
+
+@test("dedup.survives-restarts-and-a-wiped-member")
+def restarts(context):
+    group = Group.of_one(context)
+    group.start()
+    broker = group.leader()
+    create(broker)
+    results = {}
+    for end in (broker.kill, broker.stop, broker.kill):
+        results[str(len(results))] = send(broker, UNIQ_KEY=str(len(results)))
+        end()
+        broker.start()
+        group.leader()
+        assert {key: send(broker, queue=1, UNIQ_KEY=key) for key in results} == results
+    broker.stop()
+    for derived in ("dedup", "consumequeue"):
+        shutil.rmtree(broker.store / derived)
+    (broker.store / "raft/checkpoint").unlink()
+    broker.start()
+    joined = group.add_empty()
+    joined.start()
+    group.join(joined)
+    group.converge()
+    assert {key: send(broker, UNIQ_KEY=key) for key in results} == results
+    group.remove(group.uuid(broker))
+    until("the new member to lead", lambda: group.node(joined)["brokerId"] == 0)
+    assert {key: send(joined, UNIQ_KEY=key) for key in results} == results
+    assert len(stored(joined)) == len(results)
+
+
+@test("dedup.a-duplicate-waits-for-the-commit-of-its-original")
+def uncommitted(context):
+    group = Group(context)
+    group.start()
+    leader = group.leader()
+    create(leader)
+    for follower in group.followers(leader):
+        follower.pause()
+    with leader.connect() as client:
+        attempts = [client.request(310, send_ext(TOPIC, 0, {"UNIQ_KEY": "id"}), b"x") for _ in range(2)]
+        codes = {frame.header["opaque"]: frame.code for frame in (client.read_frame(), client.read_frame())}
+    assert set(codes) == set(attempts) and 0 not in codes.values(), codes
+    for follower in group.members:
+        follower.resume()
+
+    def accepted():
+        with group.leader().connect() as client:
+            return client.call(310, send_ext(TOPIC, 0, {"UNIQ_KEY": "id"}), b"x").code == 0
+
+    until("a new leader", accepted)
+    assert stored(group.leader()) == [b"x"]
+
+
+@test("dedup.grpc-covers-several-sets-and-remoting-does-not")
+def several_sets(context):
+    names = NameServer(context)
+    a, b, c = (context.broker(f"brokerName={name}", f"namesrvAddr={names.address}", store=name) for name in "abc")
+    start(a, b, c)
+    for broker in (a, b):
+        create(broker)
+    wait_for_route(names, 2)
+    clients = [Client(broker.grpc) for broker in (a, b, c)]
+    for number in range(20):
+        sent = message(TOPIC, b"id%d" % number)
+        for client in clients:
+            ok(client.call("SendMessage", messages=[sent]))
+            client.send(TOPIC, b"key%d" % number, {"IDEMPOTENCY_KEY": str(number)})
+    assert stored(a) and stored(b) and len(stored(a) + stored(b)) == 40
+    assert ("dedup-on-several-sets", f"topic {TOPIC}") in findings(names.address)
+    for broker in (a, b):
+        send(broker, b"twice", UNIQ_KEY="id")
+    assert b"twice" in stored(a) and b"twice" in stored(b)
+
+
+@test("dedup.a-failover-under-load-loses-and-doubles-nothing")
+def failover(context):
+    group = Group(context)
+    start(*group.members)
+    leader = group.leader()
+    create(leader)
+    group.converge()
+    client = Client(group.followers(leader)[0].grpc)
+    messages = [message(TOPIC, b"%05d" % number) for number in range(2000)]
+    streams = []
+    for sent in messages:
+        streams.append(client.begin("SendMessage", messages=[sent]))
+        if len(streams) == len(messages) // 2:
+            leader.kill()
+    assert {status(client.answers("SendMessage", stream)[0]) for stream in streams} == {"OK"}
+    for sent in messages[900:1100]:
+        ok(client.call("SendMessage", messages=[sent]))
+    assert stored(group.leader()) == [sent["body"] for sent in messages]
+
+
+def remoting_client_retries(language, context):
+    names = NameServer(context)
+    broker = alone(context, f"namesrvAddr={names.address}")
+    create(broker, "Twice", "+dedup=false")
+    wait_for_route(names)
+    for topic, expected in ((TOPIC, 1), ("Twice", 2)):
+        proxy = LossyProxy(context, broker.address, lambda data: b"msgId" in data and b"queueOffset" in data, lost=5)
+        routes = LossyProxy(context, names.address, replace=(broker.address.encode(), proxy.address.encode()))
+        client = steady_clients.SteadyClient(context, language, routes.address, topic)
+        client.wait_for(20)
+        lines = client.finish()
+        assert proxy.has_lost and not lines.refusals, lines.refusals
+        assert max(collections.Counter(stored(broker, topic)).values()) == expected, topic
+
+
+def grpc_client_retries(language, context):
+    broker = alone(context, "enableTopicMessageTypeCheck=false")
+    proxy = LossyProxy(context, broker.grpc, lambda _: broker.metric("gantry_dedup_messages") == 2)
+    try:
+        agent = Agent(language, proxy.address, None, context.work / "home")
+    except install.NoToolchain as missing:
+        raise Skip(str(missing)) from None
+    context.processes.append(agent.child)
+    for body in ("first", "second"):
+        agent.send(TOPIC, body)
+    assert broker.metric("gantry_dedup_duplicates_total") >= 1 and stored(broker) == [b"first", b"second"]
+
+
+for each in steady_clients.LANGUAGES:
+    test(f"dedup.client-{each}-retries")(functools.partial(remoting_client_retries, each))
+for each in ("java", "go", "python", "node"):
+    test(f"dedup.client-grpc-{each}-retries")(functools.partial(grpc_client_retries, each))

@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The official remoting clients with their default settings: a synchronous producer and a push consumer."""
+
+import subprocess
+import threading
+
+from client_lines import ClientLines
+from driver import install
+from harness.wait import until
+
+LANGUAGES = ("java5", "java4", "go")
+
+
+def command_of(language, home):
+    if language == "go":
+        return [install.go_program("steady")]
+    classes = install.java_classes(language, ["common", f"v{language[-1]}"])
+    options = ("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", f"-Duser.home={home}")
+    return ["java", *options, "-cp", classes, "gantry.interop.SteadyClient"]
+
+
+class SteadyClient:
+    def __init__(self, context, language, namesrv, topic):
+        self.lines = ClientLines()
+        command = [*command_of(language, context.work / language), namesrv, topic]
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
+        self.process = subprocess.Popen(command, text=True, cwd=context.work, **pipes)
+        context.processes.append(self.process)
+        self.reader = threading.Thread(target=self.lines.read, args=(self.process.stdout,), daemon=True)
+        self.reader.start()
+
+    def wait_for(self, count):
+        goal = len(self.lines.sent) + count
+        until(f"{count} more acknowledged messages", lambda: len(self.lines.sent) >= goal, 120)
+
+    def finish(self):
+        """It stops sending, and consumes what was acknowledged."""
+        self.process.stdin.close()
+        assert self.process.wait(120) == 0
+        self.reader.join()
+        return self.lines

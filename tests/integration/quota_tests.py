@@ -1,0 +1,288 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Quotas. The broker's buckets give upper bounds on what passes in a time, and those hold however slow the machine is."""
+
+import functools
+import json
+import time
+
+from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, call
+from dedup_tests import batch
+from doctor_tests import findings
+from grpc_tests import start
+from harness import steady_clients
+from harness.broker import Load, pull, pull_ext, read_queue, send_ext
+from harness.console import ConsoleBrowser, up
+from harness.group import Group
+from harness.namesrv import NameServer
+from harness.runner import test
+from harness.tool import gantry
+from harness.wait import until
+from rpc.client import Client, message, status
+from tier_tests import pop, topic_ext
+from wire import remoting
+
+FLOW_CONTROL, SET_QUOTA, GET_QUOTAS = 215, 290011, 290012
+BURST_SECONDS = 1.5  # a full bucket, and the debt
+SECURED = ("authenticationEnabled=true", FIRST_USER, MEMBERS)
+
+
+def put(broker, kind, name, user=None, **limits):
+    return call(broker.address, user, SET_QUOTA, {}, json.dumps({"kind": kind, "name": name, "limits": limits}).encode())
+
+
+def limit(broker, *arguments, **limits):
+    until("the feature level", lambda: put(broker, *arguments, **limits).code == 0)
+
+
+def with_names(context, *settings, queues=1):
+    names = NameServer(context)
+    broker = context.broker(f"namesrvAddr={names.address}", *settings)
+    start(broker)
+    broker.create_topic("T", queues)
+    until("the route", lambda: names.master("T"))
+    return names, broker
+
+
+def flood(connection, count, ext=None, body=b"x", code=310):
+    """The responses to sends that do not wait for each other."""
+    for _ in range(count):
+        connection.request(code, ext or send_ext("T", 0), body)
+    return [connection.read_frame() for _ in range(count)]
+
+
+def at_most(rate, began):
+    return rate * (time.monotonic() - began + BURST_SECONDS) + 1
+
+
+def fill(broker, count, queues=1, size=100):
+    load = Load(broker, "T", queues=queues, size=size)
+    load.run(count)
+    load.drain()
+    return len(load.acked)
+
+
+@test("quota.sends-are-delayed-first-and-refused-last")
+def sends(context):
+    _, broker = with_names(context)
+    limit(broker, "topic", "T", sendRate=50)
+    began = time.monotonic()
+    with broker.connect() as client:
+        for _ in range(100):
+            assert client.call(310, send_ext("T", 0), b"x").code == 0
+        assert at_most(50, began) >= 100
+        answers = flood(client, 2000)
+        refused = [answer for answer in answers if answer.code != 0]
+        assert {answer.code for answer in refused} == {FLOW_CONTROL}
+        assert "the quota of topic T is exceeded: sendRate=50 [GTY-113]" in refused[0].remark, refused[0]
+        assert len(read_queue(broker, "T", 0)) == 2100 - len(refused) <= at_most(50, began)
+        assert broker.metric("gantry_quota_refused_total") == len(refused) and broker.metric("gantry_quota_delayed_total") > 0
+
+        for _ in range(500):
+            client.request(310, send_ext("T", 0), b"x", flag=remoting.ONEWAY)
+        flood(client, 50, {**send_ext("T", 0), "m": "true"}, batch(*[(b"x", {})] * 10), 320)
+        rpc = Client(broker.grpc)
+        streams = [rpc.begin("SendMessage", messages=[message("T"), message("T")]) for _ in range(200)]
+        assert {status(rpc.answers("SendMessage", stream)[0]) for stream in streams} - {"OK"} == {"TOO_MANY_REQUESTS"}
+        assert len(read_queue(broker, "T", 0)) <= at_most(50, began) + 10
+        assert {answer.code for answer in flood(client, 500, send_ext("Other", 0))} == {0}
+        assert put(broker, "topic", "T").code == 0
+        assert {answer.code for answer in flood(client, 500)} == {0}
+
+
+@test("quota.a-prefix-shares-one-budget-and-the-default-does-not")
+def subjects(context):
+    _, broker = with_names(context)
+    limit(broker, "topic", "shop%*", sendBytes=1000)
+    limit(broker, "topic", "*", sendBytes=1000)
+    with broker.connect() as large, broker.connect() as small:
+        for first, second, code in (("shop%a", "shop%b", FLOW_CONTROL), ("a", "b", 0)):
+            large.request(310, send_ext(first, 0), bytes(500_000))
+            until("the large message", lambda first=first: read_queue(broker, first, 0))
+            assert small.call(310, send_ext(first, 0), b"x").code == FLOW_CONTROL
+            assert small.call(310, send_ext(second, 0), b"x").code == code
+        assert small.call(310, {**send_ext("%RETRY%g", 0), "j": "1"}, bytes(500_000)).code == 0
+        assert small.call(310, {**send_ext("%RETRY%g", 0), "j": "1"}, b"x").code == 0
+        broker.stop()
+        assert [large.read_frame().code for _ in range(2)] == [0, 0]
+
+
+@test("quota.throttled-pulls-take-turns-and-tools-say-why")
+def pulls(context):
+    queues = 32
+    names, broker = with_names(context, queues=queues)
+    fill(broker, 200 * queues, queues)
+    with broker.connect() as client:
+        assert client.call(15, {"consumerGroup": "it_reader", "topic": "T", "queueId": "0", "commitOffset": "0"}).code == 0
+        limit(broker, "group", "it_reader", receiveRate=20)
+        began, offsets = time.monotonic(), [0] * queues
+        asked = {client.request(11, pull_ext("T", queue, 0, suspend=15_000)): queue for queue in range(queues)}
+        while min(offsets) == 0:
+            answer = client.read_frame()
+            queue = asked.pop(answer.header["opaque"])
+            assert answer.code == 0, answer
+            offsets[queue] = int(answer.ext["nextBeginOffset"])
+            asked[client.request(11, pull_ext("T", queue, offsets[queue], suspend=15_000))] = queue
+        assert sum(offsets) <= at_most(20, began)
+        assert json.loads(gantry(names.address, "--json", "group", "lag", "it_reader").stdout)["throttledBy"] == "group it_reader"
+        assert "limited by the quota of group it_reader" in gantry(names.address, "group", "lag", "it_reader").stdout
+        assert ("throttled", "group it_reader") in findings(names.address, "--max-wait", "0s")
+        assert broker.metric("gantry_quota_throttled_groups") == 1
+        assert put(broker, "group", "it_reader").code == 0
+        assert {client.read_frame().code for _ in asked} == {0}
+
+
+@test("quota.a-request-that-waits-in-vain-loses-nothing")
+def in_vain(context):
+    _, broker = with_names(context, "accessMessageInMemoryMaxRatio=0")
+    count = fill(broker, 3, size=100_000)
+    with broker.connect() as client:
+        for name in ("receiveBytes", "coldReadBytes"):
+            limit(broker, "topic", "T", **{name: 100})
+            assert len(remoting.decode_records(pull(client, "T", 0, 0, count=1).body)) == 1
+            empty = client.call(11, {**pull_ext("T", 0, 1), "sysFlag": "5", "commitOffset": "1"})
+            assert (empty.code, empty.ext["nextBeginOffset"]) == (20, "1"), empty
+            assert client.call(14, {"consumerGroup": "it_reader", "topic": "T", "queueId": "0"}).ext["offset"] == "1"
+            assert pull(client, "T", 0, count).code == 19
+            assert pop(client, "takers", "T").code == 210
+        assert Client(broker.grpc).receive("T", "by_grpc", wait=1) == []
+        assert put(broker, "topic", "T").code == 0
+        first = remoting.decode_records(pop(client, "takers", "T").body)[0]
+        assert (first["queueOffset"], first["reconsumeTimes"]) == (0, 0), first
+
+
+@test("quota.pops-get-no-more-than-the-rate")
+def pops(context):
+    _, broker = with_names(context)
+    fill(broker, 200)
+    limit(broker, "group", "*", receiveRate=40)
+    began, offsets = time.monotonic(), []
+    with broker.connect() as client:
+        while len(offsets) < 100:
+            offsets += [record["queueOffset"] for record in remoting.decode_records(pop(client, "g", "T", pollTime="9000").body)]
+    assert offsets == list(range(len(offsets))) and len(offsets) <= at_most(40, began)
+
+
+def secured_set(context):
+    group = Group(context, *SECURED)
+    start(*group.members)
+    leader = group.leader()
+    until("her user", lambda: call(leader.address, ADMIN, 3001, {"username": "alice"}, b'{"password":"alice-password"}').code == 0)
+    return group, leader, group.followers(leader)[0]
+
+
+@test("quota.follows-a-user-through-followers-and-failovers")
+def users(context):
+    group, leader, follower = secured_set(context)
+    assert call(leader.address, ADMIN, 17, topic_ext("T")).code == 0
+    limit(follower, "user", "*", ADMIN, sendRate=10)
+    group.converge()
+
+    def codes(member, user):
+        with remoting.Connection(member.address, user=user) as client:
+            return {answer.code for answer in flood(client, 300)}
+
+    assert FLOW_CONTROL in codes(follower, ALICE) and codes(follower, ADMIN) == {0}
+    rpc = Client(follower.grpc, ALICE)
+    streams = [rpc.begin("SendMessage", messages=[message("T")]) for _ in range(300)]
+    assert "TOO_MANY_REQUESTS" in {status(rpc.answers("SendMessage", stream)[0]) for stream in streams}
+    leader.kill()
+    until("the next leader to enforce it", lambda: codes(group.leader(), ALICE) == {0, FLOW_CONTROL})
+
+
+@test("quota.limits-connections-topics-and-groups")
+def counts(context):
+    group, leader, follower = secured_set(context)
+    limit(leader, "user", "alice", ADMIN, topics=2, groups=1)
+    limit(leader, "topic", "shop%*", ADMIN, topics=2)
+    with remoting.Connection(leader.address, user=ADMIN) as admin:
+        for number in range(4):
+            admin.request(310, send_ext(f"shop%{number}", 0), b"x")
+        assert sorted(admin.read_frame().code for _ in range(4)) == [0, 0, 16, 16]
+    group.converge()
+    with remoting.Connection(follower.address, user=ALICE) as alice:
+        assert alice.call(17, topic_ext("first")).code == alice.call(310, send_ext("second", 0), b"x").code == 0
+        for refused in (alice.call(17, topic_ext("third")), alice.call(310, send_ext("third", 0), b"x")):
+            assert refused.code == 16 and "user alice is exceeded: topics=2" in refused.remark, refused
+        assert alice.call(17, topic_ext("first", 2)).code == alice.call(215, {"topic": "second"}).code == 0
+        assert alice.call(17, topic_ext("third")).code == pop(alice, "one", "first").code - 210 == 0
+        assert "groups=1" in pop(alice, "two", "first").remark
+        assert "groups=1" in alice.call(200, {}, b'{"groupName":"two"}').remark
+
+    limit(leader, "user", "alice", ADMIN, connections=2)
+    rpc = Client(leader.grpc, ALICE)
+    rpc.send("first")
+    with remoting.Connection(leader.address, user=ALICE) as second, remoting.Connection(leader.address, user=ALICE) as third:
+        assert second.call(310, send_ext("first", 0), b"x").code == 0
+        assert third.call(310, send_ext("first", 0), b"x").code == FLOW_CONTROL
+        assert status(Client(leader.grpc, ALICE).route("first")) == "TOO_MANY_REQUESTS"
+        rpc.close()
+        until("the free place", lambda: third.call(310, send_ext("first", 0), b"x").code == 0)
+
+
+@test("quota.commands-and-bad-input")
+def commands(context):
+    names, broker = with_names(context)
+
+    def quota(*words, **options):
+        return gantry(names.address, "quota", *words, **options)
+
+    def limits():
+        return {(each["kind"], each["name"]): each["limits"] for each in json.loads(quota("list", "--json").stdout)["quotas"]}
+
+    until("the feature level", lambda: quota("set", "--topic", "T", "--send-rate", 100, status=None).returncode == 0)
+    quota("set", "--topic", "T", "--receive-bytes", "2MiB")
+    quota("set", "--group", "shop%*", "--groups", 5, "--receive-rate", 7, "--total")
+    quota("set", "--group", "shop%*", "--groups", "none")
+    expected = {("topic", "T"): {"sendRate": 100, "receiveBytes": 2 << 20}, ("group", "shop%*"): {"receiveRate": 7}}
+    assert limits() == expected and "send-rate 100, receive-bytes 2.0 MiB" in quota("list").stdout
+    for value in ("0", "-1", "1.5", "many", str(10**10), str(2**70)):
+        assert "from 1 to 1000000000" in quota("set", "--topic", "T", f"--send-rate={value}", status=2).stderr, value
+    assert "expected one of receiveRate" in quota("set", "--group", "*", "--send-rate", 1, status=2).stderr
+    assert "exactly one of" in quota("set", "--send-rate", 1, status=2).stderr
+    assert "final '*'" in quota("set", "--topic", "a*b", "--send-rate", 1, status=2).stderr
+    for kind in ("--topic", "--group"):
+        quota("set", kind, "typo", "--receive-rate", 1, status=3)
+    assert "authenticationEnabled" in quota("set", "--user", "*", "--send-rate", 1, status=1).stderr
+    assert "expected 1 to 1000000000" in put(broker, "topic", "T", sendRate=0).remark
+    assert "user, topic or group" in put(broker, "queue", "T", sendRate=1).remark
+    broker.stop()
+    broker.start()
+    until("the broker", lambda: names.master("T"))
+    assert limits() == expected
+    quota("delete", "--topic", "T")
+    quota("delete", "--topic", "T", status=3)
+    assert list(limits()) == [("group", "shop%*")]
+
+
+@test("console.browser-manages-quotas")
+def console(context):
+    _, where = up(context)
+    browser = ConsoleBrowser(context, where["console"])
+    browser.click("Quotas")
+    browser.click("Set quota")
+    browser.submit("Save", "from 1 to 1000000000", kind="topic", name="<b>*", send_rate="0")
+    browser.submit("Save", "Messages sent per second: 100", send_rate="100")
+    assert browser.column("Quotas", 1) == ["<b>*"]
+    browser.click("Edit")
+    browser.submit("Save", "Number of topics: 3", send_rate="", topics="3")
+    assert [each["limits"] for each in json.loads(call(where["broker"], None, GET_QUOTAS, {}).body)["quotas"]] == [{"topics": 3}]
+    browser.assert_accessible("quotas")
+    browser.click("Delete")
+    browser.submit("Delete", "No quotas yet")
+
+
+def stock_client_copes(language, context):
+    names, broker = with_names(context, queues=4)
+    limit(broker, "topic", "T", sendRate=30, receiveRate=25)
+    began = time.monotonic()
+    client = steady_clients.SteadyClient(context, language, names.address, "T")
+    client.wait_for(200)
+    lines = client.finish()
+    assert not lines.refusals and len(lines.sent) <= at_most(30, began) and len(lines.got) <= at_most(25, began), lines.refusals
+    assert set(lines.acked.values()) <= lines.got
+    first, last = lines.sent.said_ms[60], lines.sent.said_ms[-1]
+    print(f"    {language}: {1000 * (len(lines.sent) - 61) / (last - first):.1f} sends per second at a quota of 30")
+
+
+for each in steady_clients.LANGUAGES:
+    test(f"quota.client-{each}-copes")(functools.partial(stock_client_copes, each))
