@@ -6,6 +6,8 @@ import functools
 import json
 import shutil
 import struct
+import subprocess
+import sys
 
 from doctor_tests import findings
 from driver import install
@@ -231,19 +233,74 @@ def failover(context):
     assert stored(group.leader()) == [sent["body"] for sent in messages]
 
 
-def remoting_client_retries(language, context):
+def remoting_client_fails_over(language, context):
     names = NameServer(context)
-    broker = alone(context, f"namesrvAddr={names.address}")
-    create(broker, "Twice", "+dedup=false")
+    group = Group(context, f"namesrvAddr={names.address}")
+    group.start()
+    create(group.leader())
     wait_for_route(names)
-    for topic, expected in ((TOPIC, 1), ("Twice", 2)):
-        proxy = LossyProxy(context, broker.address, lambda data: b"msgId" in data and b"queueOffset" in data, lost=5)
-        routes = LossyProxy(context, names.address, replace=(broker.address.encode(), proxy.address.encode()))
-        client = steady_clients.SteadyClient(context, language, routes.address, topic)
+    client = steady_clients.SteadyClient(context, language, names.address, TOPIC)
+    client.wait_for(100)
+    for _ in range(5):
+        leader = group.leader()
+        leader.kill()
+        leader.start()
+        client.wait_for(100)
+    acknowledged = {body.encode() for body in client.finish().acked.values()}
+    bodies = stored(group.leader())
+    assert len(bodies) == len(set(bodies)) and acknowledged <= set(bodies)
+    print(f"    {language}: {len(acknowledged)} acknowledged, {len(bodies)} stored, none twice")
+
+
+def most_copies(context, topic, send_to):
+    """`send_to(namesrv, topic)` sends distinct bodies, and the fifth response is lost."""
+    names = NameServer(context)
+    broker = context.broker(f"namesrvAddr={names.address}", store=topic)
+    start(broker)
+    create(broker, topic, "+dedup=false" if topic == "Plain" else "+dedup=true")
+    until("the route", lambda: names.master(topic))
+    proxy = LossyProxy(context, broker.address, lambda data: b"msgId" in data and b"queueOffset" in data, lost=5)
+    routes = LossyProxy(context, names.address, replace=(broker.address.encode(), proxy.address.encode()))
+    send_to(routes.address, topic)
+    assert proxy.has_lost
+    return max(collections.Counter(stored(broker, topic)).values())
+
+
+def remoting_client_retries(language, context):
+    def send_to(namesrv, topic):
+        client = steady_clients.SteadyClient(context, language, namesrv, topic)
         client.wait_for(20)
-        lines = client.finish()
-        assert proxy.has_lost and not lines.refusals, lines.refusals
-        assert max(collections.Counter(stored(broker, topic)).values()) == expected, topic
+        refusals = client.finish().refusals
+        assert not refusals, refusals
+
+    assert [most_copies(context, topic, send_to) for topic in (TOPIC, "Plain")] == [1, 2]
+
+
+CPP_PRODUCER = """
+import sys, time
+sys.path.insert(0, sys.argv[1])
+from rocketmq.client import Message, Producer
+producer = Producer("retrying", timeout=3000)
+producer.set_namesrv_addr(sys.argv[2])
+producer.start()
+time.sleep(0.3)  # see tests/interop/cpp/library.py
+for number in range(20):
+    message = Message(sys.argv[3])
+    message.set_body(str(number))
+    if sys.argv[3] == "WithKey":
+        message.set_property("IDEMPOTENCY_KEY", str(number))
+    assert producer.send_sync(message).status == 0
+producer.shutdown()
+"""
+
+
+@test("dedup.client-cpp-retries-with-a-new-id-and-needs-a-key")
+def cpp_client_retries(context):
+    def send_to(namesrv, topic):
+        command = [sys.executable, "-c", CPP_PRODUCER, install.cpp_client(), namesrv, topic]
+        subprocess.run(command, check=True, timeout=120, env={"HOME": str(context.work)})
+
+    assert [most_copies(context, topic, send_to) for topic in ("WithKey", "WithoutKey")] == [1, 2]
 
 
 def grpc_client_retries(language, context):
@@ -260,6 +317,7 @@ def grpc_client_retries(language, context):
 
 
 for each in steady_clients.LANGUAGES:
+    test(f"dedup.client-{each}-fails-over")(functools.partial(remoting_client_fails_over, each))
     test(f"dedup.client-{each}-retries")(functools.partial(remoting_client_retries, each))
 for each in ("java", "go", "python", "node"):
     test(f"dedup.client-grpc-{each}-retries")(functools.partial(grpc_client_retries, each))

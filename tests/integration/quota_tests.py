@@ -112,6 +112,7 @@ def pulls(context):
     names, broker = with_names(context, queues=queues)
     fill(broker, 200 * queues, queues)
     with broker.connect() as client:
+        assert client.call(200, {}, b'{"groupName":"it_reader"}').code == 0
         assert client.call(15, {"consumerGroup": "it_reader", "topic": "T", "queueId": "0", "commitOffset": "0"}).code == 0
         limit(broker, "group", "it_reader", receiveRate=20)
         began, offsets = time.monotonic(), [0] * queues

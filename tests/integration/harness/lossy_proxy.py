@@ -1,10 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A proxy that loses the response to a send and closes the connection, as a failing network does."""
+"""A proxy that loses the response to a send and resets the connection, as a failing network does.
+
+The Java client 4.9 does not notice an orderly close. It waits for its timeout, and does not retry after that."""
 
 import contextlib
+import ctypes
 import socket
 
 from harness.forwarder import Forwarder
+
+
+def _reset(connection):
+    """Unlike close(), connecting to AF_UNSPEC acts at once while another thread waits in recv()."""
+    unspecified = bytes(16)
+    assert ctypes.CDLL(None).connect(connection.fileno(), unspecified, len(unspecified)) == 0
 
 
 class LossyProxy(Forwarder):
@@ -26,6 +35,7 @@ class LossyProxy(Forwarder):
                 if from_server and self.is_response(data):
                     self.left -= 1
                     if self.left == 0:
+                        _reset(sink)
                         break
                 sink.sendall(data.replace(*self.replace) if from_server else data)
         for end in (source, sink):

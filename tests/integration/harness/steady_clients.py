@@ -23,8 +23,8 @@ class SteadyClient:
     def __init__(self, context, language, namesrv, topic):
         self.lines = ClientLines()
         command = [*command_of(language, context.work / language), namesrv, topic]
-        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
-        self.process = subprocess.Popen(command, text=True, cwd=context.work, **pipes)
+        with (context.work / f"{language}.log").open("a") as log:
+            self.process = subprocess.Popen(command, text=True, cwd=context.work, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log)
         context.processes.append(self.process)
         self.reader = threading.Thread(target=self.lines.read, args=(self.process.stdout,), daemon=True)
         self.reader.start()

@@ -21,7 +21,7 @@ HEAVY = (
     "limits.locks-and-open-transactions-in-all", "limits.new-topics-share-open-files", "limits.offsets-of-lite-topics",
     "limits.pulls-of-a-backlog-with-large-filters", "limits.pulls-that-wait-for-room", "limits.rates-and-counters",
     "limits.registrations-at-a-nameserver", "limits.scrapes-of-many-groups", "limits.tables-of-a-nameserver",
-    "console.browser-lists-ten-thousand-topics", "tier.a-small-broker-*",
+    "console.browser-lists-ten-thousand-topics", "tier.a-small-broker-*", "dedup.client-*", "quota.client-*",
 )
 # The only test of rule 7 in docs/architecture.md is quick although it is heavy.
 REQUIRED = ("apache-store.there-and-back-and-there",)
@@ -35,7 +35,7 @@ TIMED = (
 OTHER_LONG = (
     "faults.one-after-the-other", "console.a-walk-through-the-demo", "console.finds-and-decodes-messages",
     "console.shared-with-a-token", "console.users-have-their-own-rights", "examples.completion", "backup.in-a-bucket",
-    "tier.*-seaweedfs", "dedup.client-*", "quota.client-*",
+    "tier.*-seaweedfs",
     "backup.retention-in-a-bucket", "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls", "upgrade.*",
     "platform.starts-serves-and-frees-space-on-full-[xb]*", "console.browser-*", "dashboards.*",
 )

@@ -112,6 +112,9 @@ class MetricsTest : public ::testing::Test {
     rig.send("T", "later",
              "TIMER_DELAY_SEC\x01"
              "100\x02");
+    constexpr std::string_view kQuota = R"({"kind":"topic","name":"T","limits":{"sendRate":100}})";
+    ASSERT_TRUE(rig.eventually(
+        [&] { return rig.call(RequestCode::kSetQuota, {}, std::string(kQuota)).code == 0; }));
   }
 
   Sent send_half() {

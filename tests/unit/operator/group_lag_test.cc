@@ -63,7 +63,7 @@ TEST_F(GroupLagTest, AThrottledGroupHasNoUseForMoreConsumers) {
   bind_to("chats");
   leader.quotas.throttled["agents"] = "group agents";
   EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{10, 1, true}));
-  leader.online["agents"].connection_set = {{.client_id = "a"}, {.client_id = "b"}};
+  leader.online["agents"].connection_set = {{"a", "10.0.0.1:1"}, {"b", "10.0.0.2:1"}};
   EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{10, 2, true}));
 }
 

@@ -47,6 +47,15 @@ final class SteadyClient {
         long workMillis = sends ? 0 : Long.parseLong(arguments[3]);
         long pauseMillis = sends && arguments.length > 2 ? Long.parseLong(arguments[2]) : 0;
         CountDownLatch ending = new CountDownLatch(1);
+        DefaultMQProducer producer = new DefaultMQProducer("steady_producer");
+        producer.setNamesrvAddr(arguments[0]);
+        producer.start();
+        try {
+            producer.fetchPublishMessageQueues(topic);
+        } catch (Exception expected) {
+            // The first request loads so many classes that it can time out on a busy machine.
+            // That would abort the start of the consumer.
+        }
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(
             arguments.length > 4 ? arguments[4] : "steady_" + topic);
         consumer.setNamesrvAddr(arguments[0]);
@@ -58,9 +67,6 @@ final class SteadyClient {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         consumer.start();
-        DefaultMQProducer producer = new DefaultMQProducer("steady_producer");
-        producer.setNamesrvAddr(arguments[0]);
-        producer.start();
         Thread sender = new Thread(() -> {
             for (int i = 0; sends && !ended(ending, pauseMillis); i++) {
                 client.send(producer, topic, "java-" + i);

@@ -14,7 +14,7 @@ final class CommandTable {
     private static final String NO_CONTROLLER =
         "no controller: members elect the leader";
     private static final String COLD_READS =
-        "cold reads run on a separate thread";
+        "cold reads are limited with gantry quota set --cold-read-bytes";
 
     static final List<Command> ALL = List.of(
         // Topics.
