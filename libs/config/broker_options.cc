@@ -9,16 +9,13 @@
 #include <vector>
 
 #include "config/broker_metrics_options.h"
+#include "config/broker_store_options.h"
 #include "config/broker_tier_options.h"
 #include "config/log_choices.h"
 
 namespace gantry::config {
 namespace {
 
-// In the order of FlushDiskType.
-constexpr std::array<std::string_view, 2> kFlushDiskTypes{"ASYNC_FLUSH", "SYNC_FLUSH"};
-// In the order of BrokerRole.
-constexpr std::array<std::string_view, 3> kBrokerRoles{"ASYNC_MASTER", "SYNC_MASTER", "SLAVE"};
 // In the order of MessageRequestMode.
 constexpr std::array<std::string_view, 2> kRequestModes{"PULL", "POP"};
 
@@ -343,103 +340,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                          .description = "Log format: text, or one JSON object per line.",
                          .enum_values = kLogFormats,
                          .gantry_only = true}),
-    // Store.
-    row<&B::store_path_root_dir>({.key = "storePathRootDir",
-                                  .type = OptionType::kString,
-                                  .description = "Data directory (the store).",
-                                  .default_note = "`${user.home}/store`"}),
-    row<&B::store_path_commit_log>({.key = "storePathCommitLog",
-                                    .type = OptionType::kString,
-                                    .description = "CommitLog directory.",
-                                    .default_note = "`commitlog` under storePathRootDir"}),
-    row<&B::mapped_file_size_commit_log>(
-        {.key = "mappedFileSizeCommitLog",
-         .type = OptionType::kSize,
-         .description = "Size of a CommitLog file. If unset, an existing store keeps its size.",
-         .min = 16384,
-         .max = 2147483647,
-         .default_note = "`1073741824`, less on a [small volume](#small-volumes)"}),
-    row<&B::mapped_file_size_consume_queue>(
-        {.key = "mappedFileSizeConsumeQueue",
-         .type = OptionType::kSize,
-         .description = "Size of a consume queue file, rounded up to a multiple of 20 bytes. Must "
-                        "not change once the store has data.",
-         .min = 20,
-         .max = 2147483640}),
-    row<&B::broker_role>(
-        {.key = "brokerRole",
-         .type = OptionType::kEnum,
-         .description = "Ignored: members elect a leader, and a quorum acknowledges each message. "
-                        "`SLAVE` is rejected without `raftInitialMembers`.",
-         .enum_values = kBrokerRoles}),
-    row<&B::flush_disk_type>({.key = "flushDiskType",
-                              .type = OptionType::kEnum,
-                              .description = "`SYNC_FLUSH` acknowledges a message when it is on "
-                                             "disk, `ASYNC_FLUSH` when it is in memory.",
-                              .enum_values = kFlushDiskTypes}),
-    row<&B::flush_interval_commit_log_ms>(
-        {.key = "flushIntervalCommitLog",
-         .type = OptionType::kDuration,
-         .description = "Maximum interval between CommitLog syncs with `ASYNC_FLUSH`.",
-         .unit = TimeUnit::kMillis,
-         .min = 1}),
-    row<&B::sync_flush_timeout_ms>(
-        {.key = "syncFlushTimeout",
-         .type = OptionType::kDuration,
-         .description =
-             "Time after which a send that is not yet committed returns `FLUSH_DISK_TIMEOUT`.",
-         .change = Change::kLive,
-         .unit = TimeUnit::kMillis,
-         .min = 1}),
-    row<&B::dedup_window_s>(
-        {.key = "dedupWindow",
-         .type = OptionType::kDuration,
-         .description =
-             "How long a topic with [deduplication](deduplication.md) recognises a message.",
-         .change = Change::kLive,
-         .unit = TimeUnit::kSeconds,
-         .min = 1,
-         .max = 86'400,
-         .gantry_only = true}),
-    row<&B::file_reserved_time_hours>({.key = "fileReservedTime",
-                                       .type = OptionType::kDuration,
-                                       .description = "Message retention time.",
-                                       .change = Change::kLive,
-                                       .unit = TimeUnit::kHours,
-                                       .min = 0}),
-    row<&B::delete_when>(
-        {.key = "deleteWhen",
-         .type = OptionType::kList,
-         .description = "Hours of the day at which expired files are deleted, `00` to `23`.",
-         .change = Change::kLive}),
-    row<&B::disk_max_used_space_ratio>(
-        {.key = "diskMaxUsedSpaceRatio",
-         .type = OptionType::kInt,
-         .description = "Disk usage, in percent, at which expired files are deleted regardless of "
-                        "`deleteWhen`. Clamped to 10..95.",
-         .change = Change::kLive,
-         .min = 0,
-         .max = 100}),
-    row<&B::disk_space_clean_forcibly_ratio>(
-        {.key = "diskSpaceCleanForciblyRatio",
-         .type = OptionType::kInt,
-         .description = "Disk usage, in percent, at which the oldest files are deleted before they "
-                        "expire. Clamped to 30..85.",
-         .change = Change::kLive,
-         .min = 0,
-         .max = 100}),
-    row<&B::disk_space_warning_level_ratio>(
-        {.key = "diskSpaceWarningLevelRatio",
-         .type = OptionType::kInt,
-         .description = "Disk usage, in percent, at which sends are rejected. Clamped to 35..90.",
-         .change = Change::kLive,
-         .min = 0,
-         .max = 100}),
-    row<&B::clean_file_forcibly_enable>(
-        {.key = "cleanFileForciblyEnable",
-         .type = OptionType::kBool,
-         .description = "Allow files to be deleted before they expire.",
-         .change = Change::kLive}),
     // Messages and topics.
     row<&B::max_message_size>({.key = "maxMessageSize",
                                .type = OptionType::kSize,
@@ -816,6 +716,7 @@ constexpr auto kFixedKeys = std::to_array<FixedKey>({
 std::span<const Binding<BrokerConfig>> broker_bindings() {
   static const auto all = [] {
     std::vector<Binding<BrokerConfig>> rows(kRows.begin(), kRows.end());
+    std::ranges::copy(broker_store_bindings(), std::back_inserter(rows));
     std::ranges::copy(broker_tier_bindings(), std::back_inserter(rows));
     std::ranges::copy(broker_metrics_bindings(), std::back_inserter(rows));
     return rows;

@@ -7,10 +7,12 @@ import tempfile
 import time
 from pathlib import Path
 
+import yaml
 from fault_tests import namespaced, scene
 from harness import client_image, cluster, release
 from harness.load import delete_pods, until
 from harness.shell import ROOT, CommandFailed, kubectl, run, say
+from page import example
 from suite import expect, test
 
 SAMPLES = ROOT / "operator-config" / "samples"
@@ -91,10 +93,11 @@ def quotas_and_placement():
         return {(quota["kind"], quota["name"]): quota["limits"] for quota in json.loads(listed)["quotas"]}
 
     (broker_set,) = release.get("gantrytopic", "orders")["status"]["brokerSets"]
-    once = {"attributes": {"dedup": "true"}, "brokerSet": broker_set, "deletionPolicy": "Delete"}
-    apply("GantryTopic", "once", {**once, "quota": {"sendRate": 100}})
+    placed = yaml.safe_load(example("docs/operations/deduplication.md", "kind: GantryTopic", {"broker-0": broker_set}))
+    once = {**placed["spec"], "deletionPolicy": "Delete"}
+    apply("GantryTopic", "once", {**once, **yaml.safe_load(example("docs/operations/quotas.md", "quota: {sendRate"))["spec"]})
     apply("GantryConsumerGroup", "slow", {"quota": {"receiveBytes": 2**33}, "deletionPolicy": "Delete"})
-    wanted = {("topic", "once"): {"sendRate": 100}, ("group", "slow"): {"receiveBytes": 2**33}}
+    wanted = {("topic", "once"): {"sendRate": 100, "receiveBytes": 10 << 20}, ("group", "slow"): {"receiveBytes": 2**33}}
     until("both quotas", lambda: limits() == wanted, detail=limits)
     expect(at_brokers("topic", "once")["attributes"]["dedup"] == "true", "the topic has no deduplication")
     expect("greater than or equal to 1" in refusal("GantryTopic", "zero", {"quota": {"sendRate": 0}}), "a limit of 0")

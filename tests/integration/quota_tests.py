@@ -15,8 +15,10 @@ from harness.console import ConsoleBrowser, up
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
+from harness.terminal import Terminal
 from harness.tool import gantry
 from harness.wait import until
+from page import example
 from rpc.client import Client, message, status
 from tier_tests import pop, topic_ext
 from wire import remoting
@@ -167,7 +169,8 @@ def secured_set(context):
     group = Group(context, *SECURED)
     start(*group.members)
     leader = group.leader()
-    until("her user", lambda: call(leader.address, ADMIN, 3001, {"username": "alice"}, b'{"password":"alice-password"}').code == 0)
+    password = b'{"password":"alice-password"}'
+    until("her user", lambda: call(leader.address, ADMIN, 3001, {"username": "alice"}, password).code == 0)
     return group, leader, group.followers(leader)[0]
 
 
@@ -253,6 +256,18 @@ def commands(context):
     quota("delete", "--topic", "T")
     quota("delete", "--topic", "T", status=3)
     assert list(limits()) == [("group", "shop%*")]
+
+
+@test("quota.examples-of-the-manual")
+def manual(context):
+    names = NameServer(context)
+    start(context.broker(f"namesrvAddr={names.address}", *SECURED))
+    terminal = Terminal(context, NAMESRV_ADDR=names.address, GANTRY_USER=ADMIN[0], GANTRY_PASSWORD=ADMIN[1])
+    until("the broker", lambda: terminal.attempt("gantry topic create orders && gantry topic describe orders").returncode == 0)
+    terminal.run(example("docs/operations/deduplication.md", "gantry topic create"))
+    until("the attribute", lambda: "dedup" in terminal.attempt("gantry topic describe payments").stdout)
+    assert "send-rate 100" in terminal.run(example("docs/operations/quotas.md", "gantry quota set"))
+    assert [quota["name"] for quota in json.loads(terminal.run("gantry --json quota list"))["quotas"]] == ["*", "shop%*"]
 
 
 @test("console.browser-manages-quotas")

@@ -31,10 +31,10 @@ def measure(options):
         synchronous = ("produce", "Limited", "--connections", 1, "--inflight", 1, "--seconds")
         load.bench(servers[-1], *synchronous, 1)  # empties the bucket
         report = load.bench(servers[-1], *synchronous, options.seconds)
-    rows = [
-        [name, f"{statistics.median(each[i] for each in rounds):,.0f}", f"{statistics.median(each[i] / each[0] for each in rounds):.2f}"]
-        for i, name in enumerate(TOPICS)
-    ]
+    rows = []
+    for i, name in enumerate(TOPICS):
+        ratio = statistics.median(each[i] / each[0] for each in rounds)
+        rows.append([name, f"{statistics.median(each[i] for each in rounds):,.0f}", f"{ratio:.2f}"])
     text = (
         f"The broker's CPU time per single send of 128 B. With a quota of {QUOTA} messages/s, a synchronous producer sends "
         f"{report['messagesPerSecond']:.0f} per second, with {report['errors']} errors."

@@ -24,7 +24,8 @@ class SteadyClient:
         self.lines = ClientLines()
         command = [*command_of(language, context.work / language), namesrv, topic]
         with (context.work / f"{language}.log").open("a") as log:
-            self.process = subprocess.Popen(command, text=True, cwd=context.work, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log)
+            pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": log}
+            self.process = subprocess.Popen(command, text=True, cwd=context.work, **pipes)
         context.processes.append(self.process)
         self.reader = threading.Thread(target=self.lines.read, args=(self.process.stdout,), daemon=True)
         self.reader.start()
