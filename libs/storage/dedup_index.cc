@@ -2,11 +2,11 @@
 #include "storage/dedup_index.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 #include <vector>
 
 #include "runtime/process_limits.h"
+#include "storage/digest_text.h"
 #include "storage/record_step.h"
 
 namespace gantry::storage {
@@ -79,8 +79,7 @@ Result<void> DedupIndex::fill_window(index::ConsumeQueue& queue) {
 
 void DedupIndex::add(const protocol::RecordView& record, std::string_view digest_text) {
   if (!is_first_copy(record)) return;
-  std::uint64_t digest = 0;
-  std::from_chars(digest_text.data(), digest_text.data() + digest_text.size(), digest, 16);
+  const std::uint64_t digest = DigestText::parse(digest_text);
   const DedupEntry entry = DedupEntry::of(digest, record.position, record.store_timestamp_ms);
   window_.add(entry);
   queues_.append(kDedupQueue, 0, queues_.get(kDedupQueue, 0).max(),

@@ -4,8 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <functional>
 #include <set>
 
@@ -14,6 +12,7 @@
 #include "broker/messaging/send/client_properties.h"
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/properties.h"
+#include "storage/digest_text.h"
 
 namespace gantry::broker {
 namespace {
@@ -40,7 +39,7 @@ bool is_same_message(const protocol::RecordView& record, const protocol::BatchIt
   protocol::for_each_property(
       record.properties,
       [&](std::string_view name, std::string_view value) { stored.emplace(name, value); });
-  if (!stored.contains(Entry(protocol::property::kDigest, fmt::format("{:x}", digest.value)))) {
+  if (!stored.contains({protocol::property::kDigest, storage::DigestText(digest.value).view()})) {
     return false;
   }
   if (!digest.idempotency_key.empty()) {
@@ -83,10 +82,8 @@ std::optional<MessageDigest> MessageDigest::of(std::string_view topic,
 }
 
 void MessageDigest::append_to(std::string& properties) const {
-  std::array<char, 16> text{};
-  const char* const end = std::to_chars(text.data(), text.data() + text.size(), value, 16).ptr;
   protocol::append_property(properties, protocol::property::kDigest,
-                            std::string_view(text.data(), end));
+                            storage::DigestText(value).view());
 }
 
 storage::RealTarget sent_to(const protocol::RecordView& record) {

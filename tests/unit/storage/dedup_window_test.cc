@@ -6,6 +6,8 @@
 
 #include <random>
 
+#include "storage/digest_text.h"
+
 namespace gantry::storage {
 namespace {
 
@@ -59,6 +61,12 @@ TEST(DedupWindow, AnEntryKeepsItsTimeAcrossTheWrap) {
                 stored_ms + 500);
     }
   }
+}
+
+TEST(DigestText, HasTheDocumentedFormat) {
+  EXPECT_EQ(DigestText(0x0123456789ABCDEFU).view(), "acegikmobdfhjlnp");
+  EXPECT_EQ(DigestText::parse("acegikmobdfhjlnp"), 0x0123456789ABCDEFU);
+  EXPECT_EQ(DigestText::parse("short"), 0U);
 }
 
 }  // namespace
