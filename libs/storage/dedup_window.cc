@@ -10,6 +10,9 @@ namespace {
 constexpr std::uint64_t kDedupTimeMask = (std::uint64_t{1} << DedupEntry::kTimeBits) - 1;
 constexpr std::size_t kDedupSlotsMin = 1024;
 constexpr int kDedupStepsMax = 64;  // bounds the cost of digests that are equal on purpose
+constexpr std::size_t kDedupNodesPerSlotMax = 2;
+
+std::uint32_t filter_bit(std::uint64_t code) { return 1U << (code >> DedupEntry::kTimeBits) % 32; }
 
 }  // namespace
 
@@ -31,29 +34,32 @@ std::size_t DedupWindow::slot_of(std::uint64_t code) const {
 }
 
 void DedupWindow::link(Node& node, std::uint32_t number) {
-  std::uint32_t& newest = slots_[slot_of(node.entry.code)];
-  node.back = number - newest;
-  newest = number;
+  Slot& slot = slots_[slot_of(node.entry.code)];
+  node.back = number - slot.newest;
+  const bool chain_has_expired = node.back >= nodes_.size();
+  slot = {number, (chain_has_expired ? 0 : slot.filter) | filter_bit(node.entry.code)};
 }
 
 void DedupWindow::grow() {
   auto number = static_cast<std::uint32_t>(next_number_ - nodes_.size());
-  slots_.assign(std::max(kDedupSlotsMin, 2 * slots_.size()), number - 1);
+  slots_.assign(std::max(kDedupSlotsMin, 2 * slots_.size()), {number - 1, 0});
   for (Node& node : nodes_) link(node, number++);
 }
 
 void DedupWindow::add(const DedupEntry& entry) {
   if (!nodes_.empty() && entry.position <= nodes_.back().entry.position) return;
   if (nodes_.size() >= capacity_) drop_oldest();
-  if (nodes_.size() >= slots_.size()) grow();
+  if (nodes_.size() >= kDedupNodesPerSlotMax * slots_.size()) grow();
   link(nodes_.emplace_back(entry), next_number_++);
 }
 
 void DedupWindow::find(std::uint64_t digest, std::vector<LogPosition>& out) const {
   out.clear();
   if (nodes_.empty()) return;
+  const Slot& slot = slots_[slot_of(digest)];
+  if ((slot.filter & filter_bit(digest)) == 0) return;
   // Counted from the end: the newest node has the distance 1.
-  std::size_t distance = next_number_ - slots_[slot_of(digest)];
+  std::size_t distance = next_number_ - slot.newest;
   for (int step = 0; step < kDedupStepsMax && distance > 0 && distance <= nodes_.size(); ++step) {
     const Node& node = nodes_[nodes_.size() - distance];
     if (((node.entry.code ^ digest) & ~kDedupTimeMask) == 0) out.push_back(node.entry.position);
@@ -65,13 +71,13 @@ void DedupWindow::find(std::uint64_t digest, std::vector<LogPosition>& out) cons
 void DedupWindow::drop_from(LogPosition position) {
   for (; !nodes_.empty() && nodes_.back().entry.position >= position; nodes_.pop_back()) {
     --next_number_;
-    slots_[slot_of(nodes_.back().entry.code)] = next_number_ - nodes_.back().back;
+    slots_[slot_of(nodes_.back().entry.code)].newest = next_number_ - nodes_.back().back;
   }
 }
 
 void DedupWindow::clear() {
   nodes_.clear();
-  slots_ = std::vector<std::uint32_t>();
+  slots_ = std::vector<Slot>();
 }
 
 }  // namespace gantry::storage

@@ -48,6 +48,12 @@ class DedupWindow {
     DedupEntry entry;
     std::uint32_t back = 0;  // the distance to the previous node of its slot
   };
+  struct Slot {
+    // The number of its newest node; numbers wrap. It is not cleared when that node goes, so it may
+    // lead to none, or into the chain of another slot.
+    std::uint32_t newest = 0;
+    std::uint32_t filter = 0;  // a bit for each digest in the chain, which spares most cache misses
+  };
   std::size_t slot_of(std::uint64_t code) const;
   void link(Node& node, std::uint32_t number);
   void grow();
@@ -55,9 +61,7 @@ class DedupWindow {
   const std::size_t capacity_;
   const std::uint64_t seed_;
   std::deque<Node> nodes_;
-  // Nodes are numbered, and numbers wrap. A slot has the number of its newest node. It is not
-  // cleared when that node goes, so it may lead to none, or into the chain of another slot.
-  std::vector<std::uint32_t> slots_;
+  std::vector<Slot> slots_;
   std::uint32_t next_number_ = 1;
 };
 
