@@ -150,7 +150,11 @@ MISTAKES = [
             "", TIERED),
     Mistake("dedup: a duplicate is acknowledged before its original is committed", "broker/messaging/send/message_sender.cc",
             "Sent sent{context_.storage.log().end(),",
-            "Sent sent{context_.storage.log().committed(),", RETRIES),
+            "Sent sent{context_.storage.log().committed(),", RETRIES,
+            guard=Mistake("responses wait in log order", "broker/messaging/send/message_appender.cc",
+                          "  waiters_.add(end, {",
+                          "  if (end <= context_.storage.log().committed()) return done(Outcome::kCommitted);\n"
+                          "  waiters_.add(end, {")),
     Mistake("dedup: a term starts with an empty window", "libs/storage/member.cc",
             "  queue_ends_.restore();\n",
             "  queue_ends_.restore();\n  parts_.dedup.window().clear();\n", RETRIES),
