@@ -17,10 +17,9 @@ from harness.broker import pull, read_queue
 from harness.group import Group
 from harness.lossy_proxy import LossyProxy
 from harness.namesrv import NameServer
-from harness.runner import Skip, test
+from harness.runner import test
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
 from harness.wait import until
-from rpc.agent import Agent
 from rpc.client import Client, message, ok, status
 from wire import remoting
 from wire.framework import send_ext
@@ -306,11 +305,7 @@ def cpp_client_retries(context):
 def grpc_client_retries(language, context):
     broker = alone(context, "enableTopicMessageTypeCheck=false")
     proxy = LossyProxy(context, broker.grpc, lambda _: broker.metric("gantry_dedup_messages") == 2)
-    try:
-        agent = Agent(language, proxy.address, None, context.work / "home")
-    except install.NoToolchain as missing:
-        raise Skip(str(missing)) from None
-    context.processes.append(agent.child)
+    agent = steady_clients.grpc_client(context, language, proxy.address)
     for body in ("first", "second"):
         agent.send(TOPIC, body)
     assert broker.metric("gantry_dedup_duplicates_total") >= 1 and stored(broker) == [b"first", b"second"]

@@ -19,6 +19,7 @@ from harness.terminal import Terminal
 from harness.tool import gantry
 from harness.wait import until
 from page import example
+from rpc import agent
 from rpc.client import Client, message, status
 from tier_tests import pop, topic_ext
 from wire import remoting
@@ -300,5 +301,22 @@ def stock_client_copes(language, context):
     print(f"    {language}: {1000 * (len(lines.sent) - 61) / (last - first):.1f} sends per second at a quota of 30")
 
 
+def grpc_client_copes(language, context):
+    _, broker = with_names(context, "enableTopicMessageTypeCheck=false", queues=4)
+    limit(broker, "topic", "T", sendRate=10, receiveRate=10)
+    client = steady_clients.grpc_client(context, language, broker.grpc)
+    bodies = [str(number) for number in range(50)]
+    client.send("T", bodies[0])
+    began = time.monotonic()
+    for body in bodies[1:]:
+        client.send("T", body)
+    assert at_most(10, began) >= len(bodies) - 1
+    began = time.monotonic()
+    assert sorted(client.consume("simple", "T", "g").take(len(bodies)), key=int) == bodies
+    assert at_most(10, began) >= len(bodies) and broker.metric("gantry_quota_refused_total") == 0
+
+
+for each in agent.LANGUAGES:
+    test(f"quota.client-grpc-{each}-copes")(functools.partial(grpc_client_copes, each))
 for each in steady_clients.LANGUAGES:
     test(f"quota.client-{each}-copes")(functools.partial(stock_client_copes, each))

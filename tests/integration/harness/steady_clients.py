@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The official remoting clients with their default settings: a synchronous producer and a push consumer."""
+"""The official clients with their default settings."""
 
 import subprocess
 import threading
 
 from client_lines import ClientLines
 from driver import install
+from harness.runner import Skip
 from harness.wait import until
+from rpc.agent import Agent
 
 LANGUAGES = ("java5", "java4", "go")
 
@@ -19,7 +21,18 @@ def command_of(language, home):
     return ["java", *options, "-cp", classes, "gantry.interop.SteadyClient"]
 
 
+def grpc_client(context, language, endpoint):
+    try:
+        agent = Agent(language, endpoint, None, context.work / "home")
+    except install.NoToolchain as missing:
+        raise Skip(str(missing)) from None
+    context.processes.append(agent.child)
+    return agent
+
+
 class SteadyClient:
+    """A synchronous producer and a push consumer over remoting."""
+
     def __init__(self, context, language, namesrv, topic):
         self.lines = ClientLines()
         command = [*command_of(language, context.work / language), namesrv, topic]
