@@ -325,20 +325,6 @@ spec:
                         tailCacheBytes: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 0}
                         logLevel: {type: string, enum: [trace, debug, info, warn, error, 'off']}
                         logFormat: {type: string, enum: [text, json]}
-                        storePathRootDir: {x-kubernetes-preserve-unknown-fields: true}
-                        storePathCommitLog: {x-kubernetes-preserve-unknown-fields: true}
-                        mappedFileSizeCommitLog: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 16384, maximum: 2147483647}
-                        mappedFileSizeConsumeQueue: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 20, maximum: 2147483640}
-                        brokerRole: {type: string, enum: [ASYNC_MASTER, SYNC_MASTER, SLAVE]}
-                        flushDiskType: {type: string, enum: [ASYNC_FLUSH, SYNC_FLUSH]}
-                        flushIntervalCommitLog: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
-                        syncFlushTimeout: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
-                        fileReservedTime: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0}
-                        deleteWhen: {x-kubernetes-preserve-unknown-fields: true}
-                        diskMaxUsedSpaceRatio: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 100}
-                        diskSpaceCleanForciblyRatio: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 100}
-                        diskSpaceWarningLevelRatio: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 100}
-                        cleanFileForciblyEnable: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         maxMessageSize: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 1, maximum: 1073741824}
                         autoCreateTopicEnable: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         autoCreateSubscriptionGroup: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
@@ -401,6 +387,21 @@ spec:
                         msgTraceTopicName: {x-kubernetes-preserve-unknown-fields: true}
                         regionId: {x-kubernetes-preserve-unknown-fields: true}
                         configBlackList: {x-kubernetes-preserve-unknown-fields: true}
+                        storePathRootDir: {x-kubernetes-preserve-unknown-fields: true}
+                        storePathCommitLog: {x-kubernetes-preserve-unknown-fields: true}
+                        mappedFileSizeCommitLog: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 16384, maximum: 2147483647}
+                        mappedFileSizeConsumeQueue: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *[KMGTkmgt]?[Ii]?[Bb]? *$', minimum: 20, maximum: 2147483640}
+                        brokerRole: {type: string, enum: [ASYNC_MASTER, SYNC_MASTER, SLAVE]}
+                        flushDiskType: {type: string, enum: [ASYNC_FLUSH, SYNC_FLUSH]}
+                        flushIntervalCommitLog: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
+                        syncFlushTimeout: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
+                        dedupWindow: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1, maximum: 86400}
+                        fileReservedTime: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0}
+                        deleteWhen: {x-kubernetes-preserve-unknown-fields: true}
+                        diskMaxUsedSpaceRatio: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 100}
+                        diskSpaceCleanForciblyRatio: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 100}
+                        diskSpaceWarningLevelRatio: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 100}
+                        cleanFileForciblyEnable: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         topicRetentionEnable: {x-kubernetes-preserve-unknown-fields: true, pattern: '^ *([Tt]rue|[Ff]alse|TRUE|FALSE) *$'}
                         tierPlace: {x-kubernetes-preserve-unknown-fields: true}
                         tieredStoreFileReservedTime: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 0}
