@@ -14,6 +14,7 @@ from harness.broker import Load, pull, pull_ext, read_queue, send_ext
 from harness.console import ConsoleBrowser, up
 from harness.group import Group
 from harness.namesrv import NameServer
+from harness.quotas import limit, put
 from harness.runner import test
 from harness.terminal import Terminal
 from harness.tool import gantry
@@ -24,17 +25,9 @@ from rpc.client import Client, message, status
 from tier_tests import pop, topic_ext
 from wire import remoting
 
-FLOW_CONTROL, SET_QUOTA, GET_QUOTAS = 215, 290011, 290012
+FLOW_CONTROL, GET_QUOTAS = 215, 290012
 BURST_SECONDS = 1.5  # a full bucket, and the debt
 SECURED = ("authenticationEnabled=true", FIRST_USER, MEMBERS)
-
-
-def put(broker, kind, name, user=None, **limits):
-    return call(broker.address, user, SET_QUOTA, {}, json.dumps({"kind": kind, "name": name, "limits": limits}).encode())
-
-
-def limit(broker, *arguments, **limits):
-    until("the feature level", lambda: put(broker, *arguments, **limits).code == 0)
 
 
 def with_names(context, *settings, queues=1):
@@ -222,6 +215,28 @@ def counts(context):
         assert status(Client(leader.grpc, ALICE).route("first")) == "TOO_MANY_REQUESTS"
         rpc.close()
         until("the free place", lambda: third.call(310, send_ext("first", 0), b"x").code == 0)
+
+
+@test("quota.a-connection-beyond-the-limit-completes-its-work")
+def beyond_the_limit(context):
+    _, leader, _ = secured_set(context)
+    assert call(leader.address, ADMIN, 17, topic_ext("T")).code == 0
+    rpc, queue = Client(leader.grpc, ALICE), {"topic": "T", "queueId": "0"}
+    with remoting.Connection(leader.address, user=ALICE) as admitted, remoting.Connection(leader.address, user=ALICE) as extra:
+        rpc.send("T")
+        (received,) = rpc.take("T", "by_grpc")
+        popped = pop(extra, "by_pop", "T").ext
+        assert pull(extra, "T", 0, 0).code == 0
+        limit(leader, "user", "alice", ADMIN, connections=1)
+        assert pull(admitted, "T", 0, 0).code == 0
+
+        assert status(rpc.ack("by_grpc", received)) == "OK"
+        handle = f"0 {popped['popTime']} {popped['invisibleTime']} {popped['reviveQid']} 0 broker-a 0 0"
+        assert extra.call(200051, {**queue, "consumerGroup": "by_pop", "offset": "0", "extraInfo": handle}).code == 0
+        assert extra.call(15, {**queue, "consumerGroup": "it_reader", "commitOffset": "1"}).code == 0
+        for name in ("by_grpc", "by_pop", "it_reader"):
+            until(name, lambda name=name: admitted.call(14, {**queue, "consumerGroup": name}).ext.get("offset") == "1")
+        assert pull(extra, "T", 0, 0).code == FLOW_CONTROL and status(rpc.route("T")) == "TOO_MANY_REQUESTS"
 
 
 @test("quota.commands-and-bad-input")

@@ -140,9 +140,19 @@ void has_settings(const Request& request, Names& names) {
     names.topic(one.topic(), access::kSub);
 }
 
+// Calls that complete earlier work (ADR 0044).
+bool is_exempt_from_connection_quota(const Method& method) {
+  static constexpr auto kExempt = std::to_array<std::string_view>(
+      {"AckMessage", "ChangeInvisibleDuration", "ForwardMessageToDeadLetterQueue", "EndTransaction",
+       "NotifyClientTermination"});
+  return std::ranges::find(kExempt, method.name) != kExempt.end();
+}
+
 // The address of the peer stands for its connection, and differs from all ids of remoting.
 std::optional<Refusal> refuses_connection(Quotas& quotas, const Call& call) {
-  if (quotas.user().empty() || call.stream == nullptr) return std::nullopt;
+  if (quotas.user().empty() || call.stream == nullptr ||
+      is_exempt_from_connection_quota(call.method))
+    return std::nullopt;
   const auto& peer = call.stream->peer();
   return quotas.refuses_connection(
       reinterpret_cast<std::uintptr_t>(peer.get()) | std::uint64_t{1} << 63U,

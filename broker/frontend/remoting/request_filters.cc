@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <array>
 
 #include "broker/frontend/auth/access_control.h"
@@ -31,10 +32,20 @@ bool may_access(BrokerContext& context, const Row& row, Exchange& exchange) {
   return context.access->admit(row, exchange);
 }
 
-// A forwarded request has been counted where its client is connected. The request that raises the
-// limit is always served.
+// Requests that complete earlier work, and the one that raises the limit (ADR 0044).
+bool is_exempt_from_connection_quota(protocol::RequestCode code) {
+  using enum protocol::RequestCode;
+  static constexpr std::array kExempt = {kAckMessage,           kBatchAckMessage,
+                                         kAckLiteMessage,       kChangeMessageInvisibleTime,
+                                         kUpdateConsumerOffset, kConsumerSendMsgBack,
+                                         kEndTransaction,       kUnlockBatchMq,
+                                         kUnregisterClient,     kSetQuota};
+  return std::ranges::find(kExempt, code) != kExempt.end();
+}
+
+// A forwarded request has been counted where its client is connected.
 bool within_connection_quota(BrokerContext& context, const Row& row, Exchange& exchange) {
-  if (context.quotas->user().empty() || row.code == protocol::RequestCode::kSetQuota ||
+  if (context.quotas->user().empty() || is_exempt_from_connection_quota(row.code) ||
       exchange.request().ext.find(kForwardedUser)) {
     return true;
   }
