@@ -12,6 +12,7 @@ from acknowledged import Acknowledged
 from harness.broker import BINARIES, Load, check_acked, pull, send_ext
 from harness.group import Group, Recorder
 from harness.namesrv import NameServer
+from harness.quotas import limit
 from harness.runner import test
 from harness.witness import Masters
 
@@ -471,7 +472,7 @@ def documented(context):
     named = {n for n in re.findall(r"^\| `(gantry_\w+)`", page.read_text(), re.M) if not n.startswith(("gantry_namesrv_", "gantry_sidecar_", "gantry_operator_", "gantry_cluster_operator_"))}
     group = Group(context)
     group.start()
-    group.leader()
+    limit(group.leader(), "topic", "*", sendRate=100)  # some metrics exist per quota
     shown = set()
     for member in group.members:
         status, text, _ = member.request("GET", "/metrics")
