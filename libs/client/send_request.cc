@@ -9,6 +9,7 @@
 #include "client/answer.h"
 #include "protocol/properties.h"
 #include "protocol/record.h"
+#include "protocol/resent_mark.h"
 
 namespace gantry::client {
 namespace {
@@ -42,6 +43,8 @@ constexpr std::array kNotes = {protocol::property::kOriginMessageId,
                                protocol::property::kLiteQueue,
                                protocol::property::kLiteOffset,
                                protocol::kCrcPropertyName,
+                               protocol::property::kDigest,
+                               protocol::kResentMark,
                                kMirrorMark,
                                std::string_view("TIMER_ROLL_TIMES"),
                                protocol::property::kTransactionId,
@@ -128,6 +131,9 @@ OutgoingMessage sent_again(const Message& message, std::string topic) {
     if (!is_own(name) && std::ranges::find(kNotes, name) == kNotes.end()) {
       again.properties.emplace_back(name, value);
     }
+  }
+  if (!message.property(protocol::property::kIdempotencyKey).empty()) {
+    again.properties.emplace_back(protocol::kResentMark, "true");
   }
   return again;
 }

@@ -18,8 +18,10 @@ from harness.group import Group
 from harness.lossy_proxy import LossyProxy
 from harness.namesrv import NameServer
 from harness.runner import test
+from harness.tool import gantry
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
 from harness.wait import until
+from mirror_tests import cluster, commit, follow, offset_of
 from rpc.client import Client, message, ok, status
 from wire import remoting
 from wire.framework import send_ext
@@ -123,6 +125,44 @@ def distinct(context):
     assert stored(broker, "Other") == [b"x"]
     broker.stop()
     assert "dedup" not in json.dumps(json.loads((broker.store / "config/topics.json").read_text())["topicConfigTable"][TOPIC])
+
+
+@test("dedup.a-resent-dead-letter-and-a-purged-message-are-stored-again")
+def resent(context):
+    namesrv, broker = cluster(context, "store")
+    create(broker)
+    first = send(broker, UNIQ_KEY="id", IDEMPOTENCY_KEY="42")
+    with broker.connect() as client:
+        dead = {"group": "g", "offset": str(int(first["msgId"][16:], 16)), "delayLevel": "-1", "originTopic": TOPIC}
+        assert client.call(36, dead).code == 0
+        until("the route", lambda: gantry(namesrv, "topic", "describe", "%DLQ%g", status=None).returncode == 0)
+        gantry(namesrv, "dlq", "resend", "g", "--offset", 0, "--yes")
+        records = [record for queue in range(QUEUES) for record in remoting.decode_records(pull(client, TOPIC, queue, 0).body)]
+        assert [record["properties"]["IDEMPOTENCY_KEY"] for record in records] == ["42", "42"]
+        assert not any("__GANTRY_RESENT" in record["properties"] for record in records)
+
+        timer = send(broker, UNIQ_KEY="timer", TIMER_DELAY_SEC="3600")
+        gantry(namesrv, "topic", "purge", TOPIC, "--yes")
+        again = send(broker, b"after the purge", UNIQ_KEY="id", IDEMPOTENCY_KEY="42")
+        (record,) = remoting.decode_records(pull(client, TOPIC, 0, int(again["queueOffset"])).body)
+        assert record["body"] == b"after the purge"
+        assert send(broker, UNIQ_KEY="timer", TIMER_DELAY_SEC="3600") == timer
+
+
+@test("dedup.the-mirror-copies-messages-that-share-a-key")
+def mirrored(context):
+    (source, old), (target, new) = cluster(context, "source"), cluster(context, "target")
+    create(old, "orders", "+dedup=false")
+    bodies = [b"monday", b"tuesday", b"wednesday"]
+    for body in bodies:
+        send(old, body, topic="orders", IDEMPOTENCY_KEY="42")
+    for broker in (old, new):
+        create(broker, "orders")
+    with old.connect() as before, new.connect() as after:
+        commit(before, "billing", 2)
+        follow(context, source, target)
+        until("every message", lambda: stored(new, "orders") == bodies)
+        until("the offset", lambda: offset_of(after, "billing") == 2)
 
 
 @test("dedup.a-transaction-is-a-duplicate-while-it-is-open")

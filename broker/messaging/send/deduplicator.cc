@@ -12,6 +12,7 @@
 #include "broker/messaging/send/client_properties.h"
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/properties.h"
+#include "protocol/resent_mark.h"
 #include "storage/digest_text.h"
 
 namespace gantry::broker {
@@ -61,7 +62,7 @@ std::optional<MessageDigest> MessageDigest::of(std::string_view topic,
   namespace property = protocol::property;
   std::uint64_t properties = 0;  // a sum, because Go writes them in any order
   std::string_view key;
-  bool has_id = false, is_transactional = false;
+  bool has_id = false, is_transactional = false, is_resent = false;
   protocol::for_each_property(
       message.properties, [&](std::string_view name, std::string_view value) {
         if (value.empty()) return;
@@ -69,9 +70,10 @@ std::optional<MessageDigest> MessageDigest::of(std::string_view topic,
         if (name == property::kUniqKey) has_id = true;
         if (name == property::kIdempotencyKey) key = value;
         if (name == property::kTranMsg) is_transactional = is_true(value);
+        if (name == protocol::kResentMark) is_resent = true;
       });
   // Two local transactions must not share a half message: one could roll back the other's.
-  if (!key.empty() && !is_transactional) {
+  if (!key.empty() && !is_transactional && !is_resent) {
     return MessageDigest{digest_with(digest_with(digest_of_text(topic), 1), digest_of_text(key)),
                          key};
   }
@@ -142,8 +144,13 @@ bool Deduplicator::still_counts(std::string_view topic,
   storage::Storage& storage = context_.storage;
   const std::int64_t age_ms =
       storage.store_time().now_ms(original.position) - original.store_timestamp_ms;
+  // A purge spares the messages that still wait in a system topic.
+  const state::TopicTable& topics = storage.state().topics();
+  const LogPosition kept_from = original.topic == topic
+                                    ? topics.retained_from(topic)
+                                    : topics.begin(topic).value_or(LogPosition(0));
   if (sent_to(original).topic != topic || age_ms > 1000 * context_.config.dedup_window_s ||
-      storage.state().topics().begin(topic) > original.position) {
+      original.position < kept_from) {
     return false;
   }
   if (original.topic != state::kTransHalfTopic || original.position >= storage.log().committed()) {
