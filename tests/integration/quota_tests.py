@@ -147,6 +147,21 @@ def in_vain(context):
         assert (first["queueOffset"], first["reconsumeTimes"]) == (0, 0), first
 
 
+@test("quota.tools-do-not-take-a-withheld-message-for-a-missing-one")
+def withheld(context):
+    names, broker = with_names(context)
+    with broker.connect() as client:
+        for answer in flood(client, 2, body=bytes(100_000)):
+            dead = {"group": "g", "offset": str(int(answer.ext["msgId"][16:], 16)), "delayLevel": "-1", "originTopic": "T"}
+            assert client.call(36, dead).code == 0
+        until("the route", lambda: names.master("%DLQ%g"))
+        limit(broker, "topic", "*", receiveBytes=100)
+        assert pull(client, "T", 0, 0).code == 0
+    for words in (("message", "get", "--topic", "T", "--queue", "broker-a:0", "--offset", 1), ("dlq", "list", "g")):
+        done = gantry(names.address, *words, status=None)
+        assert done.returncode not in (0, 3) and "gantry quota list" in done.stderr, done
+
+
 @test("quota.pops-get-no-more-than-the-rate")
 def pops(context):
     _, broker = with_names(context)
