@@ -37,7 +37,11 @@ Read keys_from(const Secret& key_id, const Secret& secret, const Secret& token) 
   return [=](HttpTransfers& /*http*/) -> Result<Credentials> {
     const Result<std::string> parts[] = {key_id.read(), secret.read(), token.read()};
     for (const auto& part : parts) GANTRY_TRY(part);
-    return Credentials{*parts[0], *parts[1], *parts[2]};
+    return Credentials{
+        .key_id = *parts[0],
+        .secret = *parts[1],
+        .token = *parts[2],
+        .is_fixed = key_id.file.empty() && secret.file.empty() && token.file.empty()};
   };
 }
 

@@ -13,6 +13,7 @@ namespace gantry::bucket {
 struct Credentials {
   std::string key_id, secret, token;
   std::int64_t expires_s = 0;  // Unix time; 0: they are read again for every request
+  bool is_fixed = false;       // from the environment, so reading them again gives the same ones
 };
 
 // The first of these variables that is set and not empty, without surrounding blanks.

@@ -160,7 +160,8 @@ class S3Bucket final : public Bucket {
   }
 
   // Decides whether the request is repeated.
-  ErrorCode classify(const HttpRequest& request, const HttpResponse& response, int& rejections) {
+  ErrorCode classify(const HttpRequest& request, const HttpResponse& response,
+                     const Credentials& keys, int& rejections) {
     const std::string code = xml_text(response.body, "Code");
     const int status = response.status;
     if (code == "NoSuchKey" || (request.method == "HEAD" && status == 404)) {
@@ -170,7 +171,7 @@ class S3Bucket final : public Bucket {
     if (code == "ExpiredToken" || code == "InvalidToken" || code == "InvalidAccessKeyId" ||
         code == "SignatureDoesNotMatch" || (request.method == "HEAD" && status / 100 == 4)) {
       credentials_.invalidate();
-      if (++rejections <= kRejectedKeyRetries) return ErrorCode::kUnavailable;
+      if (!keys.is_fixed && ++rejections <= kRejectedKeyRetries) return ErrorCode::kUnavailable;
     }
     // Object Lock requires this digest. Other buckets are spared its cost.
     if (status == 400 && request.method == "PUT" && !request.headers.contains("content-md5") &&
@@ -197,7 +198,7 @@ class S3Bucket final : public Bucket {
     if (!region.empty() && region != address_.region) {
       message.insert(0, fmt::format("the bucket is in the region {}, so set AWS_REGION: ", region));
     }
-    return make_error(classify(sent, *response, rejections), std::move(message));
+    return make_error(classify(sent, *response, *keys, rejections), std::move(message));
   }
 
   Result<HttpResponse> send(const S3Request& request) {

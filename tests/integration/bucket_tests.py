@@ -33,6 +33,9 @@ def resumes(context):
     broker, acked, s3 = prepared(context, tls=True)
     s3.fault = lambda request: request.command == "PUT" and len(s3.puts) == 2 and request.refuse(403, "AccessDenied")
     assert "AccessDenied" in back_up(broker, PLACE, env=s3.variables, status=1).stderr
+    once = [(403, "ExpiredToken")]  # keys from the environment cannot be renewed, so this is final
+    s3.fault = lambda request: request.command == "PUT" and once and request.body() and request.refuse(*once.pop())
+    assert "ExpiredToken" in back_up(broker, PLACE, env=s3.variables, status=1).stderr
     s3.fault = lambda request: request.refuse(301, "PermanentRedirect", headers={"x-amz-bucket-region": "eu-west-1"})
     assert "in the region eu-west-1" in back_up(broker, PLACE, env=s3.variables, status=1).stderr
     for name, value, named in (("AWS_CA_BUNDLE", str(context.work / "absent"), "absent"), ("AWS_CA_BUNDLE", "", "certificate"),
