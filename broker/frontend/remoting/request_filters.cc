@@ -8,6 +8,7 @@
 
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
+#include "broker/frontend/remoting/connection_directory.h"
 #include "broker/frontend/remoting/leader_gate.h"
 #include "broker/messaging/quota/quotas.h"
 #include "remoting/size_limits.h"
