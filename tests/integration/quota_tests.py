@@ -254,6 +254,39 @@ def beyond_the_limit(context):
         assert pull(extra, "T", 0, 0).code == FLOW_CONTROL and status(rpc.route("T")) == "TOO_MANY_REQUESTS"
 
 
+@test("quota.a-connection-beyond-the-limit-sends-heartbeats-and-owns-no-queues")
+def heartbeats_beyond_the_limit(context):
+    _, leader, _ = secured_set(context)
+    assert call(leader.address, ADMIN, 17, topic_ext("T")).code == 0
+
+    def heartbeat(connection, client, *producer_groups):
+        """Returns whether the client must send its subscriptions again."""
+        consumer = {"groupName": "G", "messageModel": "CLUSTERING", "subscriptionDataSet": [{"topic": "T", "subString": "*"}]}
+        producers = [{"groupName": name} for name in producer_groups]
+        body = {"clientID": client, "heartbeatFingerprint": 7, "consumerDataSet": [consumer], "producerDataSet": producers}
+        response = connection.call(34, {}, json.dumps(body).encode())
+        assert response.code == 0, response
+        return response.ext["IS_SUB_CHANGE"] == "true"
+
+    def members():
+        return json.loads(call(leader.address, ADMIN, 38, {"consumerGroup": "G"}).body or "{}").get("consumerIdList")
+
+    with remoting.Connection(leader.address, user=ALICE) as extra:
+        with remoting.Connection(leader.address, user=ALICE) as admitted:
+            assert heartbeat(admitted, "admitted") and not heartbeat(extra, "extra")
+            assert members() == ["admitted", "extra"]
+            limit(leader, "user", "alice", ADMIN, connections=1)
+            assert not heartbeat(admitted, "admitted") and heartbeat(extra, "extra", "P")
+            assert members() == ["admitted"]
+            assert b'"extra"' in call(leader.address, ADMIN, 204, {"producerGroup": "P"}).body
+            rpc = Client(leader.grpc, ALICE)
+            assert status(rpc.call("Heartbeat", client_type="PRODUCER")) == "OK"
+            assert status(rpc.route("T")) == "TOO_MANY_REQUESTS"
+        until("the closed connection", lambda: not members())
+        heartbeat(extra, "extra")
+        assert members() == ["extra"]
+
+
 @test("quota.commands-and-bad-input")
 def commands(context):
     names, broker = with_names(context)

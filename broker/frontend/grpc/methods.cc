@@ -140,11 +140,11 @@ void has_settings(const Request& request, Names& names) {
     names.topic(one.topic(), access::kSub);
 }
 
-// Calls that complete earlier work (ADR 0044).
+// Heartbeats, and calls that complete earlier work (ADR 0044).
 bool is_exempt_from_connection_quota(const Method& method) {
   static constexpr auto kExempt = std::to_array<std::string_view>(
       {"AckMessage", "ChangeInvisibleDuration", "ForwardMessageToDeadLetterQueue", "EndTransaction",
-       "NotifyClientTermination"});
+       "NotifyClientTermination", "Heartbeat"});
   return std::ranges::find(kExempt, method.name) != kExempt.end();
 }
 

@@ -10,6 +10,7 @@
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/remoting_session.h"
+#include "broker/frontend/remoting/request_filters.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/pull/pull_rules.h"
@@ -22,6 +23,18 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
+// Consumers beyond the connection quota cannot pull, so they must not own queues (ADR 0044).
+void suspend_consumers(ClientManager& clients, SessionId session, protocol::HeartbeatData& data) {
+  for (const protocol::ConsumerData& consumer : data.consumers) {
+    const ConsumerGroup* const group = clients.consumers(consumer.group_name);
+    if (group != nullptr && group->channels.contains(session)) {
+      clients.unregister(session, {}, consumer.group_name);
+    }
+  }
+  data.consumers.clear();
+  data.heartbeat_fingerprint = 0;  // makes the client send its subscriptions again
+}
+
 void on_heartbeat(BrokerContext& context, Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
   auto data = protocol::HeartbeatData::from_json(request.body);
@@ -29,6 +42,9 @@ void on_heartbeat(BrokerContext& context, Exchange& exchange) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           data.error().message);
   const net::Connection& connection = exchange.connection();
+  if (connection_quota_refusal(context, exchange)) {
+    suspend_consumers(*context.clients, connection.id(), *data);
+  }
   ClientChannel client{
       .session = std::make_shared<RemotingSession>(context, connection.id(), request.language),
       .id = connection.id(),

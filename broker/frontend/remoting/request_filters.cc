@@ -33,27 +33,26 @@ bool may_access(BrokerContext& context, const Row& row, Exchange& exchange) {
   return context.access->admit(row, exchange);
 }
 
-// Requests that complete earlier work, and the one that raises the limit (ADR 0044).
+// Heartbeats, requests that complete earlier work, and the one that raises the limit (ADR 0044).
 bool is_exempt_from_connection_quota(protocol::RequestCode code) {
   using enum protocol::RequestCode;
-  static constexpr std::array kExempt = {kAckMessage,           kBatchAckMessage,
-                                         kAckLiteMessage,       kChangeMessageInvisibleTime,
-                                         kUpdateConsumerOffset, kConsumerSendMsgBack,
-                                         kEndTransaction,       kUnlockBatchMq,
-                                         kUnregisterClient,     kSetQuota};
+  static constexpr std::array kExempt = {kAckMessage,
+                                         kBatchAckMessage,
+                                         kAckLiteMessage,
+                                         kChangeMessageInvisibleTime,
+                                         kUpdateConsumerOffset,
+                                         kConsumerSendMsgBack,
+                                         kEndTransaction,
+                                         kUnlockBatchMq,
+                                         kUnregisterClient,
+                                         kSetQuota,
+                                         kHeartBeat};
   return std::ranges::find(kExempt, code) != kExempt.end();
 }
 
-// A forwarded request has been counted where its client is connected.
 bool within_connection_quota(BrokerContext& context, const Row& row, Exchange& exchange) {
-  if (context.quotas->user().empty() || is_exempt_from_connection_quota(row.code) ||
-      exchange.request().ext.find(kForwardedUser)) {
-    return true;
-  }
-  const net::ConnectionId id = exchange.connection().id();
-  auto refusal = context.quotas->refuses_connection(id, [&] {
-    return [&connections = context.connections, id] { return connections.find(id) != nullptr; };
-  });
+  if (context.quotas->user().empty() || is_exempt_from_connection_quota(row.code)) return true;
+  auto refusal = connection_quota_refusal(context, exchange);
   if (!refusal) return true;
   reply(exchange, *std::move(refusal));
   return false;
@@ -69,5 +68,16 @@ constexpr std::array<RequestTable::Filter, 5> kFilters = {
 }  // namespace
 
 std::span<const RequestTable::Filter> request_filters() { return kFilters; }
+
+// A forwarded request has been counted where its client is connected.
+std::optional<Refusal> connection_quota_refusal(BrokerContext& context, Exchange& exchange) {
+  if (context.quotas->user().empty() || exchange.request().ext.find(kForwardedUser)) {
+    return std::nullopt;
+  }
+  const net::ConnectionId id = exchange.connection().id();
+  return context.quotas->refuses_connection(id, [&] {
+    return [&connections = context.connections, id] { return connections.find(id) != nullptr; };
+  });
+}
 
 }  // namespace gantry::broker

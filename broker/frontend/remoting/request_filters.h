@@ -2,12 +2,17 @@
 // What happens to a request before its handler, in this order.
 #pragma once
 
+#include <optional>
 #include <span>
 
+#include "broker/common/refusal.h"
 #include "broker/frontend/remoting/requests.h"
 
 namespace gantry::broker {
 
 std::span<const RequestTable::Filter> request_filters();
+
+// Counts the connection for its user. nullopt: it is within the user's limit.
+std::optional<Refusal> connection_quota_refusal(BrokerContext& context, Exchange& exchange);
 
 }  // namespace gantry::broker
