@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/dedup_window.h"
 
+#include <sys/mman.h>
+
 #include <algorithm>
 #include <bit>
+#include <memory>
 
 namespace gantry::storage {
 namespace {
@@ -12,7 +15,18 @@ constexpr std::size_t kDedupSlotsMin = 1024;
 constexpr int kDedupStepsMax = 64;  // bounds the cost of digests that are equal on purpose
 constexpr std::size_t kDedupNodesPerSlotMax = 2;
 
-std::uint32_t filter_bit(std::uint64_t code) { return 1U << (code >> DedupEntry::kTimeBits) % 32; }
+std::uint32_t filter_bits(std::uint64_t code) {
+  const std::uint64_t digest = code >> DedupEntry::kTimeBits;
+  return 1U << digest % 32 | 1U << (digest >> 5U) % 32 | 1U << (digest >> 10U) % 32;
+}
+
+// Random reads of a large table otherwise miss the TLB. The kernel may ignore the advice.
+void prefer_huge_pages(void* memory, std::size_t bytes) {
+  constexpr std::size_t kHugePageBytes = 2 << 20;
+  if (std::align(kHugePageBytes, kHugePageBytes, memory, bytes) != nullptr) {
+    ::madvise(memory, bytes - bytes % kHugePageBytes, MADV_HUGEPAGE);
+  }
+}
 
 }  // namespace
 
@@ -37,12 +51,16 @@ void DedupWindow::link(Node& node, std::uint32_t number) {
   Slot& slot = slots_[slot_of(node.entry.code)];
   node.back = number - slot.newest;
   const bool chain_has_expired = node.back >= nodes_.size();
-  slot = {number, (chain_has_expired ? 0 : slot.filter) | filter_bit(node.entry.code)};
+  slot = {number, (chain_has_expired ? 0 : slot.filter) | filter_bits(node.entry.code)};
 }
 
 void DedupWindow::grow() {
   auto number = static_cast<std::uint32_t>(next_number_ - nodes_.size());
-  slots_.assign(std::max(kDedupSlotsMin, 2 * slots_.size()), {number - 1, 0});
+  const std::size_t count = std::max(kDedupSlotsMin, 2 * slots_.size());
+  slots_ = std::vector<Slot>();
+  slots_.reserve(count);
+  prefer_huge_pages(slots_.data(), count * sizeof(Slot));
+  slots_.assign(count, {number - 1, 0});
   for (Node& node : nodes_) link(node, number++);
 }
 
@@ -53,11 +71,15 @@ void DedupWindow::add(const DedupEntry& entry) {
   link(nodes_.emplace_back(entry), next_number_++);
 }
 
+void DedupWindow::prefetch(std::uint64_t digest) const {
+  if (!slots_.empty()) __builtin_prefetch(&slots_[slot_of(digest)]);
+}
+
 void DedupWindow::find(std::uint64_t digest, std::vector<LogPosition>& out) const {
   out.clear();
   if (nodes_.empty()) return;
   const Slot& slot = slots_[slot_of(digest)];
-  if ((slot.filter & filter_bit(digest)) == 0) return;
+  if ((filter_bits(digest) & ~slot.filter) != 0) return;
   // Counted from the end: the newest node has the distance 1.
   std::size_t distance = next_number_ - slot.newest;
   for (int step = 0; step < kDedupStepsMax && distance > 0 && distance <= nodes_.size(); ++step) {

@@ -33,6 +33,8 @@ class DedupWindow {
   // Ignores an entry that is not behind all others. The oldest one is evicted if the window is
   // full.
   void add(const DedupEntry& entry);
+  // Starts to load the slot that find() will read.
+  void prefetch(std::uint64_t digest) const;
   // The newest first.
   void find(std::uint64_t digest, std::vector<LogPosition>& out) const;
   void drop_oldest() { nodes_.pop_front(); }
@@ -52,7 +54,7 @@ class DedupWindow {
     // The number of its newest node; numbers wrap. It is not cleared when that node goes, so it may
     // lead to none, or into the chain of another slot.
     std::uint32_t newest = 0;
-    std::uint32_t filter = 0;  // a bit for each digest in the chain, which spares most cache misses
+    std::uint32_t filter = 0;  // a Bloom filter of the chain, which avoids most cache misses
   };
   std::size_t slot_of(std::uint64_t code) const;
   void link(Node& node, std::uint32_t number);

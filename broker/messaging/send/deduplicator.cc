@@ -98,6 +98,10 @@ storage::RealTarget sent_to(const protocol::RecordView& record) {
 Deduplicator::Deduplicator(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kWindowExpiryPeriod, [this] { expire(); })) {}
 
+void Deduplicator::prefetch(const MessageDigest& digest) const {
+  context_.storage.dedup().window().prefetch(digest.value);
+}
+
 Deduplicator::Original Deduplicator::find(std::string_view topic,
                                           const protocol::BatchItem& message,
                                           const MessageDigest& digest) {

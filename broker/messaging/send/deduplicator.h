@@ -31,6 +31,8 @@ class Deduplicator {
  public:
   explicit Deduplicator(MessagingContext& context);
 
+  // Speeds up find() if other work comes between the two calls.
+  void prefetch(const MessageDigest& digest) const;
   // Leader only. The original may not be committed yet. It is valid until the next call into the
   // log. nullopt: the message is new.
   using Original = std::expected<std::optional<protocol::RecordView>, SendRefusal>;

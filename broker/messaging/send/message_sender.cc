@@ -268,17 +268,20 @@ std::expected<Sent, SendRefusal> MessageSender::send_single(const SendRequest& s
                                                             const protocol::TopicConfig& topic) {
   const protocol::BatchItem message{send.flag, send.body, send.properties};
   const auto digest = digest_for(send, topic, message);
+  if (digest) deduplicator_.prefetch(*digest);
+  ClientProperties properties =
+      rewrite_properties(send.properties, broker_properties(), ids_, context_.clock, properties_);
   message_ids_.clear();
   if (digest) {
     const auto original = deduplicator_.find(send.topic, message, *digest);
     if (!original) return std::unexpected(original.error());
     if (*original) return sent_before(**original);
   }
-  return store_single(send, topic, digest);
+  return store_single(send, topic, properties, digest);
 }
 
 std::expected<Sent, SendRefusal> MessageSender::store_single(
-    const SendRequest& send, const protocol::TopicConfig& topic,
+    const SendRequest& send, const protocol::TopicConfig& topic, ClientProperties& properties,
     const std::optional<MessageDigest>& digest) {
   Target target{topic.topic_name, choose_queue(send, topic)};
   const std::int32_t last_queue = std::max(1, topic.write_queue_nums) - 1;
@@ -289,8 +292,6 @@ std::expected<Sent, SendRefusal> MessageSender::store_single(
     dead = *found;
     if (dead) target = {dlq_topic_, 0};
   }
-  ClientProperties properties =
-      rewrite_properties(send.properties, broker_properties(), ids_, context_.clock, properties_);
   if (!topic.has_lites() || dead) {
     properties.lite = {};
   } else if (!properties.lite.empty()) {
@@ -414,13 +415,14 @@ std::expected<Sent, SendRefusal> MessageSender::send_item(const SendRequest& sen
                                                           const Target& target,
                                                           const protocol::BatchItem& item) {
   const auto digest = digest_for(send, topic, item);
+  if (digest) deduplicator_.prefetch(*digest);
+  ClientProperties properties =
+      rewrite_properties(item.properties, broker_properties(), ids_, context_.clock, properties_);
   if (digest) {
     const auto original = deduplicator_.find(send.topic, item, *digest);
     if (!original) return std::unexpected(original.error());
     if (*original) return sent_before(**original);
   }
-  ClientProperties properties =
-      rewrite_properties(item.properties, broker_properties(), ids_, context_.clock, properties_);
   if (digest) digest->append_to(properties_);
   if (!topic.has_lites()) properties.lite = {};
   if (!properties.lite.empty()) {

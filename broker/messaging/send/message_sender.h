@@ -50,6 +50,7 @@ class MessageSender {
                                                const protocol::TopicConfig& topic);
   std::expected<Sent, SendRefusal> store_single(const SendRequest& send,
                                                 const protocol::TopicConfig& topic,
+                                                ClientProperties& properties,
                                                 const std::optional<MessageDigest>& digest);
   std::expected<Sent, SendRefusal> send_batch(const SendRequest& send,
                                               const protocol::TopicConfig& topic);
