@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The messages of a gRPC push consumer are renewed while that consumer is alive and has them."""
 import time
+import zlib
 
 from grpc_tests import GROUP, TOPIC, broker_set, one_broker
+from harness.broker import send_ext
 from harness.runner import test
 from harness.wait import until
 from rpc import http2
 from rpc.client import SERVICE, Client, message, ok, protocol, time_of
+from wire import remoting
 
 GOAWAY = 7
 SHORT = "defaultInvisibleTimeMills=3000"
@@ -130,3 +133,23 @@ def lost_host(context):
     successor = until("a new leader", lambda: next((m for m in rest if m.request("GET", "/v1/leadership")[1]["leading"]), None))
     Client(successor.grpc).send(TOPIC, b"second")
     assert [one.body for one in client.received(waiting)] == [b"second"]
+
+
+@test("grpc.messages-that-exceed-a-response-return-during-a-leadership-transfer")
+def surplus(context):
+    group, leader, _ = broker_set(context, "flushDiskType=SYNC_FLUSH")
+    count, body = 30, zlib.compress(bytes(1_100_000))  # one fills a response
+    assert Client(leader.grpc).receive(TOPIC, GROUP, wait=0) == []
+    with remoting.Connection(leader.address) as connection:
+        for _ in range(count):
+            assert connection.call(310, {**send_ext(TOPIC, 0), "f": "1"}, body).code == 0
+    received = []
+    for _ in range(count):
+        leader = group.leader()
+        client = Client(leader.grpc)
+        ok(client.route(TOPIC))
+        stream = client.begin_receive(TOPIC, GROUP, invisible=600)
+        leader.request("POST", "/v1/raft/transfer")
+        received += client.received(stream) or client.take(TOPIC, GROUP, invisible=600, wait=2)
+    deliveries = sorted((one.system_properties.queue_offset, one.system_properties.delivery_attempt) for one in received)
+    assert deliveries == [(offset, 1) for offset in range(count)], deliveries

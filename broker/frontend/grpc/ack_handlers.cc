@@ -67,6 +67,23 @@ std::int64_t meant_ms(const Service& service, const Call& call, const Held& held
   return check_invisible(delay_ms, 0) ? asked_ms : delay_ms;
 }
 
+// Responds when all are visible again. If leadership moves first, the next leader gets the call.
+void make_visible(Service& service, const CallPtr& call, const std::vector<Held>& all) {
+  const auto pending = std::make_shared<std::size_t>(all.size());
+  for (const Held& held : all) {
+    service.context.pops->hide(held.of, held.receipt.delivery, 0, true,
+                               service.guard([&service, call, pending](const auto& hidden) {
+                                 if (*pending == 0) return;
+                                 if (!hidden) {
+                                   *pending = 0;
+                                   service.fail(call, hidden.error());
+                                 } else if (--*pending == 0) {
+                                   call->succeed();
+                                 }
+                               }));
+  }
+}
+
 }  // namespace
 
 void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
@@ -170,7 +187,7 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
   const std::string &group = request.group().name(), &topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, call->chosen_set)) return;
   PopService& pops = *service.context.pops;
-  // If a step fails, the next renewal comes in time, or the message comes back by itself.
+  // If a renewal fails, the next one comes in time.
   const auto ignore = [](const auto&) {};
   wire::KeepResponse response;
   set_ok(*response.mutable_status());
@@ -183,6 +200,7 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
     response.set_is_client_gone(true);
     return call->answer(response);
   }
+  std::vector<Held> given_back;
   for (const std::string& text : request.receipts()) {
     const auto receipt = Receipt::parse(text);
     const state::QueueKey of = receipt ? receipt->queue(group, topic) : state::QueueKey();
@@ -191,9 +209,10 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
     } else if (request.invisible_ms() > 0) {
       pops.renew(of, receipt->delivery, request.invisible_ms(), ignore);
     } else {
-      pops.hide(of, receipt->delivery, 0, true, ignore);
+      given_back.push_back({*receipt, of, Standing::kHeld});
     }
   }
+  if (!given_back.empty()) return make_visible(service, call, given_back);
   call->answer(response);
 }
 

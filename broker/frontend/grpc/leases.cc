@@ -176,6 +176,14 @@ void Leases::release(const Call& call, const std::string& group) {
   }
 }
 
+void Leases::give_back(const Caller& caller, const std::string& group, const std::string& topic,
+                       const std::vector<std::string>& receipts) {
+  const auto batch =
+      std::make_shared<Batch>(Batch{.caller = caller, .group = group, .topic = topic, .queue = {}});
+  for (const std::string& receipt : receipts) batch->messages.try_emplace(receipt);
+  keep(batch, 0);
+}
+
 // After a third of the time, so that one renewal may fail.
 void Leases::renew_due() {
   const config::BrokerConfig& config = service_.context.config;

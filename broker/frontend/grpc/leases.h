@@ -36,6 +36,9 @@ class Leases {
                          std::string_view message_id) const;
   // The client has said that it stops.
   void release(const Call& call, const std::string& group);
+  // Makes messages that were not delivered visible again, also if the leader changes.
+  void give_back(const Caller& caller, const std::string& group, const std::string& topic,
+                 const std::vector<std::string>& receipts);
 
  private:
   struct Batch;

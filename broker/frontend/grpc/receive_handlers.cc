@@ -82,8 +82,10 @@ bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey
 }
 
 // Returns how many messages it has appended.
-std::size_t append_messages(BrokerContext& context, const Asked& asked, const PopBatch& batch,
-                            std::string& frames, LeftOut& left_out) {
+std::size_t append_messages(Service& service, const Caller& caller, const Asked& asked,
+                            const PopBatch& batch, std::string& frames, LeftOut& left_out) {
+  BrokerContext& context = service.context;
+  std::vector<std::string> surplus;  // receipts
   std::size_t count = 0;
   bool is_full = false;
   std::string_view records = batch.records;
@@ -103,7 +105,7 @@ std::size_t append_messages(BrokerContext& context, const Asked& asked, const Po
                             asked.receipts_expire ? queue.take.visible_ms : 0};
       if (!is_for_consumer(*context.pops, asked, queue.of, receipt, record, left_out)) continue;
       if (is_full) {
-        context.pops->hide(queue.of, receipt.delivery, 0, true, [](const auto&) {});
+        surplus.push_back(receipt.text());
         continue;
       }
       auto& response = *google::protobuf::Arena::CreateMessage<wire::ReceiveResponse>(&arena);
@@ -121,6 +123,9 @@ std::size_t append_messages(BrokerContext& context, const Asked& asked, const Po
       is_full = frames.size() > kAnswerBytes || system.encoding() != wire::IDENTITY;
     }
   }
+  if (!surplus.empty()) {
+    service.leases.give_back(caller, batch.queues.front().of.group, asked.topic, surplus);
+  }
   return count;
 }
 
@@ -136,7 +141,7 @@ void answer(Service& service, const CallPtr& call, Asked asked, const PopAnswer&
   set_ok(*response.mutable_status());
   std::string frames = frame_of(response);
   LeftOut left_out;
-  if (append_messages(service.context, asked, *popped.batch, frames, left_out) == 0) {
+  if (append_messages(service, call->caller, asked, *popped.batch, frames, left_out) == 0) {
     return left_out.when_finished(
         service.guard([&service, call](const std::optional<Refusal>& refusal) {
           if (refusal && service.context.storage.accepting()) return service.fail(call, *refusal);
