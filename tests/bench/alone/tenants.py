@@ -6,7 +6,7 @@ import statistics
 
 import load
 import markdown
-from servers import Gantry, cpu_seconds, started
+from servers import Gantry, cpu_seconds, gantries, started
 
 QUOTA = 500
 TOPICS = {"neither": "Plain", "`dedup=true`": "Once", "a quota that is not reached": "Limited"}
@@ -21,18 +21,20 @@ def _send_ns(server, topic, count):
 
 def measure(options):
     count = 20_000 if options.quick else 200_000
-    with started(Gantry, Gantry, Gantry) as servers:
-        cases = list(zip(servers, TOPICS.values(), strict=True))
+    with started(Gantry, Gantry, *gantries(options)) as servers:
+        _, _, limited, *baselines = servers
+        topics = {**TOPICS, **{f"neither, in {baseline.name}": "Plain" for baseline in baselines}}
+        cases = list(zip(servers, topics.values(), strict=True))
         for server, topic in cases:
             load.gantry(server, "topic", "create", topic, *(("--attribute", "dedup=true") if topic == "Once" else ()))
-        load.gantry(servers[-1], "quota", "set", "--topic", "Limited", "--send-rate", 10**9)
+        load.gantry(limited, "quota", "set", "--topic", "Limited", "--send-rate", 10**9)
         rounds = [[_send_ns(*case, count) for case in cases] for _ in range(3 * options.rounds)]
-        load.gantry(servers[-1], "quota", "set", "--topic", "Limited", "--send-rate", QUOTA)
+        load.gantry(limited, "quota", "set", "--topic", "Limited", "--send-rate", QUOTA)
         synchronous = ("produce", "Limited", "--connections", 1, "--inflight", 1, "--seconds")
-        load.bench(servers[-1], *synchronous, 1)  # empties the bucket
-        report = load.bench(servers[-1], *synchronous, options.seconds)
+        load.bench(limited, *synchronous, 1)  # empties the bucket
+        report = load.bench(limited, *synchronous, options.seconds)
     rows = []
-    for i, name in enumerate(TOPICS):
+    for i, name in enumerate(topics):
         ratio = statistics.median(each[i] / each[0] for each in rounds)
         rows.append([name, f"{statistics.median(each[i] for each in rounds):,.0f}", f"{ratio:.2f}"])
     text = (
