@@ -294,7 +294,8 @@ def reports(context):
         assert shown() == 0, "the first scrape only asks"
         for c in clients:
             c.send_bytes(remoting.encode_json(0, body=report, opaque=await_question(c), flag=1))
-        assert until("the reports", shown) == 7 * 1000
+        until("the reports", shown)  # this scrape may have passed some groups before the reports arrived
+        assert (count := shown()) == 7 * 1000, count
     assert "memory budget for reports of consumers" in broker.log_text()
     assert_within_memory(broker)
 
