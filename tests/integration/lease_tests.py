@@ -143,9 +143,10 @@ def surplus(context):
     with remoting.Connection(leader.address) as connection:
         for _ in range(count):
             assert connection.call(310, {**send_ext(TOPIC, 0), "f": "1"}, body).code == 0
-    received = []
+    received, leaders = [], set()
     for _ in range(count):
         leader = group.leader()
+        leaders.add(leader.address)
         client = Client(leader.grpc)
         ok(client.route(TOPIC))
         stream = client.begin_receive(TOPIC, GROUP, invisible=600)
@@ -153,3 +154,4 @@ def surplus(context):
         received += client.received(stream) or client.take(TOPIC, GROUP, invisible=600, wait=2)
     deliveries = sorted((one.system_properties.queue_offset, one.system_properties.delivery_attempt) for one in received)
     assert deliveries == [(offset, 1) for offset in range(count)], deliveries
+    assert len(leaders) > 1, "leadership never moved"
