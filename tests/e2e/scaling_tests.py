@@ -81,8 +81,8 @@ def deploy_nobody(app, *arguments):
     kubectl("--namespace", release.NAMESPACE, "apply", "-f", "-", text_in=json.dumps(deployment))
 
 
-def replicas():
-    return release.get("deployment", APP)["spec"]["replicas"]
+def replicas(app=APP):
+    return release.get("deployment", app)["spec"]["replicas"]
 
 
 def upgrade(values):
@@ -203,6 +203,29 @@ def as_documented():
     upgrade("")
     expect(PAGE_RESOURCE not in namespaced("get", "gantryconsumergroups", "-o", "name"), "it stays without its value")
     namespaced("delete", "deployment", PAGE_APP)
+
+
+@test("scaling.a-throttled-group-gets-no-more-consumers")
+def throttled():
+    bring_keda()
+    name, lag_per_replica = "throttled", 200
+    scaling = {"topics": [name], "target": {"name": name}, "lagPerReplica": lag_per_replica, "maxReplicas": 2}
+    apply("GantryTopic", name, {"queues": QUEUES})
+    wait_for_reason("gantrytopic", name, "AsSpecified")
+    deploy_nobody(name, name, "consume", str(WORK_MS), name)
+    apply("GantryConsumerGroup", name, {"scaling": scaling, "quota": {"receiveRate": 1}})
+    namespaced("wait", "--for=condition=Scaling", "--timeout=60s", f"gantryconsumergroup/{name}")
+    namespaced("wait", "--for=condition=Ready", "--timeout=60s", f"scaledobject/{name}")
+    send(0, lag_per_replica, name)
+    wait_for_lag(name, queues=1)  # the first consumer has reached the quota
+    send(lag_per_replica, 10 * lag_per_replica, name)
+    steady_until = time.monotonic() + STEADY_SECONDS
+    while time.monotonic() < steady_until:
+        expect(replicas(name) == 1, f"{replicas(name)} consumers share a quota that one exhausts")
+        time.sleep(1)
+    apply("GantryConsumerGroup", name, {"scaling": scaling, "quota": {}})
+    until("a second consumer without the quota", lambda: replicas(name) == 2)
+    namespaced("delete", "gantryconsumergroup,gantrytopic,deployment", name)
 
 
 @test("scaling.from-nobody-to-five-and-back")
