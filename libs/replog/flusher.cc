@@ -7,6 +7,13 @@
 
 namespace gantry::replog {
 
+void SyncHandles::close(const std::vector<std::shared_ptr<io::File>>& deleted) {
+  std::erase_if(handles_, [&](const Handle& handle) {
+    const auto file = handle.of.lock();
+    return !file || std::ranges::find(deleted, file) != deleted.end();
+  });
+}
+
 Result<void> SyncHandles::sync(const std::vector<std::shared_ptr<io::File>>& files) {
   std::erase_if(handles_, [](const Handle& handle) { return handle.of.expired(); });
   for (const auto& file : files) {
@@ -52,6 +59,17 @@ void Flusher::start(Files files, Done done) {
     loop_.post(owner.guard([this, &lane, us = clock_.steady_us() - began_us,
                             done = std::move(done)]() mutable { finished(lane, us, done); }));
   });
+}
+
+void Flusher::release(const Files& deleted, const std::function<void(Files)>& closed) {
+  for (Lane& lane : lanes_) {
+    lane.worker->post([&loop = loop_, owner = lifetime_.watch(), handles = lane.handles,
+                       files = deleted, closed]() mutable {
+      handles->close(files);
+      loop.post(
+          owner.guard([files = std::move(files), closed]() mutable { closed(std::move(files)); }));
+    });
+  }
 }
 
 void Flusher::finished(Lane& lane, std::int64_t us, Done& done) {

@@ -28,6 +28,8 @@ class SyncHandles {
  public:
   // fdatasync of all of them.
   Result<void> sync(const std::vector<std::shared_ptr<io::File>>& files);
+  // Closes the handles of `deleted`, and those of files that nobody else has open.
+  void close(const std::vector<std::shared_ptr<io::File>>& deleted);
 
  private:
   struct Handle {
@@ -52,6 +54,9 @@ class Flusher {
   bool ready() const;
   // Only when ready(). `done`: what had been written to `files` before this call is on disk.
   void start(Files files, Done done);
+  // Makes every thread close its handles of deleted files, which would keep their disk space. Each
+  // thread then passes `deleted` to `closed` on the shard, so the slow last close delays no sync.
+  void release(const Files& deleted, const std::function<void(Files)>& closed);
   // How long the oldest sync has been under way; 0: none is.
   std::int64_t running_us() const;
 

@@ -368,13 +368,21 @@ Checkpoint Log::make_checkpoint(LogPosition queues_applied, LogPosition index_ap
   return c;
 }
 
+// At the last close, the kernel frees a file's blocks and cached pages, which can take long.
+void Log::close_deleted(const Flusher::Files& still_open) {
+  if (!flusher_) return;
+  flusher_->release(still_open, [this](Flusher::Files files) {
+    upkeep_->post([files = std::move(files)]() mutable { files.clear(); });
+  });
+}
+
 Result<std::int64_t> Log::trim(LogPosition position) {
   auto open = files_->files_in(files_->begin(), position);
   auto freed = files_->remove_before(std::min(position, applied_));
   if (freed && *freed > 0) {
     runs_->close_files();
-    // At the last close, the kernel frees a file's blocks and cached pages, which can take long.
-    if (upkeep_) upkeep_->post([open = std::move(open)]() mutable { open.clear(); });
+    open.resize(static_cast<std::size_t>(*freed / files_->file_bytes()));
+    close_deleted(open);
     reader_->forget_below(files_->begin());
     epochs_.trim(files_->begin());
     if (driver_ != nullptr) driver_->on_trimmed(files_->begin());

@@ -297,6 +297,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   void apply_one(const protocol::RecordView& record);
   void on_durable(LogPosition position, std::uint64_t cuts);
   void request_flush();
+  void close_deleted(const Flusher::Files& still_open = {});
   bool flush_due() const;
   void prepare_next_file();
   Result<LogPosition> append_internal(InternalRecord kind, std::string_view body);

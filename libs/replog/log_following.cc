@@ -56,6 +56,7 @@ Result<void> Log::cut(LogPosition position) {
   mark_.set(std::min(written_, position));
   GANTRY_TRY(checkpoint_->cut(position));
   GANTRY_TRY(files_->cut(position));
+  close_deleted();
   cache_.cut(position);
   zero_ahead_.cut(position);
   if (reader_) reader_->forget_from(position);
@@ -75,6 +76,7 @@ Result<void> Log::restart_at(LogPosition begin, EpochTable epochs) {
   mark_.set(LogPosition(0));
   GANTRY_TRY(checkpoint_->cut(begin));
   GANTRY_TRY(files_->restart_at(begin));
+  close_deleted();
   cache_.cut(LogPosition(0));
   zero_ahead_.cut(LogPosition(0));
   open_readers();

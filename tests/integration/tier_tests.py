@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tiered storage: history reads like the local log, and survives failures of members and of the bucket."""
+import contextlib
 import json
+import pathlib
 import random
 import shutil
 import threading
@@ -432,6 +434,29 @@ def small_broker(context):
         print(f"    {count * size >> 20} MiB through a volume of {volume_mb} MiB, peak memory {peak_bytes(broker) >> 20} MiB")
     finally:
         disk.close()
+
+
+def open_deleted_files(broker):
+    targets = []
+    for descriptor in pathlib.Path(f"/proc/{broker.process.pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            targets.append(str(descriptor.readlink()))
+    return [target for target in targets if target.startswith(str(broker.store)) and target.endswith(" (deleted)")]
+
+
+@test("tier.deleted-files-free-their-space-on-every-member")
+def deleted_files(context):
+    """Pipelined sends use all flusher threads. The single sends after them leave some of these idle."""
+    group = tiered(context, context.work / "bucket", "flushDiskType=SYNC_FLUSH", members=3)
+    group.start()
+    leader = group.leader()
+    loaded(leader)
+    assert read_queue(leader, "T", 0)
+    end = log_of(leader)["end"]
+    offload(leader)
+    for member in group.members:
+        until("the trim", lambda member=member: log_of(member)["begin"] >= end)
+        until("deleted files to be closed", lambda member=member: not open_deleted_files(member))
 
 
 @test("tier.a-purged-topic-stays-empty-on-every-member")

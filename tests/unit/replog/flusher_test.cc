@@ -189,6 +189,28 @@ TEST_F(FlusherTest, HandlesAreKeptAsLongAsTheirFile) {
   EXPECT_EQ(shared->open, 2) << "the handle of the file that is gone has gone with it";
 }
 
+TEST_F(FlusherTest, IdleAndBusyThreadsCloseADeletedFileWithoutAnotherSync) {
+  for (int i = 0; i < Flusher::kSyncsMax; ++i) start(std::to_string(i));
+  loop.finish("flusher-1");
+  Flusher::Files returned;
+  flusher->release({std::move(file)}, [&](Flusher::Files files) { returned = std::move(files); });
+  for (int i = 0; i < Flusher::kSyncsMax; ++i) loop.finish("flusher-" + std::to_string(i));
+  EXPECT_EQ(shared->open, 1) << "the last close is left to the caller";
+  returned.clear();
+  EXPECT_EQ(shared->open, 0);
+}
+
+TEST_F(FlusherTest, AReleaseKeepsTheHandlesOfOtherOpenFiles) {
+  start("0");
+  flusher->release({}, [](const Flusher::Files&) {});
+  loop.finish("flusher-0");
+  EXPECT_EQ(shared->open, 2);
+  file.reset();
+  flusher->release({}, [](const Flusher::Files&) {});
+  loop.finish("flusher-0");
+  EXPECT_EQ(shared->open, 0);
+}
+
 TEST_F(FlusherTest, TheEndWaitsForSyncsAndTellsNobody) {
   start("0");
   shared->on_sync = [this] { ++synced; };
