@@ -305,6 +305,13 @@ func pullFrom(t *T) {
 		[]int64{7, 0, 10}, "offsets")
 	result, err = c.PullFrom(bounded(), queue(topic, 0), 99, 3)
 	t.must(err, "pull beyond the end")
+	// After a leadership transfer, the client's route leads to a follower, which never corrects an
+	// offset. A new client has the current route.
+	for retries := 0; members > 1 && result.Status == primitive.PullNoNewMsg && retries < 4; retries++ {
+		t.equal(result.NextBeginOffset, int64(99), "offset from a follower")
+		result, err = t.pull(unique("gogroup"), topic, "*").PullFrom(bounded(), queue(topic, 0), 99, 3)
+		t.must(err, "pull beyond the end with a new route")
+	}
 	t.equal(result.Status, primitive.PullOffsetIllegal, "status beyond the end")
 	t.equal(result.NextBeginOffset, int64(10), "corrected offset")
 }

@@ -26,6 +26,7 @@ var (
 	broker  string
 	control string
 	counter int64
+	members int
 )
 
 const (
