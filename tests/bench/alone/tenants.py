@@ -35,10 +35,10 @@ def measure(options):
         report = load.bench(limited, *synchronous, options.seconds)
     rows = []
     for i, name in enumerate(topics):
-        ratio = statistics.median(each[i] / each[0] for each in rounds)
-        rows.append([name, f"{statistics.median(each[i] for each in rounds):,.0f}", f"{ratio:.2f}"])
+        low, ratio, high = statistics.quantiles(each[i] / each[0] for each in rounds)
+        rows.append([name, f"{statistics.median(each[i] for each in rounds):,.0f}", f"{ratio:.2f}", f"{low:.2f} to {high:.2f}"])
     text = (
         f"The broker's CPU time per single send of 128 B. With a quota of {QUOTA} messages/s, a synchronous producer sends "
         f"{report['messagesPerSecond']:.0f} per second, with {report['errors']} errors."
     )
-    return "\n\n".join(("## Deduplication and quotas", text, markdown.table(["topic with", "ns", "ratio"], rows)))
+    return "\n\n".join(("## Deduplication and quotas", text, markdown.table(["topic with", "ns", "ratio", "quartiles"], rows)))
