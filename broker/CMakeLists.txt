@@ -186,7 +186,11 @@ gantry_library(NAME broker_app
     messaging/send/topic_resolver.cc
     messaging/tier/collection_plan.cc
     messaging/tier/offloader.cc
+    messaging/tier/pending_begin.cc
+    messaging/tier/prefix_keeper.cc
     messaging/tier/recovery_schedule.cc
+    messaging/tier/shared_settings.cc
+    messaging/tier/staged_upload.cc
     messaging/tier/tiering.cc
     messaging/tier/topic_expiry.cc
     messaging/transaction/apache_handover.cc

@@ -291,8 +291,15 @@ void Serving::introduce_parts() {
   context_.registrar = &registrar_;
   context_.store_host_source = &store_host_;
   context_.swap_config = [this](config::BrokerConfig next) {
-    return std::exchange(ground_.config, std::move(next));
+    std::swap(ground_.config, next);
+    peers_.announce_tier_settings();
+    context_.tiering->settings().replicate();
+    return next;
   };
+  context_.tiering->settings().ask_voters_with([this](const raft::MemberId& voter) {
+    const auto hello = peers_.hello_of(voter);
+    return hello ? state::TierSettings::of(hello->tier_settings) : std::nullopt;
+  });
   context_.started_ms = context_.clock.wall_ms();
 }
 

@@ -21,7 +21,11 @@ gantry_library(NAME cli
     cluster/members_commands.cc
     cluster/recover_command.cc
     cluster/recovery_plan.cc
-    commands/backup_commands.cc
+    backup/backup_command.cc
+    backup/backup_places.cc
+    backup/find_point.cc
+    backup/restore_command.cc
+    backup/verify_backups.cc
     commands/completion_command.cc
     commands/consume_command.cc
     commands/dead_letters.cc

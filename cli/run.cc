@@ -92,7 +92,8 @@ void add_all_commands(Command tool, Context& context) {
   add_doctor_command(tool, context);
   add_explain_command(tool, context);
   add_mirror_command(tool, context);
-  add_backup_commands(tool, context);
+  add_backup_command(tool, context);
+  add_restore_command(tool, context);
   add_tier_commands(tool, context);
   add_quota_commands(tool, context);
   add_store_commands(tool, context);

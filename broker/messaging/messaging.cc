@@ -51,7 +51,10 @@ Messaging::Messaging(MessagingContext& context) : context_(context) {
 
 Messaging::~Messaging() { context_.storage.remove_role_observer(*this); }
 
-void Messaging::start() { retention_.start(); }
+void Messaging::start() {
+  retention_.start();
+  tiering_.start();
+}
 
 void Messaging::forget_deleted() {
   storage::Storage& storage = context_.storage;

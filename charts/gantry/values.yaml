@@ -179,6 +179,7 @@ backup:
   schedule: ""
   timeZone: ""
   keep: 7
+  localOnly: false
   s3: {url: "", secret: "", caSecret: ""}
   volume: {claim: ""}
   resources:

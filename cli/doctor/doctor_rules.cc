@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/doctor/doctor_rules.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 
 #include "base/ascii.h"
 #include "cli/common/runtime_info.h"
@@ -35,6 +36,16 @@ bool ignores_reserve_time(const BrokerFacts& broker) {
 void check_tiering(const BrokerFacts& broker, const protocol::TierStatus& tier, Findings& out) {
   constexpr double kPendingFilesMax = 4;
   const std::string subject = "broker " + broker.node.address;
+  if (tier.recovery_overdue) {
+    out.push_back(
+        {kProblem, "tier-recovery-point", subject,
+         tier.recovery_point_ms == 0
+             ? "The bucket has no recovery point, so the broker set cannot be restored from it."
+             : fmt::format(
+                   "The newest recovery point is {} s old. A restore would lose everything since.",
+                   tier.recovery_age_ms / 1000),
+         "Check the bandwidth to the bucket: gantry tier status"});
+  }
   if (!tier.error.empty()) {
     out.push_back({kProblem, "tier-failing", subject,
                    fmt::format("Tiered storage is failing: {}.", tier.error),
@@ -46,6 +57,31 @@ void check_tiering(const BrokerFacts& broker, const protocol::TierStatus& tier, 
                    fmt::format("{} of its log wait for their upload.",
                                format_bytes(static_cast<double>(tier.pending_bytes))),
                    "Check the bandwidth to the bucket: gantry tier status"});
+  }
+}
+
+void check_tier_settings(const std::vector<BrokerFacts>& brokers, const std::string& set,
+                         Findings& out) {
+  const auto is_member = [&](const BrokerFacts& b) {
+    return b.node.name == set && !b.settings.empty();
+  };
+  if (std::ranges::none_of(brokers, [&](const BrokerFacts& b) { return is_member(b) && b.tier; }))
+    return;
+  for (const char* const key :
+       {"tierPlace", "tieredStoreFileReservedTime", "fileReservedTime", "tierDeleteAfter",
+        "tierEraseWithin", "tierRecoveryInterval", "tierTakeOver"}) {
+    std::set<std::string_view> values;
+    std::vector<std::string> members;
+    for (const BrokerFacts& broker : brokers) {
+      if (!is_member(broker)) continue;
+      values.insert(value_of(broker.settings, key));
+      members.push_back(
+          fmt::format("'{}' on {}", value_of(broker.settings, key), broker.node.address));
+    }
+    if (values.size() == 1) continue;
+    out.push_back({kWarning, "tier-settings-differ", "broker set " + set,
+                   fmt::format("The members disagree on {}: {}.", key, fmt::join(members, ", ")),
+                   "Give every member the same value. No member's lower value deletes anything."});
   }
 }
 
@@ -87,7 +123,7 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
   };
   if (reaches("diskSpaceWarningLevelRatio")) {
     disk(kProblem, "disk-full", "it rejects messages");
-  } else if (reaches("diskSpaceCleanForciblyRatio") &&
+  } else if (!broker.tier && reaches("diskSpaceCleanForciblyRatio") &&
              is_true(value_of(broker.settings, "cleanFileForciblyEnable"))) {
     disk(kProblem, "disk-full", "it deletes messages before their retention time");
   } else if (reaches("diskMaxUsedSpaceRatio")) {
@@ -143,6 +179,7 @@ void check_sets(const std::vector<BrokerFacts>& brokers, Findings& out) {
                      "Start the missing members: gantry cluster status --broker " + name});
       continue;
     }
+    check_tier_settings(brokers, name, out);
     check_settings(*leader, subject, out);
     if (const auto& set = leader->set) check_members(*set, subject, out);
   }

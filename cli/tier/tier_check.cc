@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "backup/recovery_points.h"
+#include "tier/segment_copy.h"
 #include "tier/segment_reader.h"
 
 namespace gantry::cli {
@@ -35,10 +35,14 @@ std::string upload_of(const bucket::Object& object) {
 Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, bool reads) {
   const auto before = read_catalog(leader);
   if (!before) return std::unexpected(before.error());
+  if (before->staged_count > 0) {
+    return make_error(
+        ErrorCode::kBusy,
+        fmt::format("{} restored segments are not in the bucket yet", before->staged_count));
+  }
   const auto objects = bucket.list("");
   if (!objects) return std::unexpected(objects.error());
-  std::map<std::string, std::int64_t> found_bytes;  // by upload
-  for (const bucket::Object& object : *objects) found_bytes[upload_of(object)] += object.bytes;
+  tier::UploadSizes found_bytes = tier::sizes_by_upload(*objects);
 
   TierCheck check;
   check.segments = std::ssize(before->segments);
@@ -65,11 +69,13 @@ Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, boo
   known.merge(live);
   known.insert(before->unused_uploads.begin(), before->unused_uploads.end());
   for (const protocol::ListedSegment& segment : before->segments) known.insert(segment.upload);
-  const std::string recovery = fmt::format("{}/{}/", after->lineage, backup::kRecoveryFolder);
   for (const bucket::Object& object : *objects) {
-    if (object.name.contains('/') && !object.name.starts_with(recovery) &&
-        !known.contains(upload_of(object))) {
+    if (!object.name.contains("/segments/") || known.contains(upload_of(object))) continue;
+    const std::string lineage = object.name.substr(0, object.name.find('/'));
+    if (lineage == after->lineage) {
       check.orphans.push_back(object);
+    } else {
+      check.other_lineages[lineage] += object.bytes;
     }
   }
   return check;

@@ -17,7 +17,8 @@ struct TierCheck {
     std::string upload, why;
   };
   std::vector<Damage> damaged;
-  std::vector<bucket::Object> orphans;  // that the set does not know, and will never delete
+  std::vector<bucket::Object> orphans;                 // in its own lineage, and not in its catalog
+  std::map<std::string, std::int64_t> other_lineages;  // bytes of segments that other sets may use
 };
 
 // `reads`: also downloads and verifies every segment.

@@ -23,6 +23,22 @@ struct TierOptions {
 
 std::string tier_size(std::int64_t bytes) { return format_bytes(static_cast<double>(bytes)); }
 
+std::vector<std::string> tier_notes(const protocol::TierStatus& status) {
+  std::vector<std::string> notes;
+  if (status.recovery_age_ms >= 0) {
+    const std::string age =
+        status.recovery_point_ms == 0
+            ? "there is no recovery point"
+            : fmt::format("the newest recovery point is {} s old", status.recovery_age_ms / 1000);
+    notes.push_back(age + (status.recovery_overdue ? ", and the next one is overdue" : ""));
+  }
+  if (status.staged_count > 0)
+    notes.push_back(
+        fmt::format("{} restored segments are not in the bucket yet", status.staged_count));
+  if (!status.ownership.empty()) notes.push_back(status.ownership);
+  return notes;
+}
+
 Outcome show_tier_status(Context& context, const TierOptions& options) {
   const auto leaders = context.masters(options.sets);
   if (!leaders) return std::unexpected(leaders.error());
@@ -35,7 +51,7 @@ Outcome show_tier_status(Context& context, const TierOptions& options) {
                {"OLDEST"},
                {"RECOVERY POINT"}});
   Json sets = Json::array();
-  std::string errors;
+  std::string notes, errors;
   for (const BrokerNode& leader : *leaders) {
     const auto s = context.broker(leader.address).tier_status();
     if (!s) return fail(s.error());
@@ -52,16 +68,22 @@ Outcome show_tier_status(Context& context, const TierOptions& options) {
                     {"segments", s->segment_count},
                     {"garbage", s->garbage_count},
                     {"oldestMs", s->oldest_ms},
-                    {"recoveryPointMs", s->recovery_point_ms}});
+                    {"recoveryPointMs", s->recovery_point_ms},
+                    {"recoveryAgeMs", s->recovery_age_ms},
+                    {"recoveryOverdue", s->recovery_overdue},
+                    {"stagedSegments", s->staged_count},
+                    {"ownership", s->ownership}});
     table.add({leader.name, state, tier_size(s->local_bytes), tier_size(s->pending_bytes),
                tier_size(s->stored_bytes), std::to_string(s->segment_count),
                format_time(s->oldest_ms), format_time(s->recovery_point_ms)});
+    for (const std::string& note : tier_notes(*s))
+      notes += printable(leader.name + ": " + note) + ".\n";
     if (!s->error.empty()) errors += '\n' + printable(leader.name + ": " + s->error) + '\n';
   }
   if (context.options.json) {
     print_json(context, {{"brokerSets", sets}});
   } else {
-    context.env.out << table.text() << errors;
+    context.env.out << table.text() << (notes.empty() ? "" : "\n") << notes << errors;
   }
   return {};
 }
@@ -76,7 +98,8 @@ void print_tier_check(Context& context, const std::string& set, const TierCheck&
                                 {"segments", check.segments},
                                 {"messagesRead", check.messages},
                                 {"damaged", damaged},
-                                {"orphans", orphans}})
+                                {"orphans", orphans},
+                                {"otherLineages", check.other_lineages}})
                     << '\n';
     return;
   }
@@ -88,6 +111,10 @@ void print_tier_check(Context& context, const std::string& set, const TierCheck&
   }
   for (const bucket::Object& object : check.orphans) {
     context.env.out << "  unknown: " << printable(object.name) << '\n';
+  }
+  for (const auto& [lineage, bytes] : check.other_lineages) {
+    context.env.out << fmt::format("  {} belong to the lineage {}. Another set may use them.\n",
+                                   tier_size(bytes), printable(lineage));
   }
 }
 

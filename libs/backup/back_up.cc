@@ -9,9 +9,19 @@
 #include "errors/cause.h"
 #include "protocol/backup_headers.h"
 #include "raft/membership.h"
+#include "state/state_machine.h"
+#include "tier/segment_copy.h"
 
 namespace gantry::backup {
 namespace {
+
+constexpr int kCatalogAttempts = 10;
+
+Result<std::vector<state::Segment>> segments_in(std::string_view snapshot) {
+  state::StateMachine state;
+  GANTRY_TRY(state.load_snapshot(snapshot));
+  return state.tier().segments();
+}
 
 bool share_a_member(const std::string& one, const std::string& other) {
   const auto ours = raft::Membership::decode(one), theirs = raft::Membership::decode(other);
@@ -58,13 +68,14 @@ class Run {
   Result<BackedUp> carry_out() {
     GANTRY_TRY(replace_missing());
     GANTRY_TRY(copy_until(extent_.end));
-    const auto state = source_.read_state();
+    auto state = copy_to_state();
+    // A long run outlives segments that are rewritten meanwhile. The next attempt has less to copy.
+    for (int attempt = 1;
+         !state && cause_of(state.error()) == Cause::kNotFound && attempt < kCatalogAttempts;
+         ++attempt) {
+      state = copy_to_state();
+    }
     if (!state) return std::unexpected(state.error());
-    forget_before(state->begin);
-    GANTRY_TRY(copy_until(state->end));
-    if (extent_.begin != state->begin)
-      return make_error(ErrorCode::kUnavailable,
-                        "retention deletes the log faster than it is copied");
     if (check_.is_incomplete())
       GANTRY_TRY(
           note_damage({ErrorCode::kCorrupt, "the log is corrupt: its last record is incomplete"}));
@@ -75,6 +86,7 @@ class Run {
     manifest.made_ms = options_.now_ms;
     manifest.file_bytes = extent_.file_bytes;
     manifest.term = state->term;
+    manifest.tier_place = options_.tier_place;
     manifest.membership = state->membership;
     GANTRY_TRY(archive_.put(manifest.state.name(), state->snapshot));
     GANTRY_TRY(manifest.write(archive_));
@@ -88,6 +100,57 @@ class Run {
   }
 
  private:
+  Result<Source::State> copy_to_state() {
+    auto state = source_.read_state();
+    if (!state) return state;
+    forget_before(state->begin);
+    GANTRY_TRY(copy_until(state->end));
+    if (extent_.begin != state->begin) {
+      return make_error(ErrorCode::kUnavailable,
+                        "retention deletes the log faster than it is copied");
+    }
+    result_.manifest.segments.clear();
+    result_.segment_bytes = 0;
+    if (state->has_segments && options_.pool != nullptr) GANTRY_TRY(fill_pool(state->snapshot));
+    return state;
+  }
+
+  Result<void> fill_pool(std::string_view snapshot) {
+    const auto segments = segments_in(snapshot);
+    const auto objects = segments ? options_.pool->list("") : std::unexpected(segments.error());
+    if (!objects) return std::unexpected(objects.error());
+    tier::UploadSizes pooled = tier::sizes_by_upload(*objects);
+    std::int64_t all_bytes = 0;
+    for (const state::Segment& segment : *segments) all_bytes += segment.stored_bytes;
+    for (const state::Segment& segment : *segments) {
+      if (!options_.on_progress(result_.segment_bytes, all_bytes)) {
+        return make_error(ErrorCode::kUnavailable, "the backup was interrupted");
+      }
+      if (pooled[segment.upload] != segment.stored_bytes) {
+        const auto copied = tier::copy_segment(std::bind_front(&Source::read_segment, &source_),
+                                               segment, *options_.pool, segment.upload);
+        if (!copied) {
+          GANTRY_TRY(leave_out(copied.error()));
+          continue;
+        }
+        result_.copied_segment_bytes += segment.stored_bytes;
+      }
+      result_.manifest.segments.push_back(segment.upload);
+      result_.segment_bytes += segment.stored_bytes;
+    }
+    return {};
+  }
+
+  Result<void> leave_out(const Error& error) {
+    if (cause_of(error) != Cause::kDamagedSegment) return std::unexpected(error);
+    if (!options_.accepts_damage) {
+      return make_error(ErrorCode::kCorrupt,
+                        error.message + "; --accept-damage leaves the segment out");
+    }
+    result_.warnings.push_back(error.message);
+    return {};
+  }
+
   std::int64_t next() const {
     return result_.manifest.log.empty() ? extent_.begin : result_.manifest.log.back().end();
   }

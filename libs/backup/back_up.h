@@ -14,14 +14,17 @@ namespace gantry::backup {
 struct BackUpOptions {
   std::string set;  // to which the member must belong
   std::int64_t now_ms = 0;
-  bool accepts_damage = false;  // in the member's log
+  bool accepts_damage = false;  // in the member's log and segments
   OnProgress on_progress;
+  Archive* pool = nullptr;  // for the segments; null: the backup only refers to them
+  std::string tier_place{};
 };
 
 struct BackedUp {
   Manifest manifest;
   std::int64_t copied_bytes = 0;  // of the log
   std::vector<std::string> warnings;
+  std::int64_t segment_bytes = 0, copied_segment_bytes = 0;
 };
 
 // kConflict: the archive has a backup of another log.

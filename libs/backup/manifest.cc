@@ -35,6 +35,13 @@ void describe(F& f, T& t) {
   f("crc", t.crc);
 }
 
+template <class F, protocol::Is<Earlier> T>
+void describe(F& f, T& t) {
+  f("records", t.records);
+  f("dedupFrom", t.dedup_from);
+  f("queueEnds", t.queue_ends);
+}
+
 template <class F, protocol::Is<Manifest> T>
 void describe(F& f, T& t) {
   f("format", t.format);
@@ -45,6 +52,9 @@ void describe(F& f, T& t) {
   f("membership", t.membership);
   f("state", t.state);
   f("log", t.log);
+  f("earlier", t.earlier);
+  f("segments", t.segments);
+  f("tierPlace", t.tier_place);
 }
 
 Piece Piece::of(std::int64_t position, std::string_view content) {
@@ -61,11 +71,20 @@ Result<std::string> Piece::read(Archive& archive) const {
       fmt::format("the object {} of the backup is corrupt: its size or checksum is wrong", name()));
 }
 
+std::vector<Piece> Manifest::pieces() const {
+  std::vector<Piece> all = log;
+  all.push_back(state);
+  if (!earlier) return all;
+  all.push_back(earlier->queue_ends);
+  all.insert(all.end(), earlier->records.begin(), earlier->records.end());
+  return all;
+}
+
 Result<Manifest> Manifest::read(Archive& archive, const std::string& name) {
   const auto text = archive.get(name);
   if (!text) return std::unexpected(text.error());
   auto manifest = protocol::decode_body<Manifest>(name, *text);
-  if (manifest && manifest->format != Manifest().format) {
+  if (manifest && manifest->format != (manifest->earlier ? kFormatWithEarlier : 1)) {
     return make_error(
         ErrorCode::kUnsupported,
         fmt::format("{} has format {}, which needs a newer release", name, manifest->format));

@@ -25,7 +25,16 @@ struct Piece {
   bool operator==(const Piece&) const = default;
 };
 
+// What a recovery point has of the local log before its first file.
+struct Earlier {
+  std::vector<Piece> records;  // the pending ones; a piece has the position of its last record
+  std::int64_t dedup_from = 0;
+  Piece queue_ends;
+};
+
 struct Manifest {
+  static constexpr std::int64_t kFormatWithEarlier = 2;
+
   std::int64_t format = 1;
   std::int64_t made_ms = 0;
   std::int64_t file_bytes = 0;
@@ -34,7 +43,11 @@ struct Manifest {
   std::string membership;
   std::vector<Piece> log;  // without gaps, from the start of a file; never empty
   Piece state;             // its position is the end of the log
+  std::optional<Earlier> earlier{};
+  std::vector<std::string> segments{};  // the uploads that the destination has for this backup
+  std::string tier_place{};             // where the segments are otherwise, if that is known
 
+  std::vector<Piece> pieces() const;
   std::int64_t log_bytes() const { return log.back().end() - log.front().position; }
 
   // kNotFound: there is no backup.

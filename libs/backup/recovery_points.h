@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// The backups that a leader with tiered storage writes of its local log and state. They share their
-// pieces. Format: docs/formats/segment.md#recovery-points. All calls block; one thread at a time.
+// The backups that a leader with tiered storage writes of everything that its segments lack. They
+// share their pieces. Format: docs/formats/segment.md#recovery-points. All calls block; one thread
+// at a time.
 #pragma once
 
-#include <optional>
-#include <stop_token>
+#include <map>
+#include <set>
+#include <span>
 
 #include "backup/manifest.h"
-#include "replog/log_files.h"
+#include "base/types.h"
 
 namespace gantry::backup {
 
@@ -18,37 +20,35 @@ struct RecoveryPoint {
   std::string manifest;  // the name of the object
   LogPosition end;
   std::int64_t made_ms = 0;
-};
 
+  static RecoveryPoint of(const Manifest& manifest);
+  static std::optional<RecoveryPoint> named(std::string_view name);
+};
 // The oldest first.
 Result<std::vector<RecoveryPoint>> list_recovery_points(Archive& archive);
 
-// For one term of a leader.
-class RecoveryPointWriter {
+struct PointRetention {
+  std::int64_t now_ms = 0;
+  std::int64_t since_ms = 0;  // the first point of each hour is kept from here on
+  bool keeps_newest = true;
+
+  bool keeps(std::span<const RecoveryPoint> points, std::size_t index) const;
+};
+
+class PointPruner {
  public:
-  explicit RecoveryPointWriter(std::unique_ptr<Archive> archive) : archive_(std::move(archive)) {}
-
-  struct Source {
-    std::unique_ptr<const replog::LogFiles> files;
-    LogPosition begin, end;
-    std::string snapshot;  // at `end`
-    Term term;
-    std::string membership;
-    std::int64_t now_ms = 0;
-  };
-  Result<void> write(const Source& source, const std::stop_token& stop);
-
-  // Keeps the first point of each hour since `since_ms`. Returns the end of the oldest that is
-  // kept; nullopt: there is none.
-  Result<std::optional<LogPosition>> prune(std::int64_t since_ms, bool keeps_newest);
+  // `objects`: the listing of the archive. `in_use`: pieces for the next point. Returns the points
+  // that are kept.
+  Result<std::vector<RecoveryPoint>> prune(Archive& archive, const std::set<std::string>& objects,
+                                           const PointRetention& retention,
+                                           std::set<std::string> in_use);
 
  private:
-  Result<void> adopt_newest(const Source& source);
-  Result<void> remove_pieces_before(const RecoveryPoint& oldest);
+  Result<void> add_pieces_of(Archive& archive, const RecoveryPoint& point,
+                             std::set<std::string>& in_use);
 
-  const std::unique_ptr<Archive> archive_;
-  std::optional<std::vector<Piece>> log_;  // in the archive; nullopt: not known yet
-  std::string swept_for_;                  // the oldest point when pieces were last removed
+  std::map<std::string, std::vector<Piece>> pieces_;  // by manifest
+  std::set<std::string> unused_;                      // at the last call
 };
 
 }  // namespace gantry::backup

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "backup/restore.h"
 
+#include <algorithm>
 #include <filesystem>
 
+#include "backup/carry_over.h"
+#include "backup/restore_segments.h"
 #include "io/file_system.h"
 #include "raft/membership.h"
 #include "replog/checkpoint.h"
@@ -44,9 +47,8 @@ Result<void> write_log(io::FileSystem& files, const std::string& directory, Arch
 // As after the loss of a majority (docs/adr/0009), except that nobody is given up: the old group
 // may still be serving, and must go on if the two ever meet.
 Result<void> write_identity(io::FileSystem& files, const std::string& path,
-                            const Manifest& manifest, const std::string& address) {
-  const auto old_group = raft::Membership::decode(manifest.membership);
-  if (!old_group) return std::unexpected(old_group.error());
+                            const Manifest& manifest, const std::string& address,
+                            std::vector<raft::Recovery> recoveries) {
   bool created = false;
   const auto file = replog::HardStateFile::open(files, path, manifest.file_bytes,
                                                 replog::make_member_uuid(), &created);
@@ -54,62 +56,100 @@ Result<void> write_identity(io::FileSystem& files, const std::string& path,
   replog::HardState state = (*file)->state();
   state.term = Term(manifest.term + kTermsAhead);
   state.recovered.put({state.member_uuid, address, 1, true});
-  state.recovered.recoveries = old_group->recoveries;
-  state.recovered.recoveries.push_back({replog::make_member_uuid(), {}});
+  state.recovered.recoveries = std::move(recoveries);
   return (*file)->save(std::move(state));
 }
 
 Result<void> write_checkpoint(io::FileSystem& files, const std::string& path,
-                              const Manifest& manifest) {
+                              const Manifest& manifest, LogPosition end) {
   const auto file = replog::CheckpointFile::open(files, path);
   if (!file) return std::unexpected(file.error());
   replog::Checkpoint checkpoint;
-  checkpoint.durable = checkpoint.committed = LogPosition(manifest.state.position);
+  checkpoint.durable = checkpoint.committed = end;
   checkpoint.queues_applied = checkpoint.index_applied = checkpoint.index_from =
       LogPosition(manifest.log.front().position);
   checkpoint.clean = true;
   return (*file)->save(std::move(checkpoint));
 }
 
-Result<void> write_store(io::FileSystem& files, const std::string& store, Archive& archive,
-                         const Manifest& manifest, const RestoreOptions& options) {
-  const auto snapshot = manifest.state.read(archive);
+// The owner comes last before the new lineage, because tierTakeOver refers to that one.
+Lineages add_lineage(const std::string& first, const std::vector<std::string>& owners,
+                     std::vector<raft::Recovery>& recoveries) {
+  Lineages lineages{{}, {first}};
+  for (const raft::Recovery& recovery : recoveries) lineages.all.push_back(recovery.id);
+  lineages.original = lineages.all.back();
+  const auto add = [&](const std::string& id) {
+    lineages.all.push_back(id);
+    recoveries.push_back({id, {}});
+  };
+  if (!owners.empty() && owners.front() == first) {
+    for (const std::string& owner : owners) {
+      if (std::ranges::count(lineages.all, owner) == 0) add(owner);
+    }
+    if (lineages.all.back() != owners.back()) add(owners.back());
+  }
+  add(replog::make_member_uuid());
+  return lineages;
+}
+
+Result<void> write_state(io::FileSystem& files, const std::string& raft, Archive& archive,
+                         const Manifest& manifest, state::StateMachine& state) {
+  auto snapshot = manifest.state.read(archive);
   if (!snapshot) return std::unexpected(snapshot.error());
-  const std::string raft = store + "/raft";
+  const io::Spool body(*std::move(snapshot));
+  GANTRY_TRY(state.load_snapshot_in_place(body));
   GANTRY_TRY(io::create_directories_durably(files, raft));
-  GANTRY_TRY(state::SnapshotStore(files, raft)
-                 .save(LogPosition(manifest.state.position), io::Spool(*snapshot)));
-  GANTRY_TRY(write_identity(files, raft + "/hardstate", manifest, options.raft_address));
-  GANTRY_TRY(write_checkpoint(files, raft + "/checkpoint", manifest));
+  return state::SnapshotStore(files, raft).save(LogPosition(manifest.state.position), body);
+}
+
+Result<Restored> write_store(io::FileSystem& files, const std::string& store, Archive& archive,
+                             const Manifest& manifest, const RestoreOptions& options) {
+  const std::string raft = store + "/raft";
+  state::StateMachine state;
+  GANTRY_TRY(write_state(files, raft, archive, manifest, state));
+  auto group = raft::Membership::decode(manifest.membership);
+  if (!group) return std::unexpected(group.error());
+  const Lineages lineages = add_lineage(state.tier().id(), options.owners, group->recoveries);
+  GANTRY_TRY(write_identity(files, raft + "/hardstate", manifest, options.raft_address,
+                            group->recoveries));
+  GANTRY_TRY(write_log(files, store + "/commitlog", archive, manifest, options.on_progress));
+
+  const auto log_files = replog::LogFiles::open(files, {store + "/commitlog", manifest.file_bytes});
+  if (!log_files) return std::unexpected(log_files.error());
+  LogExtension log(**log_files, manifest, state);
+  Restored restored;
+  restored.groups_to_reset = state::groups_with_own_offsets(state);
+  if (state.tier().is_enabled()) {
+    restored.tier_settings = state.tier().settings();
+    GANTRY_TRY(log.open());
+    if (manifest.earlier)
+      GANTRY_TRY(carry_over(archive, *manifest.earlier, (*log_files)->begin(), state, log));
+    GANTRY_TRY(restore_segments({store, manifest, state, lineages, options}, log, restored));
+  }
+  const auto end = log.sync();
+  if (!end) return std::unexpected(end.error());
+  GANTRY_TRY(write_checkpoint(files, raft + "/checkpoint", manifest, *end));
   GANTRY_TRY(files.sync_directory(raft));
-  return write_log(files, store + "/commitlog", archive, manifest, options.on_progress);
+  return restored;
 }
 
 }  // namespace
 
-Result<Manifest> restore(Archive& archive, const RestoreOptions& options) {
+Result<Restored> restore(Archive& archive, const Manifest& manifest,
+                         const RestoreOptions& options) {
   io::FileSystem& files = io::posix_file_system();
   const std::string store =
       (std::filesystem::current_path() / options.store / "").lexically_normal().parent_path();
   if (const auto entries = files.list(store); entries && !entries->empty()) {
     return make_error(ErrorCode::kConflict, store + " is not empty");
   }
-  auto manifest = Manifest::read(archive, options.manifest);
-  if (!manifest) return manifest;
   const std::string unfinished = store + ".gantry-restore";
   GANTRY_TRY(files.remove_recursively(unfinished));
-  GANTRY_TRY(write_store(files, unfinished, archive, *manifest, options));
+  auto restored = write_store(files, unfinished, archive, manifest, options);
+  if (!restored) return restored;
   GANTRY_TRY(files.rename(unfinished, store));
   GANTRY_TRY(files.sync_directory(io::parent_directory(store)));
-  return manifest;
-}
-
-Result<std::vector<std::string>> groups_to_reset(Archive& archive, const Manifest& manifest) {
-  auto snapshot = manifest.state.read(archive);
-  if (!snapshot) return std::unexpected(snapshot.error());
-  state::StateMachine machine;
-  GANTRY_TRY(machine.load_snapshot(io::Spool(*std::move(snapshot))));
-  return state::groups_with_own_offsets(machine);
+  return restored;
 }
 
 }  // namespace gantry::backup

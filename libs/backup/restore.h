@@ -4,10 +4,8 @@
 // start. Blocks.
 #pragma once
 
-#include <string>
-#include <vector>
-
 #include "backup/manifest.h"
+#include "state/tier_settings.h"
 
 namespace gantry::backup {
 
@@ -15,12 +13,22 @@ struct RestoreOptions {
   std::string store;  // a directory that is missing or empty; it is made completely or not at all
   std::string raft_address;  // of the member; empty: it is noted when another member joins
   OnProgress on_progress;
-  std::string manifest = "manifest.json";
+  Archive* pool = nullptr;  // with the backup's segments; null: the new set inherits the original's
+  // The set's folder in its tierPlace. The segments are copied there, or else looked for there.
+  Archive* tier = nullptr;
+  // For a recovery point: the lineages of the prefix's owner, which the new set succeeds.
+  std::vector<std::string> owners{};
+  bool accepts_damage = false;  // in the pool
+};
+
+struct Restored {
+  std::vector<std::string> groups_to_reset;  // see state::groups_with_own_offsets()
+  std::vector<std::string> missing_segments, warnings;
+  std::int64_t staged_bytes = 0;  // of segments in the store
+  std::optional<state::TierSettings> tier_settings;
 };
 
 // kConflict: the directory is not empty.
-Result<Manifest> restore(Archive& archive, const RestoreOptions& options);
-// state::groups_with_own_offsets() of the backup. It loads the whole state.
-Result<std::vector<std::string>> groups_to_reset(Archive& archive, const Manifest& manifest);
+Result<Restored> restore(Archive& archive, const Manifest& manifest, const RestoreOptions& options);
 
 }  // namespace gantry::backup

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/segment_pool.h"
 #include "protocol/body_codec.h"
 #include "raft/membership.h"
 
@@ -47,9 +48,7 @@ void describe(F& f, T& t) {
 Series::Series(std::string place, Variables variables, Pause pause)
     : place_(std::move(place)), variables_(std::move(variables)), pause_(std::move(pause)) {}
 
-std::string Series::place_of(const std::string& name) const {
-  return place_ + (place_.ends_with('/') ? "" : "/") + name;
-}
+std::string Series::place_of(const std::string& name) const { return place_below(place_, name); }
 
 Result<std::unique_ptr<Archive>> Series::catalog() const {
   return open_archive(place_, kCatalog, variables_, pause_);
@@ -99,11 +98,11 @@ Result<SeriesEntry> Series::find(const std::string& name) const {
 
 Result<void> Series::begin(const std::string& name, const std::vector<std::string>& sets,
                            std::int64_t now_ms) const {
-  if (!is_backup_name(name)) {
+  if (!is_backup_name(name) || name == kPoolFolder) {
     return make_error(ErrorCode::kInvalidArgument,
                       fmt::format("'{}' cannot name a backup: expected at most {} letters, digits, "
-                                  "'-', '_' and '.', and neither {} nor {}",
-                                  name, kBackupNameMax, kLatest, kCatalog));
+                                  "'-', '_' and '.', and none of {}, {} and {}",
+                                  name, kBackupNameMax, kLatest, kCatalog, kPoolFolder));
   }
   const auto all = list();
   if (!all) return std::unexpected(all.error());

@@ -57,6 +57,20 @@ Result<std::string> Source::read_log(std::int64_t position, std::int64_t bytes) 
                     address_ + " sent a different number of bytes than requested");
 }
 
+Result<std::string> Source::read_segment(const std::string& object, std::int64_t at,
+                                         std::int64_t bytes) {
+  std::string all;
+  for (std::int64_t done = 0; done < bytes; done += protocol::kBackupPieceBytes) {
+    const auto answer = ask(
+        make_request(RequestCode::kReadSegment,
+                     protocol::ReadSegmentHeader{
+                         object, at + done, std::min(bytes - done, protocol::kBackupPieceBytes)}));
+    if (!answer) return std::unexpected(answer.error());
+    all += answer->body;
+  }
+  return all;
+}
+
 Result<Source::State> Source::read_state() {
   State state;
   state.end = protocol::ReadStateHeader().end;
@@ -73,6 +87,7 @@ Result<Source::State> Source::read_state() {
     GANTRY_TRY(take(*answer, "term", state.term));
     GANTRY_TRY(take(*answer, "bytes", bytes));
     state.membership = answer->find("membership").value_or("");
+    state.has_segments = answer->find("segments").value_or("0") != "0";
     checksum = answer->find("checksum");
     state.snapshot += answer->body;
   } while (std::ssize(state.snapshot) < bytes);

@@ -27,8 +27,10 @@ class Source {
   struct State {
     std::int64_t begin = 0, end = 0, term = 0;
     std::string membership, snapshot;
+    bool has_segments = false;  // false also if its release cannot send them
   };
   Result<State> read_state();
+  Result<std::string> read_segment(const std::string& object, std::int64_t at, std::int64_t bytes);
 
  private:
   Result<protocol::Command> ask(const protocol::Command& request);

@@ -9,6 +9,17 @@
 namespace gantry::bucket {
 namespace {
 
+constexpr std::string_view kS3 = "s3://";
+
+Result<void> check_place(const std::string& place) {
+  if (place.empty() ||
+      (place.starts_with(kS3) ? place == kS3 || place[kS3.size()] == '/' : place.contains("://"))) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      fmt::format("'{}': expected a directory or s3://BUCKET/PREFIX", place));
+  }
+  return {};
+}
+
 class UnusableBucket final : public Bucket {
  public:
   explicit UnusableBucket(Error error) : error_(std::move(error)) {}
@@ -38,19 +49,20 @@ Result<void> Bucket::remove_folder(const std::string& folder) {
 // Weak, because the simulator links its own.
 [[gnu::weak]] Result<std::unique_ptr<Bucket>> open_bucket(std::string place, const std::string& set,
                                                           Options options) {
-  constexpr std::string_view kS3 = "s3://";
   if (set.empty() || set.starts_with('.') || set.contains('/')) {
     return make_error(ErrorCode::kInvalidArgument,
                       fmt::format("the broker name '{}' cannot be the name of a folder", set));
   }
-  const bool is_s3 = place.starts_with(kS3);
-  if (place.empty() || (is_s3 ? place == kS3 || place[kS3.size()] == '/' : place.contains("://"))) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      fmt::format("'{}': expected a directory or s3://BUCKET/PREFIX", place));
-  }
+  GANTRY_TRY(check_place(place));
   place += place.ends_with('/') ? set : '/' + set;
-  if (is_s3) return open_s3_bucket(place.substr(kS3.size()), std::move(options));
-  return open_directory_bucket(place);
+  return open_place(std::move(place), std::move(options));
+}
+
+Result<std::unique_ptr<Bucket>> open_place(std::string place, Options options) {
+  GANTRY_TRY(check_place(place));
+  if (!place.starts_with(kS3)) return open_directory_bucket(place);
+  if (place.ends_with('/')) place.pop_back();
+  return open_s3_bucket(place.substr(kS3.size()), std::move(options));
 }
 
 std::unique_ptr<Bucket> unusable_bucket(Error error) {

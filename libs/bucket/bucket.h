@@ -63,6 +63,8 @@ struct Options {
 Result<std::unique_ptr<Bucket>> open_bucket(std::string place, const std::string& set,
                                             Options options);
 
+// The same for the place itself.
+Result<std::unique_ptr<Bucket>> open_place(std::string place, Options options);
 // Every call fails with `error`.
 std::unique_ptr<Bucket> unusable_bucket(Error error);
 

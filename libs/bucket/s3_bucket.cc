@@ -244,7 +244,7 @@ Result<S3Address> address_of(const std::string& place, const Variables& variable
         fmt::format("AWS_S3_ADDRESSING_STYLE is '{}'; expected path or virtual", style));
   }
   const std::string bucket = place.substr(0, place.find('/'));
-  address.prefix = place.substr(bucket.size() + 1) + '/';
+  address.prefix = (place + '/').substr(bucket.size() + 1);
   address.scheme = url->substr(0, url->find("//") + 2);
   address.host = url->substr(address.scheme.size());
   if (style.empty() ? *url == of_aws && is_dns_label(bucket) : style == "virtual") {

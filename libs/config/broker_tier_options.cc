@@ -77,8 +77,9 @@ constexpr auto kTierRows = std::to_array<Binding<BrokerConfig>>({
     row<&BrokerConfig::tier_take_over>(
         {.key = "tierTakeOver",
          .type = OptionType::kBool,
-         .description = "Let a restored set own the objects that it has inherited, and delete them "
-                        "when they expire.",
+         .description =
+             "Let a restored set [replace its original](tiered-storage.md#replace-the-original) as "
+             "the owner of `tierPlace`, once that has stopped.",
          .gantry_only = true}),
 });
 

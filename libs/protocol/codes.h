@@ -168,6 +168,7 @@ enum class RequestCode : std::int32_t {
   // Gantry's own, for backups.
   kReadLog = 290003,
   kReadState = 290004,
+  kReadSegment = 290018,
   // Gantry's own, for tools that do not reach the HTTP ports of members.
   kAskMember = 290005,
   // Gantry's own, for brokers with more topics than one registration should carry.
@@ -605,6 +606,8 @@ inline constexpr std::array kRequestCodes = {
     RequestCodeInfo{RequestCode::kSetQuota, "GANTRY_SET_QUOTA", HandlerSide::kBroker,
                     CodePriority::kP2},
     RequestCodeInfo{RequestCode::kGetQuotas, "GANTRY_GET_QUOTAS", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kReadSegment, "GANTRY_READ_SEGMENT", HandlerSide::kBroker,
                     CodePriority::kP2},
 };
 

@@ -26,11 +26,15 @@ void describe(F& f, T& t) {
   f("localBytes", t.local_bytes);
   f("offloadedEnd", t.offloaded_end);
   f("oldestMs", t.oldest_ms);
+  f("ownership", t.ownership);
   f("pendingBytes", t.pending_bytes);
   f("place", t.place);
+  f("recoveryAgeMs", t.recovery_age_ms);
+  f("recoveryOverdue", t.recovery_overdue);
   f("recoveryPointMs", t.recovery_point_ms);
   f("segmentCount", t.segment_count);
   f("segments", t.segments);
+  f("stagedCount", t.staged_count);
   f("storedBytes", t.stored_bytes);
   f("unusedUploads", t.unused_uploads);
 }

@@ -39,7 +39,12 @@ struct TierStatus {
   std::int64_t pending_bytes = 0;  // in complete log files that are not offloaded
   std::int64_t segment_count = 0, stored_bytes = 0, garbage_count = 0;
   std::int64_t oldest_ms = 0;          // store time; 0: there is no segment
-  std::int64_t recovery_point_ms = 0;  // when this leader last found it up to date; 0: never
+  std::int64_t recovery_point_ms = 0;  // when the newest one was last up to date; 0: there is none
+  // The time since then, or since this leader began to wait for the first one. -1: none is wanted.
+  std::int64_t recovery_age_ms = -1;
+  bool recovery_overdue = false;
+  std::int64_t staged_count = 0;  // restored segments that are not in the bucket yet
+  std::string ownership;          // why inherited objects are not deleted; empty for an owner
   std::vector<ListedSegment> segments;
   std::vector<std::string> unused_uploads;  // open ones and garbage
 

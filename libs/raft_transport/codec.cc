@@ -422,6 +422,7 @@ Result<Decoded> get(const proto::Hello& in) {
   hello.http_address = in.http_address();
   hello.log_end = in.log_end();
   hello.log_bytes = in.log_bytes();
+  hello.tier_settings.assign(in.tier_settings().begin(), in.tier_settings().end());
   hello.clock_ms = in.clock_ms();
   hello.clock_set_ms = in.clock_set_ms();
   hello.process = in.process();
@@ -465,6 +466,7 @@ std::string encode(const Hello& hello) {
   out.set_http_address(hello.http_address);
   out.set_log_end(hello.log_end);
   out.set_log_bytes(hello.log_bytes);
+  for (const std::int64_t number : hello.tier_settings) out.add_tier_settings(number);
   out.set_clock_ms(hello.clock_ms);
   out.set_clock_set_ms(hello.clock_set_ms);
   out.set_process(hello.process);

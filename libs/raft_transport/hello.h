@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "raft/membership.h"
@@ -37,6 +38,7 @@ struct Hello {
   raft::Membership membership;    // this one; empty unless formed
   std::string nonce;              // random; empty: the sender knows no secret and proves nothing
   bool given_up = false;          // that group has recovered without it (raft::Core::give_up())
+  std::vector<std::int64_t> tier_settings{};  // state::TierSettings::numbers(); empty: not said
   bool operator==(const Hello&) const = default;
 };
 

@@ -86,6 +86,12 @@ void TcpTransport::report_clock() {
   repeat_hello();
 }
 
+void TcpTransport::set_tier_settings(std::vector<std::int64_t> numbers) {
+  if (numbers == self_.tier_settings) return;
+  self_.tier_settings = std::move(numbers);
+  if (started_) repeat_hello();
+}
+
 void TcpTransport::set_members(const raft::Membership& membership, bool given_up) {
   const bool formed = !membership.members.empty();
   if (self_.formed == formed && self_.membership == membership && self_.given_up == given_up) {

@@ -89,6 +89,8 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   // hear of it; who must not be talked to any more is refused. `given_up`: it has recovered without
   // this member.
   void set_members(const raft::Membership& membership, bool given_up = false);
+  // Peers hear of a change.
+  void set_tier_settings(std::vector<std::int64_t> numbers);
   // Addresses to dial besides (raftInitialMembers while the group is not formed).
   void set_seeds(std::vector<std::string> seeds);
 

@@ -21,7 +21,12 @@ namespace gantry::replog {
 
 inline constexpr std::string_view kLogTopic = "rmq_sys_GANTRY_LOG";
 
-enum class InternalRecord : std::int32_t { kTermStart = 1, kCommand = 2, kMembership = 3 };
+enum class InternalRecord : std::int32_t {
+  kTermStart = 1,
+  kCommand = 2,
+  kMembership = 3,
+  kOriginal = 4,  // its body is an earlier record that is still in the deduplication window
+};
 
 // Body of a term-start record, lines key=value.
 struct TermStart {

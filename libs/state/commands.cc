@@ -330,7 +330,9 @@ EncodedCommand change_tier_command(const CommandStamp& stamp, const TierChange& 
   body.set_position(change.position.v);
   if (change.segment) to_proto(*change.segment, *body.mutable_segment());
   body.set_passed_ms(change.passed_ms);
-  return seal(command, stamp, kHistoryLevel);
+  if (!change.settings) return seal(command, stamp, kHistoryLevel);
+  for (const std::int64_t number : change.settings->numbers()) body.add_settings(number);
+  return seal(command, stamp, kTierSettingsLevel);
 }
 
 EncodedCommand put_quota_command(const CommandStamp& stamp, const protocol::Quota& quota) {

@@ -35,7 +35,7 @@ namespace gantry::state {
 // The replicated feature level every group starts with.
 inline constexpr std::int32_t kBaseFeatureLevel = 1;
 // The highest feature level whose commands this build understands.
-inline constexpr std::int32_t kSupportedFeatureLevel = 15;
+inline constexpr std::int32_t kSupportedFeatureLevel = 16;
 // From here on members compare their state (compare_state_command).
 inline constexpr std::int32_t kCompareStateLevel = 2;
 // From here on the subscriptions of consumer groups are replicated (put_subscriptions_command).
@@ -78,6 +78,12 @@ inline constexpr std::int32_t kQuotasLevel = 14;
 inline constexpr std::int32_t kForksLevel = 15;
 // From here on light message queues do not reuse offsets, and have POP retry topics.
 inline constexpr std::int32_t kLightRetentionLevel = 15;
+// From here on the settings that delete data from the bucket are replicated (TierSettings).
+inline constexpr std::int32_t kTierSettingsLevel = 16;
+// From here on every pending record can be written again at the end of the log.
+inline constexpr std::int32_t kRelocationLevel = 16;
+// From here on a light message queue is removed when its messages have expired in their topics.
+inline constexpr std::int32_t kLightSourcesLevel = 16;
 
 // What the leader's clock and term were when it decided: they become the data version's.
 struct CommandStamp {

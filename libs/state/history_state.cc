@@ -10,6 +10,13 @@
 #include "state/state_machine.h"
 
 namespace gantry::state {
+namespace {
+
+std::optional<TierSettings> settings_in(const auto& in) {
+  return TierSettings::of({in.settings().data(), static_cast<std::size_t>(in.settings_size())});
+}
+
+}  // namespace
 
 void to_proto(const TopicStart& in, proto::TopicStart& out) {
   out.set_position(in.position.v);
@@ -60,6 +67,19 @@ LogPosition StateMachine::retained_from() const {
   return tier_.segments().empty() ? trim_ : std::min(trim_, tier_.segments().front().from);
 }
 
+void StateMachine::expire_light_queues_of(std::string_view topic) {
+  const std::uint32_t source = SourceTopics::hash(topic);
+  if (!lites_.may_have_source(source)) return;
+  LiteTable::SourceStarts starts;
+  for (const protocol::TopicConfig* const each : topics_.all()) {
+    const std::uint32_t hash = SourceTopics::hash(each->topic_name);
+    if (!lites_.may_have_source(hash)) continue;
+    LogPosition& start = starts.try_emplace(hash, INT64_MAX).first->second;
+    start = std::min(start, topics_.retained_from(each->topic_name));
+  }
+  forget_progress(lites_.trim_light_queues(source, starts));
+}
+
 Result<void> StateMachine::apply_set_topic_starts(const proto::Command& command) {
   for (const proto::TopicStart& in : command.set_topic_starts().starts())
     GANTRY_TRY(from_proto(in));
@@ -68,6 +88,7 @@ Result<void> StateMachine::apply_set_topic_starts(const proto::Command& command)
     if (topics_.find(in.topic()) == nullptr || topics_.begin(in.topic()) > start.position) continue;
     topics_.advance_start(in.topic(), start);
     forget_progress(lites_.trim(in.topic(), start.position));
+    expire_light_queues_of(in.topic());
   }
   return {};
 }
@@ -76,13 +97,14 @@ Result<void> StateMachine::apply_change_tier(LogPosition record_end,
                                              const proto::Command& command) {
   const proto::ChangeTier& in = command.change_tier();
   if (in.kind() < std::to_underlying(TierChange::Kind::kEnable) ||
-      in.kind() > std::to_underlying(TierChange::Kind::kMarkDirty)) {
+      in.kind() > std::to_underlying(TierChange::Kind::kConfigure)) {
     return make_error(ErrorCode::kCorrupt, fmt::format("no tier change has kind {}", in.kind()));
   }
   TierChange change{.kind = static_cast<TierChange::Kind>(in.kind()),
                     .names = {in.names().begin(), in.names().end()},
                     .position = LogPosition(in.position()),
-                    .passed_ms = in.passed_ms()};
+                    .passed_ms = in.passed_ms(),
+                    .settings = settings_in(in)};
   if (in.has_segment()) {
     auto segment = from_proto(in.segment());
     if (!segment) return std::unexpected(std::move(segment).error());
@@ -109,6 +131,7 @@ Result<void> StateMachine::load_segments(const proto::Snapshot& in) {
   if (!in.has_tier()) return {};
   tier_.id_ = in.tier().id();
   tier_.is_enabled_ = in.tier().enabled();
+  tier_.settings_ = settings_in(in.tier());
   tier_.offloaded_end_ = LogPosition(in.tier().offloaded_end());
   tier_.open_uploads_ = {in.tier().open_uploads().begin(), in.tier().open_uploads().end()};
   return {};

@@ -61,6 +61,12 @@ void LiteTable::add(const LiteMessage& message) {
   lite.end_ = message.offset + 1;
   lite.last_ = message.position;
   lite.last_ms_ = message.store_ms;
+  if (message.source.empty()) return;
+  const std::uint32_t source = SourceTopics::hash(message.source);
+  if (lite.sources_.contains(source)) return;
+  if (is_new) lite.sources_ = {source};
+  lite.sources_.add(source);
+  sources_.insert(source);
 }
 
 bool LiteTable::erase(std::string_view topic, std::string_view lite, LogPosition before) {
@@ -98,13 +104,15 @@ std::vector<std::string> LiteTable::trim(LogPosition position) {
   return gone;
 }
 
-std::vector<std::string> LiteTable::trim(const std::string& topic, LogPosition position) {
+template <class StartOf>
+std::vector<std::string> LiteTable::trim_each(const std::string& topic, StartOf start_of) {
   std::vector<std::string> gone;
   const auto of_topic = topics_.find(topic);
   if (of_topic == topics_.end()) return gone;
   Topics& lites = of_topic->second;
   for (auto it = lites.begin(); it != lites.end();) {
     LiteTopic& lite = it->second;
+    const LogPosition position = start_of(lite);
     if (lite.last_ < position) {
       gone.push_back(topic == kLightQueues ? it->first : protocol::lite_queue(topic, it->first));
       it = lites.erase(it);
@@ -121,9 +129,27 @@ std::vector<std::string> LiteTable::trim(const std::string& topic, LogPosition p
   return gone;
 }
 
+std::vector<std::string> LiteTable::trim(const std::string& topic, LogPosition position) {
+  return trim_each(topic, [position](const LiteTopic&) { return position; });
+}
+
+std::vector<std::string> LiteTable::trim_light_queues(std::uint32_t source,
+                                                      const SourceStarts& starts) {
+  return trim_each(std::string(kLightQueues), [&](const LiteTopic& queue) {
+    if (!queue.sources_.contains(source)) return LogPosition(0);
+    LogPosition position(INT64_MAX);
+    for (const std::uint32_t hash : queue.sources_.hashes()) {
+      const auto start = starts.find(hash);
+      if (start != starts.end()) position = std::min(position, start->second);
+    }
+    if (queue.last_ < position) first_light_offset_ = std::max(first_light_offset_, queue.end_);
+    return position;
+  });
+}
+
 bool LiteTable::restore(std::string topic, std::string lite, LiteTopic::Place last,
                         QueueOffset begin, std::int64_t last_ms,
-                        std::vector<LiteTopic::Place> places) {
+                        std::vector<LiteTopic::Place> places, SourceTopics sources) {
   const auto out_of_order = [](const LiteTopic::Place& a, const LiteTopic::Place& b) {
     return a.offset >= b.offset || a.position >= b.position;
   };
@@ -141,6 +167,8 @@ bool LiteTable::restore(std::string topic, std::string lite, LiteTopic::Place la
   restored.end_ = last.offset + 1;
   restored.last_ = last.position;
   restored.last_ms_ = last_ms;
+  restored.sources_ = sources;
+  for (const std::uint32_t hash : sources.hashes()) sources_.insert(hash);
   restored.places_ = std::move(places);
   return true;
 }

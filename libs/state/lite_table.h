@@ -9,11 +9,13 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/types.h"
+#include "state/source_topics.h"
 
 namespace gantry::state {
 
@@ -25,6 +27,7 @@ struct LiteMessage {
   // Of the message before, if the record leads there.
   LogPosition previous = kNoPrevious;
   std::int64_t store_ms = 0;
+  std::string_view source{};  // for a light message queue, the topic of the record
 
   static constexpr LogPosition kNoPrevious{-1};
 };
@@ -41,6 +44,7 @@ class LiteTopic {
   QueueOffset end() const { return end_; }
   LogPosition last() const { return last_; }  // of the newest message's record
   std::int64_t last_ms() const { return last_ms_; }
+  SourceTopics sources() const { return sources_; }
   // The nearest message at or behind `offset`, which lies in [begin(), end()), whose place is
   // known. All records from there down to `offset` lead to the one before.
   Place place_behind(QueueOffset offset) const;
@@ -55,6 +59,7 @@ class LiteTopic {
   QueueOffset begin_, end_;
   LogPosition last_;
   std::int64_t last_ms_ = 0;
+  SourceTopics sources_;
   std::vector<Place> places_;
 };
 
@@ -92,13 +97,21 @@ class LiteTable {
   std::vector<std::string> trim(LogPosition position);
   // The same for the lite topics of one topic.
   std::vector<std::string> trim(const std::string& topic, LogPosition position);
+  // The same for the light message queues with messages of `source`. `starts` has the position from
+  // which each existing topic is retained. Topics are named by their SourceTopics::hash().
+  using SourceStarts = std::map<std::uint32_t, LogPosition>;
+  std::vector<std::string> trim_light_queues(std::uint32_t source, const SourceStarts& starts);
+  bool may_have_source(std::uint32_t source) const { return sources_.contains(source); }
+  template <class StartOf>
+  std::vector<std::string> trim_each(const std::string& topic, StartOf start_of);
   // False: the parts do not fit together.
   bool restore(std::string topic, std::string lite, LiteTopic::Place last, QueueOffset begin,
-               std::int64_t last_ms, std::vector<LiteTopic::Place> places);
+               std::int64_t last_ms, std::vector<LiteTopic::Place> places, SourceTopics sources);
 
   std::map<std::string, Topics, std::less<>> topics_;
   std::size_t size_ = 0;
   QueueOffset first_light_offset_;
+  std::set<std::uint32_t> sources_;  // of all queues and of some removed ones; only saves scans
 };
 
 }  // namespace gantry::state

@@ -278,15 +278,24 @@ void to_proto(const OpenTransaction& in, proto::OpenTransaction& out) {
   out.set_topic(in.topic);
   out.set_immunity_ms(in.immunity_ms);
   out.set_checks(in.checks);
+  for (const HalfPlace& place : in.former) {
+    out.add_former_positions(place.position.v);
+    out.add_former_offsets(place.queue_offset.v);
+  }
 }
 
 OpenTransaction from_proto(const proto::OpenTransaction& in) {
+  std::vector<HalfPlace> former;
+  for (int i = 0; i < in.former_positions_size() && i < in.former_offsets_size(); ++i) {
+    former.push_back({LogPosition(in.former_positions(i)), QueueOffset(in.former_offsets(i))});
+  }
   return {LogPosition(in.position()),
           QueueOffset(in.queue_offset()),
           in.born_ms(),
           in.topic(),
           in.immunity_ms(),
-          in.checks()};
+          in.checks(),
+          std::move(former)};
 }
 
 void to_proto(const protocol::SetMessageRequestMode& in, proto::RequestMode& out) {

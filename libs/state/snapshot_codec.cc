@@ -162,6 +162,10 @@ void lites_to_proto(const LiteTable& table, Writer& out) {
       page->add_last_offsets((lite.end() - 1).v);
       page->add_last_positions(lite.last().v);
       page->add_last_ms(lite.last_ms());
+      if (lite.sources().is_known()) {
+        page->mutable_sources()->Resize(page->begins_size() - 1, 0);
+        page->add_sources(lite.sources().bits);
+      }
       page->add_place_counts(static_cast<std::int32_t>(lite.places().size()));
       for (const LiteTopic::Place& place : lite.places()) {
         page->add_place_offsets(place.offset.v);
@@ -195,6 +199,9 @@ void tier_to_proto(const TierTable& table, Writer& out) {
   state.set_enabled(table.is_enabled());
   state.set_offloaded_end(table.offloaded_end().v);
   for (const std::string& upload : table.open_uploads()) state.add_open_uploads(upload);
+  if (table.settings()) {
+    for (const std::int64_t number : table.settings()->numbers()) state.add_settings(number);
+  }
   out.write();
   for (const Segment& segment : table.segments()) {
     to_proto(segment, *out.part.add_segments());

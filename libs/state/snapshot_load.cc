@@ -322,7 +322,8 @@ bool StateMachine::load_lites(const proto::LiteTopics& page) {
     const LiteTopic::Place last{QueueOffset(page.last_offsets(i)),
                                 LogPosition(page.last_positions(i))};
     if (!lites_.restore(page.topic(), std::string(name), last, QueueOffset(page.begins(i)),
-                        page.last_ms(i), std::move(places))) {
+                        page.last_ms(i), std::move(places),
+                        {i < page.sources_size() ? page.sources(i) : 0})) {
       return false;
     }
   }

@@ -187,6 +187,7 @@ void StateMachine::apply_delete_topics(const proto::Command& command) {
     request_modes_.modes.erase(name);
     quotas_.erase_creator(protocol::QuotaKind::kTopic, name);
   }
+  for (const std::string& name : deleted) expire_light_queues_of(name);
   note_deleted_topics(deleted, command.timestamp_ms());
   subscriptions_.forget_starts(named);
   if (forget_progress(named)) bump(offsets_.mutable_version(), command);
@@ -404,6 +405,7 @@ void StateMachine::apply_lite(LogPosition record_end, const LiteMessage& message
       LiteMessage added = message;
       if (!forks_.forks().empty() && added.previous < forks_.forks().back().position)
         added.previous = LiteMessage::kNoPrevious;
+      if (feature_level_ < kLightSourcesLevel) added.source = {};
       lites_.add(added);
     }
     return;

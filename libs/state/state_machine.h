@@ -115,6 +115,8 @@ class StateMachine {
   StepResult apply_half(LogPosition record_end, OpenTransaction half);
   // A committed record that ends the transaction of the half message at `half`.
   StepResult apply_transaction_end(LogPosition record_end, LogPosition half);
+  // A committed record that is the half message at `half`, written again.
+  StepResult apply_transaction_move(LogPosition record_end, LogPosition half, HalfPlace to);
   // A committed op record of Apache RocketMQ: names half messages by their queue offsets.
   void apply_transaction_ends(LogPosition record_end, std::span<const QueueOffset> halves);
 
@@ -219,6 +221,7 @@ class StateMachine {
   bool has_queues_of(std::string_view topic) const;
   Result<void> apply_set_topic_begins(LogPosition record_end, const proto::Command& command);
   Result<void> apply_set_queue_ends(const proto::Command& command);
+  void expire_light_queues_of(std::string_view topic);
   Result<void> apply_set_topic_starts(const proto::Command& command);
   Result<void> apply_change_tier(LogPosition record_end, const proto::Command& command);
   Result<void> apply_import(LogPosition record_end, const proto::Command& command);

@@ -42,6 +42,9 @@ void TierTable::apply(const TierChange& change, LogPosition record_end) {
     case TierChange::Kind::kForget:
       std::erase_if(garbage_, [&](const TierGarbage& g) { return names.contains(g.upload); });
       return;
+    case TierChange::Kind::kConfigure:
+      if (is_enabled_) settings_ = change.settings;
+      return;
     case TierChange::Kind::kMarkDirty:
       for (Segment& segment : segments_) {
         if (!segment.dirty_since_ms && names.contains(segment.upload)) {
@@ -62,9 +65,10 @@ void TierTable::add(const TierChange& change) {
 
 void TierTable::replace(const TierChange& change, LogPosition record_end) {
   if (change.names.size() != 1) return;
-  const auto old = std::ranges::find(segments_, change.names.front(), &Segment::upload);
-  if (old == segments_.end()) return;
   const auto& next = change.segment;
+  const auto old = next ? std::ranges::lower_bound(segments_, next->from, {}, &Segment::from)
+                        : std::ranges::find(segments_, change.names.front(), &Segment::upload);
+  if (old == segments_.end() || old->upload != change.names.front()) return;
   if (next &&
       (next->from != old->from || next->to != old->to || open_uploads_.erase(next->upload) == 0)) {
     return;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/types.h"
+#include "state/tier_settings.h"
 
 namespace gantry::state {
 
@@ -45,18 +46,21 @@ struct TierChange {
     kAbandon = 6,    // all open uploads become garbage
     kForget = 7,     // the garbage `names` has been deleted
     kMarkDirty = 8,  // the segments of the uploads `names` hold expired messages
+    kConfigure = 9,  // replaces the settings
   };
   Kind kind = Kind::kAbandon;
   std::vector<std::string> names{};
   LogPosition position{};
   std::optional<Segment> segment{};  // its upload must be open
   std::int64_t passed_ms = 0;
+  std::optional<TierSettings> settings{};
 };
 
 class TierTable {
  public:
   bool is_enabled() const { return is_enabled_; }
   const std::string& id() const { return id_; }
+  const std::optional<TierSettings>& settings() const { return settings_; }
   // Every retained message before it is in a segment.
   LogPosition offloaded_end() const { return offloaded_end_; }
   // Ascending. Ranges without a retained message have none.
@@ -78,6 +82,7 @@ class TierTable {
 
   std::string id_;
   bool is_enabled_ = false;
+  std::optional<TierSettings> settings_;
   LogPosition offloaded_end_;
   std::vector<Segment> segments_;
   std::set<std::string> open_uploads_;

@@ -4,13 +4,19 @@
 
 #include <utility>
 
+#include "base/saturating.h"
 #include "state.pb.h"
 #include "state/state_machine.h"
 
 namespace gantry::state {
 
+LogPosition TransactionTable::current(LogPosition half) const {
+  const auto moved = by_former_.find(half);
+  return moved == by_former_.end() ? half : moved->second;
+}
+
 const OpenTransaction* TransactionTable::find(LogPosition half) const {
-  const auto it = open_.find(half);
+  const auto it = open_.find(current(half));
   return it == open_.end() ? nullptr : &it->second;
 }
 
@@ -23,12 +29,13 @@ bool TransactionTable::put(OpenTransaction open) {
   ++by_topic_[open.topic];
   by_offset_.emplace(open.queue_offset, open.position);
   const LogPosition position = open.position;
+  for (const HalfPlace& place : open.former) by_former_[place.position] = position;
   open_.emplace(position, std::move(open));
   return true;
 }
 
 bool TransactionTable::remove(LogPosition half) {
-  const auto it = open_.find(half);
+  const auto it = open_.find(current(half));
   if (it == open_.end()) return false;
   forget(it);
   return true;
@@ -45,13 +52,14 @@ void TransactionTable::remove_before(LogPosition position) {
 
 void TransactionTable::forget(const std::map<LogPosition, OpenTransaction>::iterator& at) {
   by_offset_.erase(at->second.queue_offset);
+  for (const HalfPlace& place : at->second.former) by_former_.erase(place.position);
   const auto topic = by_topic_.find(at->second.topic);
   if (--topic->second == 0) by_topic_.erase(topic);
   open_.erase(at);
 }
 
 bool TransactionTable::count_check(LogPosition half) {
-  const auto it = open_.find(half);
+  const auto it = open_.find(current(half));
   if (it == open_.end()) return false;
   ++it->second.checks;
   return true;
@@ -71,6 +79,23 @@ StateMachine::StepResult StateMachine::apply_transaction_end(LogPosition record_
   if (record_end <= applied_) return StepResult::kAlreadyApplied;
   applied_ = record_end;
   return transactions_.remove(half) ? StepResult::kApplied : StepResult::kDuplicate;
+}
+
+StateMachine::StepResult StateMachine::apply_transaction_move(LogPosition record_end,
+                                                              LogPosition half, HalfPlace to) {
+  constexpr std::size_t kFormerPlacesMax = 4;
+  if (record_end <= applied_) return StepResult::kAlreadyApplied;
+  applied_ = record_end;
+  const OpenTransaction* const open = transactions_.find(half);
+  if (open == nullptr) return StepResult::kDuplicate;
+  OpenTransaction moved = *open;
+  transactions_.remove(half);
+  if (moved.former.size() >= kFormerPlacesMax) moved.former.erase(moved.former.begin() + 1);
+  moved.former.push_back({moved.position, moved.queue_offset});
+  moved.born_ms = saturating_add(moved.born_ms, clock_steps_.since(moved.position));  // same age
+  moved.position = to.position;
+  moved.queue_offset = to.queue_offset;
+  return transactions_.put(std::move(moved)) ? StepResult::kApplied : StepResult::kDuplicate;
 }
 
 void StateMachine::apply_transaction_ends(LogPosition record_end,

@@ -7,11 +7,18 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "base/string_hash.h"
 #include "base/types.h"
 
 namespace gantry::state {
+
+struct HalfPlace {
+  LogPosition position;
+  QueueOffset queue_offset;
+  bool operator==(const HalfPlace&) const = default;
+};
 
 struct OpenTransaction {
   LogPosition position;      // of the half message's record
@@ -20,13 +27,21 @@ struct OpenTransaction {
   std::string topic;              // where the message goes when it is committed
   std::int64_t immunity_ms = -1;  // age below which it is not checked; -1: as configured
   std::int32_t checks = 0;        // how often its producer was asked
+  // Earlier records of the half message, by which producers may still name it: the first one, and
+  // the latest few.
+  std::vector<HalfPlace> former{};
+
+  LogPosition first_position() const { return former.empty() ? position : former.front().position; }
 
   bool operator==(const OpenTransaction&) const = default;
 };
 
 class TransactionTable {
  public:
+  // Here and below, `half` may be a former position.
   const OpenTransaction* find(LogPosition half) const;
+  // Where that half message is now; `half` itself if its transaction is not open.
+  LogPosition current(LogPosition half) const;
   const std::map<LogPosition, OpenTransaction>& all() const { return open_; }
   // How many are open for each topic; none with 0.
   const StringMap<std::uint64_t>& by_topic() const { return by_topic_; }
@@ -44,6 +59,7 @@ class TransactionTable {
 
   std::map<LogPosition, OpenTransaction> open_;
   std::map<QueueOffset, LogPosition> by_offset_;
+  std::map<LogPosition, LogPosition> by_former_;
   StringMap<std::uint64_t> by_topic_;
 };
 

@@ -65,6 +65,15 @@ Result<void> Applier::apply_internal(const protocol::RecordView& record, LogPosi
       state.apply_term_start(end, {start->term, begin, flags}, start->apache_from);
       return {};
     }
+    case replog::InternalRecord::kOriginal: {
+      auto original = protocol::decode_record(record.body);
+      if (!original) return std::unexpected(original.error());
+      original->store_timestamp_ms = record.born_timestamp_ms;
+      original->position = record.position;
+      original->total_size = record.total_size;
+      if (end > queued_) parts_.dedup.add(*original, RecordFacts::of(original->properties).digest);
+      return {};
+    }
     case replog::InternalRecord::kMembership: {
       auto membership = raft::Membership::decode(record.body);
       if (!membership) return std::unexpected(membership.error());
@@ -85,6 +94,11 @@ bool Applier::apply_step(const protocol::RecordView& record, const RecordFacts& 
   const std::int32_t type = record.transaction_type();
   const RecordStep step = step_in(record.prepared_transaction_offset);
   if (const auto* ended = std::get_if<TransactionStep>(&step)) {
+    if (record.topic == state::kTransHalfTopic) {
+      return state.apply_transaction_move(end, ended->half,
+                                          {record.position, record.queue_offset}) !=
+             StepResult::kDuplicate;
+    }
     return state.apply_transaction_end(end, ended->half) != StepResult::kDuplicate;
   }
   if (type == protocol::sys_flag::kTransactionCommit) {
@@ -143,7 +157,8 @@ void Applier::apply_light(const protocol::RecordView& record, std::int64_t tags_
                                   .offset = entry.offset,
                                   .position = record.position,
                                   .previous = entry.previous,
-                                  .store_ms = record.store_timestamp_ms});
+                                  .store_ms = record.store_timestamp_ms,
+                                  .source = record.topic});
     if (replaying_) continue;
     for (CommitObserver* observer : parts_.commit_observers) {
       observer->on_light_message(entry.queue, entry.offset, record, tags_code);

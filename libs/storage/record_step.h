@@ -22,6 +22,7 @@ struct DelayStep {
   QueueOffset scheduled;  // of the delivered message in SCHEDULE_TOPIC_XXXX, queue level - 1
   bool operator==(const DelayStep&) const = default;
 };
+// Ends the transaction. On a half message, it moves the transaction to that record.
 struct TransactionStep {
   LogPosition half;  // of the half message's record
   bool operator==(const TransactionStep&) const = default;

@@ -6,23 +6,58 @@
 #include <algorithm>
 
 #include "errors/cause.h"
+#include "protocol/body_codec.h"
 
 namespace gantry::tier {
 namespace {
 
 constexpr const char* kOwnerObject = "owner";
 
+std::string takeover_object(const std::string& lineage) { return lineage + "/takeover.json"; }
+
 }  // namespace
 
-Result<std::string> read_owner(bucket::Bucket& bucket) {
-  auto owner = bucket.get(kOwnerObject);
-  if (owner)
-    owner->resize(
-        std::min(owner->find_first_of("\r\n"), std::min<std::size_t>(owner->size(), 100)));
-  return owner;
+template <class F, protocol::Is<Takeover> T>
+void describe(F& f, T& t) {
+  f("atMs", t.at_ms);
+  f("former", t.former);
 }
 
-Result<bool> claim_prefix(bucket::Bucket& bucket, const Claim& claim) {
+// An operator may have written it with any editor.
+Result<std::string> read_owner(bucket::Bucket& bucket) {
+  auto owner = bucket.get(kOwnerObject);
+  if (!owner) return owner;
+  if (owner->starts_with("\xEF\xBB\xBF")) owner->erase(0, 3);
+  return owner->substr(0, std::min<std::size_t>(owner->find_first_of("\r\n\t /"), 100));
+}
+
+Result<void> write_owner(bucket::Bucket& bucket, const std::string& lineage) {
+  return bucket.put(kOwnerObject, lineage + '\n');
+}
+
+Result<Takeover> Takeover::read(bucket::Bucket& bucket, const std::string& lineage) {
+  const auto text = bucket.get(takeover_object(lineage));
+  if (text) return protocol::decode_body<Takeover>(takeover_object(lineage), *text);
+  if (text.error().code == ErrorCode::kNotFound) return Takeover();
+  return std::unexpected(text.error());
+}
+
+Result<void> Takeover::write(bucket::Bucket& bucket, const std::string& lineage) const {
+  return bucket.put(takeover_object(lineage), protocol::encode_body(*this));
+}
+
+Result<void> Standing::check_may_write() const {
+  if (role != Role::kReplaced) return {};
+  return make_error(
+      ErrorCode::kConflict, Cause::kForeignBucket,
+      fmt::format("tierPlace belongs to another broker set of this name: the lineage {} "
+                  "has taken it over from this one",
+                  owner));
+}
+
+Result<Standing> find_standing(bucket::Bucket& bucket, const Claim& claim) {
+  using enum Standing::Role;
+  const std::string& own = claim.lineages.back();
   const auto owner = read_owner(bucket);
   if (!owner && owner.error().code != ErrorCode::kNotFound) return std::unexpected(owner.error());
   if (!owner && claim.has_segments) {
@@ -30,16 +65,25 @@ Result<bool> claim_prefix(bucket::Bucket& bucket, const Claim& claim) {
                       "tierPlace has no object `owner`, so it is not where this broker set has "
                       "offloaded its messages");
   }
-  if (owner && *owner == claim.lineages.back()) return true;
-  if (owner && std::ranges::count(claim.lineages, *owner) == 0) {
-    return make_error(ErrorCode::kConflict, Cause::kForeignBucket,
-                      fmt::format("tierPlace belongs to another broker set of this name, with the "
-                                  "lineage {}",
-                                  *owner));
+  if (!owner) GANTRY_TRY(write_owner(bucket, own));
+  if (!owner || *owner == own) return Standing{kOwner, own};
+  if (std::ranges::count(claim.lineages, *owner) > 0) return Standing{kCopy, *owner};
+  const auto takeover = Takeover::read(bucket, *owner);
+  if (!takeover) return std::unexpected(takeover.error());
+  if (std::ranges::count(takeover->former, claim.lineages.front()) > 0) {
+    return Standing{std::ranges::count(takeover->former, own) > 0 ? kReplaced : kCopy, *owner};
   }
-  if (owner && std::ranges::count(claim.replaced, *owner) == 0) return false;
-  GANTRY_TRY(bucket.put(kOwnerObject, claim.lineages.back() + '\n'));
-  return true;
+  return make_error(
+      ErrorCode::kConflict, Cause::kForeignBucket,
+      fmt::format("tierPlace belongs to another broker set of this name, with the lineage {}",
+                  *owner));
+}
+
+Result<bool> claim_prefix(bucket::Bucket& bucket, const Claim& claim) {
+  const auto standing = find_standing(bucket, claim);
+  if (!standing) return std::unexpected(standing.error());
+  GANTRY_TRY(standing->check_may_write());
+  return standing->role == Standing::Role::kOwner;
 }
 
 }  // namespace gantry::tier

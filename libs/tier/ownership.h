@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which broker set may delete the objects under a prefix. A restored or recovered set is a new
-// lineage, and inherits the objects of the earlier ones. All calls block. Any thread.
+// lineage, and inherits the objects of the earlier ones (docs/adr/0048-deletions-in-the-bucket.md).
+// All calls block. Any thread.
 #pragma once
 
 #include "bucket/bucket.h"
@@ -15,9 +16,31 @@ struct Claim {
 
 // The lineage that owns the prefix. kNotFound: none does.
 Result<std::string> read_owner(bucket::Bucket& bucket);
+Result<void> write_owner(bucket::Bucket& bucket, const std::string& lineage);
 
-// True: this set is the owner. False: an earlier lineage is, so the set may delete only its own
-// uploads. kConflict: the set must not write there.
+struct Takeover {
+  std::int64_t at_ms = 0;
+  std::vector<std::string> former;  // lineages, the oldest first; empty: none is recorded
+
+  static Result<Takeover> read(bucket::Bucket& bucket, const std::string& lineage);
+  Result<void> write(bucket::Bucket& bucket, const std::string& lineage) const;
+};
+
+struct Standing {
+  enum class Role : std::uint8_t {
+    kOwner,
+    kCopy,      // it may write, and delete its own uploads
+    kReplaced,  // the owner has inherited its uploads, so it may neither write nor delete
+  };
+  Role role = Role::kCopy;
+  std::string owner;
+
+  Result<void> check_may_write() const;
+};
+// A set without segments becomes the owner of a prefix that has none. kConflict: the prefix is that
+// of an unrelated set.
+Result<Standing> find_standing(bucket::Bucket& bucket, const Claim& claim);
+// The same for a set that is about to write. True: it is the owner.
 Result<bool> claim_prefix(bucket::Bucket& bucket, const Claim& claim);
 
 }  // namespace gantry::tier

@@ -1149,6 +1149,7 @@ spec:
                   description: Backups of all broker sets.
                   properties:
                     schedule: {type: string, description: 'Cron schedule, such as `0 3 * * *`. Empty: only a GantryBackup starts a backup.'}
+                    localOnly: {type: boolean, description: Leave out the segments of tiered storage.}
                     timeZone: {type: string, description: 'Time zone of the schedule. Empty: that of the Kubernetes controller manager.'}
                     keep: {type: integer, minimum: 1, maximum: 1000, description: Number of backups to keep.}
                     s3:

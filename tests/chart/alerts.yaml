@@ -300,6 +300,21 @@ tests:
               summary: The uploads of broker set broker-0 are falling behind
               description: The log grows faster than it is offloaded, so the volumes will fill up.
 
+  - name: a recovery point is late, and later missing for long
+    interval: 1m
+    input_series:
+      - {series: 'gantry_tier_recovery_point_overdue{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",pod="p0"}', values: '1x5 0x5 1x30'}
+    alert_rule_test:
+      - {alertname: GantryRecoveryPointOverdue, eval_time: 15m, exp_alerts: []}
+      - alertname: GantryRecoveryPointOverdue
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, job: mq-gantry-broker-0, cluster: C, node_id: broker-0}
+            exp_annotations:
+              runbook_url: docs/operations/runbooks.md#gantryrecoverypointoverdue
+              summary: Broker set broker-0 has no recent recovery point
+              description: A restore from the bucket would lose everything since the last one.
+
   - name: the deduplication window is full briefly, and later for long
     interval: 1m
     input_series:

@@ -46,6 +46,18 @@ def restore():
     helm.select(objects, "ServiceAccount", pod["serviceAccountName"])
 
 
+@test("tier.a-backup-is-restored-into-the-bucket")
+def from_backup():
+    values = "restore.s3.url=s3://backups,restore.s3.secret=other,backup.volume.claim=backups,backup.localOnly=true"
+    objects = helm.template(*TIER, "--set", values)
+    (container,) = restore_jobs(objects)[0]["spec"]["template"]["spec"]["containers"]
+    expect("--tier-place=s3://b/p" in container["command"], container["command"])
+    expect([source.get("prefix") for source in container["envFrom"]] == [None, "TIER_"], container["envFrom"])
+    (scheduled,) = helm.select(objects, "CronJob")
+    (container,) = scheduled["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"]
+    expect("--local-only" in container["command"] and "envFrom" not in container, container)
+
+
 @test("tier.wrong-values-are-refused")
 def refusals():
     for values, words in (

@@ -321,11 +321,13 @@ def damage(context):
     segment = status(broker, segmentsFrom="0")["segments"][1]["upload"]
     part = place / "broker-a" / segment / "part-0"
     part.write_bytes(part.read_bytes()[::-1])
-    stray = place / "broker-a/other/segments/1/index"
-    stray.parent.mkdir(parents=True)
-    stray.write_text("stray")
+    strays = [f"{lineage}/segments/1/index" for lineage in (status(broker)["lineage"], "other")]
+    for stray in strays:
+        (place / "broker-a" / stray).parent.mkdir(parents=True)
+        (place / "broker-a" / stray).write_text("stray")
     report = json.loads(gantry(names.address, "tier", "check", "--read", "--json", status=1).stdout)
-    assert [found["segment"] for found in report["damaged"]] == [segment] and report["orphans"] == ["other/segments/1/index"]
+    assert [found["segment"] for found in report["damaged"]] == [segment]
+    assert report["orphans"] == strays[:1] and report["otherLineages"] == {"other": 5}
     with broker.connect() as client:
         answer = pull(client, "T", 0, 300)
         assert answer.code == 2 and "GTY-510" in answer.remark and segment in answer.remark, answer
@@ -384,8 +386,8 @@ def restore(context):
     broker.stop()
     broker.settings.append("tierTakeOver=true")
     broker.start()
-    until("the garbage to go", lambda: status(broker)["garbageCount"] == 0)
-    assert all("/recovery/" in name for name in unknown_objects(names, variables))
+    until("the garbage to go", lambda: status(broker)["garbageCount"] == 0, 90)
+    assert unknown_objects(names, variables) == []
 
 
 @test("tier.requests-do-not-grow-with-the-queues")
@@ -403,7 +405,7 @@ def cost(context):
         load.run(12_000)
         load.drain()
         until("three uploads", lambda broker=broker: status(broker)["segmentCount"] == 3)
-        puts[queues] = len(s3.puts)
+        puts[queues] = sum("/alive/" not in key for key in s3.puts)
         assert broker.metric("gantry_tier_transferred_bytes_total") >= sum(map(len, s3.objects.values()))
         broker.kill()
     assert puts[1] == puts[1000] == 1 + 2 * 3, puts

@@ -170,8 +170,8 @@ void Cluster::produce() {
 
 // Tiered storage needs its feature level, and the begin of every topic.
 bool Cluster::is_ready_for_topics(storage::Storage& storage) const {
-  if (!options.tiered || storage.state().feature_level() >= state::kHistoryLevel) return true;
-  storage.proposals().set_feature_level(state::kHistoryLevel, [](const Result<void>&) {});
+  if (!options.tiered || storage.state().feature_level() >= state::kTierSettingsLevel) return true;
+  storage.proposals().set_feature_level(state::kTierSettingsLevel, [](const Result<void>&) {});
   return false;
 }
 

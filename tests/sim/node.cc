@@ -96,6 +96,13 @@ void Node::start() {
     if (opened && cluster_.options.messaging) {
       process_->broker =
           std::make_unique<SimulatedBroker>(process_->loop, *disk_, config_, clock, storage);
+      process_->broker->context.tiering->settings().ask_voters_with(
+          [this](const raft::MemberId& voter) {
+            const Node* const node = cluster_.by_uuid(voter);
+            return node != nullptr && node->up()
+                       ? std::optional(broker::tier_settings_of(node->config_))
+                       : std::nullopt;
+          });
     }
     if (opened) opened = storage.start(*protocol::RecordHost::parse("127.0.0.1", 10911), *this);
     if (!opened) throw sim::ProcessEnded{opened.error().message};

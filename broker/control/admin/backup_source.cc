@@ -6,8 +6,11 @@
 #include <algorithm>
 #include <ranges>
 
+#include "broker/messaging/tier/tiering.h"
+#include "errors/cause.h"
 #include "protocol/backup_headers.h"
 #include "replog/log_files.h"
+#include "tier/segment_copy.h"
 
 namespace gantry::broker {
 namespace {
@@ -56,29 +59,64 @@ Result<void> BackupSource::check_range(LogPosition position, std::int64_t bytes)
                   position.v, protocol::kBackupPieceBytes, begin().v, log.committed().v));
 }
 
-void BackupSource::read_log(LogPosition position, std::int64_t bytes,
-                            std::move_only_function<void(Result<std::string>)> done) {
-  if (const auto valid = check_range(position, bytes); !valid)
-    return done(std::unexpected(valid.error()));
+void BackupSource::read(std::move_only_function<Result<std::string>()> work, Done done) {
   if (reads_ == kReadsMax)
     return done(make_error(ErrorCode::kBusy, "other backups are reading the log"));
   ++reads_;
+  auto finish = lifetime_.guard([this, done = std::move(done)](Result<std::string> bytes) mutable {
+    --reads_;
+    done(std::move(bytes));
+  });
+  if (!reader_) reader_ = context_.loop.make_worker("backup");
+  reader_->post([&loop = context_.loop, work = std::move(work),
+                 finish = std::move(finish)]() mutable {
+    loop.post([bytes = work(), finish = std::move(finish)]() mutable { finish(std::move(bytes)); });
+  });
+}
+
+void BackupSource::read_log(LogPosition position, std::int64_t bytes, Done done) {
+  if (const auto valid = check_range(position, bytes); !valid)
+    return done(std::unexpected(valid.error()));
   const std::int64_t offset = position.v % context_.storage.log().file_bytes();
   std::string path =
       context_.config.store_path_commit_log + '/' + replog::position_file_name(position.v - offset);
-  // The file may have been given up while it was read.
-  auto finish = lifetime_.guard(
-      [this, position, bytes, done = std::move(done)](Result<std::string> read) mutable {
-        --reads_;
-        const auto valid = check_range(position, bytes);
-        done(valid ? std::move(read) : std::unexpected(valid.error()));
-      });
-  if (!reader_) reader_ = context_.loop.make_worker("backup");
-  reader_->post([&files = context_.files, &loop = context_.loop, path = std::move(path), offset,
-                 bytes, finish = std::move(finish)]() mutable {
-    loop.post([read = read_file_part(files, path, offset, bytes),
-               finish = std::move(finish)]() mutable { finish(std::move(read)); });
-  });
+  read([&files = context_.files, path = std::move(path), offset,
+        bytes] { return read_file_part(files, path, offset, bytes); },
+       [this, position, bytes, done = std::move(done)](Result<std::string> part) mutable {
+         const auto valid =
+             check_range(position, bytes);  // the file may have been trimmed meanwhile
+         done(valid ? std::move(part) : std::unexpected(valid.error()));
+       });
+}
+
+// The name comes from a client, so its folder must be in the catalog.
+void BackupSource::read_segment(const std::string& object, std::int64_t at, std::int64_t bytes,
+                                Done done) {
+  if (at < 0 || at > INT32_MAX || bytes <= 0 || bytes > protocol::kBackupPieceBytes) {
+    return done(make_error(ErrorCode::kInvalidArgument,
+                           fmt::format("{} bytes at {}: expected at most {} bytes", bytes, at,
+                                       protocol::kBackupPieceBytes)));
+  }
+  const state::TierTable& catalog = context_.storage.state().tier();
+  const std::string upload = object.substr(0, object.rfind('/'));
+  const auto is_live = [&catalog, upload] {
+    return std::ranges::count(catalog.segments(), upload, &state::Segment::upload) > 0;
+  };
+  const auto erased =
+      make_error(ErrorCode::kNotFound, Cause::kNotFound, "this broker set has no such segment");
+  const std::string_view file = std::string_view(object).substr(upload.size());
+  if ((file != "/index" && !file.starts_with("/part-")) ||
+      (!is_live() &&
+       std::ranges::count(catalog.garbage(), upload, &state::TierGarbage::upload) == 0)) {
+    return done(erased);
+  }
+  read([&bucket = context_.tiering->bucket_for_readers(), object, at,
+        bytes] { return tier::reader_of(bucket)(object, at, bytes); },
+       [is_live, erased, done = std::move(done)](Result<std::string> part) mutable {
+         if (!part && part.error().code == ErrorCode::kUnavailable)
+           part.error().code = ErrorCode::kBusy;  // it is retried
+         done(part || is_live() ? std::move(part) : erased);
+       });
 }
 
 Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
@@ -96,8 +134,12 @@ Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
   auto body = storage.spool_state();
   next_snapshot_us_ = began_us + kPauseFactor * (context_.clock.steady_us() - began_us);
   if (!body) return std::unexpected(std::move(body).error());
-  snapshot_ = {begin(), end, storage.log().term(), storage.replica().core().membership().encode(),
-               *std::move(body)};
+  snapshot_ = {begin(),
+               end,
+               storage.log().term(),
+               storage.replica().core().membership().encode(),
+               *std::move(body),
+               std::ssize(storage.state().tier().segments())};
   return find_snapshot(end);
 }
 

@@ -22,22 +22,28 @@ class BackupSource {
   LogPosition begin() const;
   // Apache RocketMQ has written no record from here on.
   LogPosition own_from() const;
+  using Done = std::move_only_function<void(Result<std::string>)>;
   // Bytes of one file. They are read on a thread of their own, and push nothing out of the broker's
   // caches.
-  void read_log(LogPosition position, std::int64_t bytes,
-                std::move_only_function<void(Result<std::string>)> done);
+  void read_log(LogPosition position, std::int64_t bytes, Done done);
+
+  // Bytes of an object in the bucket. Cause::kNotFound: it is missing because the set has erased
+  // it.
+  void read_segment(const std::string& object, std::int64_t at, std::int64_t bytes, Done done);
 
   struct Snapshot {
     LogPosition begin, end;
     Term term;
     std::string membership;
     io::Spool body;
+    std::int64_t segments = 0;
   };
   // Only one is kept, for as long as somebody reads it. Valid until the end of the turn.
   Result<const Snapshot*> take_snapshot();
   Result<const Snapshot*> find_snapshot(LogPosition end);
 
  private:
+  void read(std::move_only_function<Result<std::string>()> work, Done done);
   Result<void> check_range(LogPosition position, std::int64_t bytes) const;
 
   BrokerContext& context_;

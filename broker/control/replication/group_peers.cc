@@ -12,6 +12,7 @@
 
 #include "broker/common/memory_shares.h"
 #include "broker/control/security/security.h"
+#include "broker/messaging/tier/shared_settings.h"
 #include "logging/log.h"
 #include "net/connection.h"
 #include "runtime/process_limits.h"
@@ -170,6 +171,7 @@ Result<void> GroupPeers::start() {
   hello.file_bytes = storage_.log().file_bytes();
   hello.feature_level = static_cast<std::uint32_t>(storage_.state().supported_level());
   hello.log_end = storage_.log().end().v;
+  hello.tier_settings = tier_settings_of(config_).numbers();
   hello.process = (std::uint64_t{std::random_device{}()} << 32) | std::random_device{}();
   hello.start = static_cast<std::uint64_t>(storage_.log().hard_state().state().starts);
   transport_.start(std::move(hello));
@@ -188,6 +190,10 @@ Result<void> GroupPeers::start() {
       });
   peers_changed();
   return {};
+}
+
+void GroupPeers::announce_tier_settings() {
+  transport_.set_tier_settings(tier_settings_of(config_).numbers());
 }
 
 void GroupPeers::update_seeds() {

@@ -46,6 +46,8 @@ class GroupPeers final : private storage::RoleObserver {
   // What a connected member, or one that wants to be, says of itself.
   std::optional<raft_transport::Hello> hello_of(const raft::MemberId& uuid) const;
   std::optional<raft_transport::Hello> hello_at(const std::string& address) const;
+  // Tells the other members, if they have changed.
+  void announce_tier_settings();
   // Of the clocks of this member and of those that are connected.
   replog::StoreClock::Median median_wall() const;
   // How far the clock of a connected member is ahead of this one's, if it was not set since it

@@ -280,7 +280,7 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
   // Calls are repeated when their answer was lost. The first outcome counts.
   if (id->position < context.storage.log().committed() &&
       context.transactions->ender().find(id->position) == nullptr) {
-    if (!context.storage.state().transactions().all().contains(id->position))
+    if (context.storage.state().transactions().find(id->position) == nullptr)
       return call->succeed();
     return service.relay.again(
         call,

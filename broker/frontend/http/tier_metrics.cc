@@ -21,6 +21,9 @@ void collect_tier_metrics(const Tiering& tiering, metrics::Sink& sink) {
   static constexpr MetricSpec kRecovery{
       .name = "gantry_tier_recovery_point_timestamp_seconds",
       .help = "When the leader last had an up-to-date recovery point; otherwise 0"};
+  static constexpr MetricSpec kOverdue{
+      .name = "gantry_tier_recovery_point_overdue",
+      .help = "1 while the leader has had no new recovery point for five intervals"};
   static constexpr MetricSpec kRequests{.name = "gantry_tier_requests_total",
                                         .type = MetricType::kCounter,
                                         .help = "Requests to S3, with retries"};
@@ -40,6 +43,7 @@ void collect_tier_metrics(const Tiering& tiering, metrics::Sink& sink) {
   sink.sample(kSegments, {}, value(status.segment_count));
   sink.sample(kGarbage, {}, value(status.garbage_count));
   sink.sample(kRecovery, {}, value(status.recovery_point_ms / 1000));
+  sink.sample(kOverdue, {}, status.recovery_overdue ? 1 : 0);
   sink.sample(kRequests, {{"method", "put"}}, value(traffic.puts));
   sink.sample(kRequests, {{"method", "get"}}, value(traffic.gets));
   sink.sample(kRequests, {{"method", "other"}}, value(traffic.others));

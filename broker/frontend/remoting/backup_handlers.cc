@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Backups (codes 290003 and 290004).
+// Backups (codes 290003, 290004 and 290018).
 #include <array>
 
 #include "broker/control/admin/backup_source.h"
@@ -34,7 +34,7 @@ Result<Command> on_read_state(BrokerContext& context, Exchange& /*exchange*/,
   const auto found = header.end < 0 ? context.backups->take_snapshot()
                                     : context.backups->find_snapshot(LogPosition(header.end));
   if (!found) return std::unexpected(found.error());
-  const auto& [begin, end, term, membership, body] = **found;
+  const auto& [begin, end, term, membership, body, segments] = **found;
   if (header.offset < 0 || header.offset > body.size())
     return make_error(ErrorCode::kInvalidArgument, "the offset is outside the snapshot");
   auto piece = body.read(header.offset, protocol::kBackupPieceBytes);
@@ -44,16 +44,30 @@ Result<Command> on_read_state(BrokerContext& context, Exchange& /*exchange*/,
       .with("end", end.v)
       .with("bytes", body.size())
       .with("checksum", std::int64_t{body.checksum()})
+      .with("segments", segments)
       .with("term", term.v)
       .with("membership", membership);
 }
 
-// Both contain passwords. The audit log has the snapshot, but not each piece of the log.
+void on_read_segment(BrokerContext& context, Exchange& exchange,
+                     const protocol::ReadSegmentHeader& header) {
+  context.backups->read_segment(std::string(header.object), header.at, header.bytes,
+                                [late = exchange.late()](Result<std::string> bytes) {
+                                  late.reply(bytes ? body_response(*std::move(bytes))
+                                                   : remoting::error_response(bytes.error()));
+                                });
+}
+
+// The log and the state contain passwords. The audit log has the snapshot, but not each piece of
+// the log.
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kReadLog,
      typed<on_read_log>,
      {.frequent = true, .needs = needs::only_super_users}},
     {RequestCode::kReadState, typed<on_read_state>, anybody_serves(needs::only_super_users)},
+    {RequestCode::kReadSegment,
+     typed<on_read_segment>,
+     {.frequent = true, .needs = needs::only_super_users}},
 });
 
 }  // namespace

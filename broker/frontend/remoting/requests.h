@@ -78,7 +78,7 @@ std::span<const Row> relayed_requests();  // questions for one client (223, 307,
 std::span<const Row> broker_requests();   // 25, 26, 28, 315, 329, 907
 std::span<const Row> user_requests();     // 3001 to 3010
 std::span<const Row> grpc_requests();     // 290001
-std::span<const Row> backup_requests();   // 290003, 290004
+std::span<const Row> backup_requests();   // 290003, 290004, 290018
 std::span<const Row> member_requests();   // 290005
 std::span<const Row> tier_requests();     // 290009, 290010
 std::span<const Row> quota_requests();    // 290011, 290012

@@ -14,7 +14,7 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("retention");
-constexpr std::chrono::milliseconds kPeriod{10000};
+constexpr std::chrono::milliseconds kPeriod{10000}, kPeriodIfNearlyFull{200};
 constexpr std::int64_t kMsPerHour = 3600 * 1000;
 // The last record of a file begins at most this far before its end: a record did not fit behind it.
 constexpr std::int64_t kRecordOverheadBytes = 64 << 10;
@@ -61,6 +61,11 @@ void Retention::run(bool at_any_hour) {
   round.reach = retention_reach(c, used_percent, local_hour(context_.clock), at_any_hour);
   round.reserved_ms = c.file_reserved_time_hours * kMsPerHour;
   is_early_round_due_ = context_.storage.state().tier().is_enabled();
+  is_disk_nearly_full_ = round.reach == Reach::kOldest || refuses_messages(c, used_percent);
+  if (is_early_round_due_ && is_disk_nearly_full_) {
+    round.reach = Reach::kNothing;  // the early round frees all that can be freed
+    repeat_timer_ = context_.loop.after(kPeriodIfNearlyFull, [this] { run(false); });
+  }
   round.reach == Reach::kNothing ? begin_early_round() : begin_round(round);
 }
 
@@ -143,16 +148,15 @@ void Retention::finish(LogPosition keep, const Round& round) {
   if (keep <= log.begin() && round.reach == Reach::kOldest && complete(log.begin())) {
     keep = log.begin() + log.file_bytes();
   }
-  const std::int64_t bytes_max = context_.config.tier_local_bytes;
-  while (round.is_early && bytes_max > 0 && log.end() - keep > bytes_max && complete(keep)) {
-    keep += log.file_bytes();
-  }
+  while (round.is_early && is_over_local_bytes(keep) && complete(keep)) keep += log.file_bytes();
+  if (round.is_early && is_disk_nearly_full_) keep = end_of_forced_trim();
   if (const state::TierTable& tier = context_.storage.state().tier(); tier.is_enabled()) {
     keep = std::min(keep, tier.offloaded_end() - tier.offloaded_end().v % log.file_bytes());
   } else if (round.is_early) {
     return end_round();
   }
   if (keep <= log.begin()) return end_round();
+  if (round.is_early && keep <= trimmed_to_) return end_round();  // its files are being deleted
   ask_users(0, keep, round);
 }
 
@@ -164,22 +168,38 @@ std::vector<LogUser*> Retention::users() const {
   return all;
 }
 
-// Transactions and delay levels soon end by themselves. Timers are written again, but not at every
-// trim: many of them would keep the disk and the bucket busy for ever.
-bool Retention::may_ask(const LogUser& user, const Round& round) {
-  if (!round.is_early) return true;
-  const std::int64_t now_us = context_.clock.steady_us();
-  if (&user != users_.timers || now_us < next_timer_move_us_) return false;
-  next_timer_move_us_ =
-      now_us + 1000 * std::clamp<std::int64_t>(round.reserved_ms, 60'000, kMsPerHour);
-  return true;
+bool Retention::is_over_local_bytes(LogPosition begin) const {
+  const std::int64_t bytes_max = context_.config.tier_local_bytes;
+  return bytes_max > 0 && context_.storage.log().end() - begin > bytes_max;
+}
+
+// One file at a time, because its pending records need space before it is deleted.
+LogPosition Retention::end_of_forced_trim() const {
+  const replog::Log& log = context_.storage.log();
+  const LogPosition oldest = std::max(log.begin(), context_.storage.state().trim_position());
+  return trimmed_to_ <= log.begin() && complete(oldest) ? oldest + log.file_bytes() : log.begin();
+}
+
+// Transactions and delay levels soon end by themselves, so they move only for lack of space.
+LogPosition Retention::relocation_limit(const LogUser& user, LogPosition keep, const Round& round) {
+  if (!round.is_early) return keep;
+  const replog::Log& log = context_.storage.log();
+  if (&user != users_.timers && !is_disk_nearly_full_ && !is_over_local_bytes(log.begin())) {
+    return log.begin();
+  }
+  const std::int64_t period_ms = std::clamp<std::int64_t>(round.reserved_ms, 60'000, kMsPerHour);
+  return std::min(keep, budget_.limit(log.end(), context_.clock.steady_us(), 1000 * period_ms));
 }
 
 void Retention::ask_users(std::size_t first, LogPosition keep, const Round& round) {
   const std::vector<LogUser*> all = users();
   for (std::size_t i = first; i < all.size(); ++i) {
-    if (!all[i]->needed_before(keep) || !may_ask(*all[i], round)) continue;
-    return all[i]->make_way(keep, [this, i, keep, round] { ask_users(i + 1, keep, round); });
+    const LogPosition limit = relocation_limit(*all[i], keep, round);
+    if (!all[i]->needed_before(limit)) continue;
+    return all[i]->make_way(limit, [this, i, keep, round, end = context_.storage.log().end()] {
+      budget_.spend(context_.storage.log().end() - end);
+      ask_users(i + 1, keep, round);
+    });
   }
   const LogPosition allowed = spare_needed(keep, round);
   if (allowed <= context_.storage.log().begin()) return end_round();
@@ -209,7 +229,8 @@ LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const 
 
 void Retention::trim(LogPosition keep) {
   kLog.info("log files before {} may be deleted disk_used={:.1f}", keep.v, disk_ratio() * 100);
-  context_.storage.propose_trim(keep, [this](const Result<void>& done) {
+  context_.storage.propose_trim(keep, [this, keep](const Result<void>& done) {
+    if (done) trimmed_to_ = keep;
     if (!done) kLog.warn("trimming the log was rejected: {}", done.error().message);
     end_round();
   });

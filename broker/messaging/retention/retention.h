@@ -5,8 +5,9 @@
 // is old when its last message is; the file that is being written, and the one before if the log
 // goes on in an empty one, always stay. Whoever needs something in what goes (log_user.h) is asked
 // to make way before. The decision is a replicated trim; files are deleted when it is applied.
-// With tiered storage, only offloaded files go, and they also go by tierLocalTime and
-// tierLocalBytes. Leader only, log shard only; never waits for the disk.
+// With tiered storage, only offloaded files go, and nothing is given up. They also go by
+// tierLocalTime, by tierLocalBytes and when the disk is nearly full. Leader only, log shard only;
+// never waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +19,7 @@
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/retention/relocation_budget.h"
 #include "broker/messaging/retention/retention_rules.h"
 
 namespace gantry::broker {
@@ -31,7 +33,10 @@ class Retention {
   };
   Retention(MessagingContext& context, Users users) : context_(context), users_(std::move(users)) {}
   void start();
-  void stop() { timer_.reset(); }
+  void stop() {
+    timer_.reset();
+    repeat_timer_.reset();
+  }
 
   // One round. `at_any_hour` (code 329): expired files go now.
   void run(bool at_any_hour);
@@ -43,12 +48,16 @@ class Retention {
   struct Round {
     std::int64_t reserved_ms = 0;  // fileReservedTime
     Reach reach = Reach::kNothing;
-    bool is_early = false;  // by the rules for offloaded files; it gives nothing up
+    bool is_early = false;  // by the rules for offloaded files
   };
   void begin_round(const Round& round);
   void begin_early_round();
   std::vector<LogUser*> users() const;
-  bool may_ask(const LogUser& user, const Round& round);
+  bool is_over_local_bytes(LogPosition begin) const;
+  // How far the log may go for lack of disk space.
+  LogPosition end_of_forced_trim() const;
+  // Up to where `user` is asked to make way.
+  LogPosition relocation_limit(const LogUser& user, LogPosition keep, const Round& round);
   // Whether the record at `position` has been stored for longer than is reserved.
   bool old(LogPosition position, std::int64_t store_ms, const Round& round) const;
   void refuse_messages_if_full(double used_percent);
@@ -76,11 +85,13 @@ class Retention {
   MessagingContext& context_;
   const Users users_;
   bool is_early_round_due_ = false;
-  std::int64_t next_timer_move_us_ = 0;
-  bool running_ = false;  // a round or its trim
-  bool asked_ = false;    // somebody asked for a round meanwhile; it follows
+  bool is_disk_nearly_full_ = false;
+  RelocationBudget budget_;
+  LogPosition trimmed_to_;  // by this process
+  bool running_ = false;    // a round or its trim
+  bool asked_ = false;      // somebody asked for a round meanwhile; it follows
   std::optional<LastMessage> last_message_;
-  std::unique_ptr<runtime::Timer> timer_;
+  std::unique_ptr<runtime::Timer> timer_, repeat_timer_;
 };
 
 }  // namespace gantry::broker

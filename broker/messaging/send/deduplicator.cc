@@ -14,6 +14,7 @@
 #include "protocol/dedup_properties.h"
 #include "protocol/properties.h"
 #include "protocol/resent_mark.h"
+#include "replog/internal_topic.h"
 #include "storage/digest_text.h"
 
 namespace gantry::broker {
@@ -167,9 +168,11 @@ Deduplicator::Original Deduplicator::find(std::string_view topic,
 Deduplicator::Original Deduplicator::read(LogPosition position) {
   replog::Log& log = context_.storage.log();
   std::optional<replog::Log::Missing> missing;
-  const auto record = position < log.committed()
-                          ? log.find_record(position, &missing)
-                          : protocol::decode_record(log.tail_cache().at(position));
+  auto record = position < log.committed() ? log.find_record(position, &missing)
+                                           : protocol::decode_record(log.tail_cache().at(position));
+  if (record && replog::internal_kind(*record) == replog::InternalRecord::kOriginal) {
+    record = protocol::decode_record(record->body);
+  }
   if (record) return *record;
   if (!missing && record.error().code != ErrorCode::kIo) return std::nullopt;
   const std::int64_t now_us = context_.clock.steady_us();

@@ -4,6 +4,7 @@
 // only.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -11,7 +12,11 @@
 
 #include "base/lifetime.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/tier/bucket_space.h"
 #include "broker/messaging/tier/collection_plan.h"
+#include "broker/messaging/tier/prefix_keeper.h"
+#include "broker/messaging/tier/recovery_schedule.h"
+#include "broker/messaging/tier/staged_upload.h"
 #include "tier/log_upload.h"
 #include "tier/ownership.h"
 
@@ -19,10 +24,14 @@ namespace gantry::broker {
 
 class Offloader {
  public:
-  // `needed_from`: garbage that was freed behind this position is still in a recovery point.
-  Offloader(MessagingContext& context, bucket::Bucket& bucket,
-            std::function<LogPosition()> needed_from)
-      : context_(context), bucket_(bucket), needed_from_(std::move(needed_from)) {}
+  struct Collaborators {
+    const SharedSettings& settings;
+    const PrefixKeeper& prefix;
+    const RecoverySchedule& recovery;
+    const StagedUpload& staged;
+  };
+  Offloader(MessagingContext& context, bucket::Bucket& bucket, Collaborators with)
+      : context_(context), bucket_(bucket), with_(with) {}
 
   // `term_end` is requested when this member stops leading.
   void begin_term(std::stop_token term_end);
@@ -31,26 +40,40 @@ class Offloader {
   // Looks for expired messages in the bucket.
   void collect() { is_collection_due_ = true; }
 
-  tier::Claim claim() const;
-  // The last job has found that this set may write to the bucket.
-  bool may_write() const { return owns_prefix_.has_value(); }
-  const std::string& error() const { return error_.empty() ? damage_ : error_; }
+  // It is freeing space in a full bucket, and needs what is left.
+  bool needs_all_space() const { return is_busy_ && space_.is_reclaiming() && job_ != kUpload; }
+  const std::string& error() const;
   // In complete log files that are not offloaded.
   std::int64_t pending_bytes() const;
 
  private:
   using Change = state::TierChange;
+  // Each kind backs off by itself, so that failing uploads do not stop deletions.
+  enum Job : std::uint8_t { kUpload, kCollect, kDelete, kReserve, kCatalog, kJobs };
+  struct Failure {
+    std::string error;
+    std::int64_t retry_us = 0;
+  };
   using Write = std::move_only_function<Result<state::Segment>(const std::string& upload,
                                                                const std::stop_token& stop)>;
 
   const state::TierTable& catalog() const { return context_.storage.state().tier(); }
+  tier::Claim claim() const { return claim_of(context_.storage); }
   bool start_job();
+  // `start` returns false if there is nothing to do.
+  bool try_job(Job job, const std::function<bool()>& start);
+  bool update_catalog();
+  void note_space(bool is_reachable, const Error* error);
   bool enable();
   void upload();
   tier::LogUpload plan_upload() const;
-  bool delete_garbage();
-  bool collect_segment();
-  void decide_on(const state::Segment& segment, const tier::SegmentUsage& usage);
+  bool may_delete_inherited(const state::TierSettings& settings) const;
+  bool erase_former_points(const state::TierSettings& settings);
+  bool delete_garbage(const state::TierSettings& settings);
+  bool fill_reserve();
+  bool collect_segment(const state::TierSettings& settings);
+  void decide_on(const state::Segment& segment, const tier::SegmentUsage& usage,
+                 std::int64_t erase_within_ms);
   // Opens an upload, runs `write`, and commits `change` with the segment that it has written.
   void write_segment(Change change, Write write);
 
@@ -63,12 +86,16 @@ class Offloader {
 
   MessagingContext& context_;
   bucket::Bucket& bucket_;
-  const std::function<LogPosition()> needed_from_;
+  const Collaborators with_;
   std::stop_token term_end_;
   bool is_busy_ = false, is_collection_due_ = false;
-  std::optional<bool> owns_prefix_;  // nullopt: not known
-  std::int64_t retry_us_ = 0, next_probe_us_ = 0;
-  std::string error_, damage_;  // of the last job; of a segment that cannot be collected
+  bool has_erased_former_points_ = false;
+  Job job_ = kCatalog;  // the running or last one
+  std::array<Failure, kJobs> failures_;
+  std::string damage_;  // of a segment that cannot be collected
+  BucketSpace space_;
+  LogPosition last_replaced_at_;
+  std::int64_t reserve_pieces_ = 0, next_reclaim_us_ = 0;
   CollectionPlan plan_;
   std::optional<LogPosition> collecting_;  // the segment of the running job
   Lifetime lifetime_;

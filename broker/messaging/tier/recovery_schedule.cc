@@ -8,74 +8,189 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("tier");
-constexpr std::int64_t kPruneOnlySeconds = 3600;
+constexpr std::int64_t kPruneOnlySeconds = 600;
+// A point keeps its log files open even if they are deleted, so it takes only a few at a time.
+constexpr std::size_t kFilesPerPoint = 3;
+// More files than that are left to the uploader of segments for so long.
+constexpr std::int64_t kBacklogWaitUs = 20'000'000;
+constexpr std::int64_t kOverdueIntervals = 5, kOverdueSecondsMin = 20;
 
 }  // namespace
 
 void RecoverySchedule::begin_term(std::stop_token term_end) {
   term_end_ = std::move(term_end);
   writer_.reset();
+  pending_begin_ = {};
   last_us_.reset();
-  written_end_ = oldest_end_ = LogPosition(0);
+  due_since_us_.reset();
+  oldest_end_ = LogPosition(0);
   up_to_date_ms_ = 0;
+  term_begin_ms_ = context_.clock.wall_ms();
   error_.clear();
 }
 
-Result<std::optional<backup::RecoveryPointWriter::Source>> RecoverySchedule::take_source() const {
-  storage::Storage& storage = context_.storage;
-  const replog::Log& log = storage.log();
-  const LogPosition begin = std::max(log.begin(), storage.state().trim_position()),
-                    end = log.committed();
-  if (context_.config.tier_recovery_interval_s == 0 || end == written_end_) return std::nullopt;
-  if (storage.state().applied() > end) return make_error(ErrorCode::kBusy, "the log is incomplete");
-  storage.state().advance(end);
-  return backup::RecoveryPointWriter::Source{
-      .files = log.files().share(begin, end),
-      .begin = begin,
-      .end = end,
-      .snapshot = storage.state().serialize_snapshot(),
-      .term = log.term(),
-      .membership = storage.replica().core().membership().encode(),
-      .now_ms = context_.clock.wall_ms()};
+std::int64_t RecoverySchedule::interval_s() const {
+  const std::int64_t own = context_.config.tier_recovery_interval_s;
+  return own > 0 ? own : settings_.effective().value_or(state::TierSettings()).recovery_interval_s;
 }
 
-void RecoverySchedule::step(const std::function<std::unique_ptr<bucket::Bucket>()>& open) {
-  const std::int64_t interval_s = context_.config.tier_recovery_interval_s;
-  const std::int64_t now_us = context_.clock.steady_us(), now_ms = context_.clock.wall_ms();
-  if (is_busy_ || (last_us_ && now_us - *last_us_ <
-                                   1'000'000 * (interval_s > 0 ? interval_s : kPruneOnlySeconds))) {
-    return;
-  }
-  auto source = take_source();
-  if (!source) return;
-  is_busy_ = true;
-  last_us_ = now_us;
-  if (!writer_) writer_ = std::make_shared<backup::RecoveryPointWriter>(open());
-  if (!worker_) worker_ = context_.loop.make_worker("tier-recovery");
+void RecoverySchedule::describe(protocol::TierStatus& status) const {
+  status.recovery_point_ms = up_to_date_ms_;
+  if (!error_.empty()) status.error = error_;
+  const std::int64_t interval = interval_s();
+  if (interval == 0) return;
+  const std::int64_t since_ms = up_to_date_ms_ > 0 ? up_to_date_ms_ : term_begin_ms_;
+  status.recovery_age_ms = std::max<std::int64_t>(0, context_.clock.wall_ms() - since_ms);
+  status.recovery_overdue =
+      status.recovery_age_ms > 1000 * std::max(kOverdueSecondsMin, kOverdueIntervals * interval);
+}
 
-  auto finish =
-      lifetime_.guard([this, stop = term_end_, end = context_.storage.log().committed(), now_ms,
-                       interval_s](const Result<std::optional<LogPosition>>& oldest) {
-        is_busy_ = false;
-        if (stop.stop_requested()) return;
-        error_ = oldest ? "" : numbered(Cause::kBucketFails, oldest.error().message);
-        static RateLimit limit(30'000);
-        if (!oldest) return kLog.error(limit, "writing a recovery point has failed: {}", error_);
-        oldest_end_ = oldest->value_or(LogPosition(interval_s == 0 ? INT64_MAX : 0));
-        if (interval_s == 0) return;
-        written_end_ = end;
-        up_to_date_ms_ = now_ms;
-      });
-  if (interval_s > 0) oldest_end_ = std::min(oldest_end_, context_.storage.log().committed());
-  worker_->post([&loop = context_.loop, writer = writer_, source = *std::move(source),
-                 stop = term_end_, since_ms = now_ms - 1000 * context_.config.tier_delete_after_s,
-                 keeps_newest = interval_s > 0, finish = std::move(finish)]() mutable {
-    const Result<void> written = source ? writer->write(*source, stop) : Result<void>();
-    auto oldest =
-        written ? writer->prune(since_ms, keeps_newest) : std::unexpected(written.error());
-    loop.post(
-        [oldest = std::move(oldest), finish = std::move(finish)]() mutable { finish(oldest); });
+template <class Work, class Then>
+void RecoverySchedule::run(Work work, Then then) {
+  is_busy_ = true;
+  if (!worker_) worker_ = context_.loop.make_worker("tier-recovery");
+  worker_->post([this, &loop = context_.loop, writer = writer_, stop = term_end_,
+                 work = std::move(work), then = std::move(then),
+                 owner = lifetime_.watch()]() mutable {
+    loop.post(owner.guard([this, stop, result = work(*writer), then = std::move(then)]() mutable {
+      is_busy_ = false;
+      if (!stop.stop_requested()) then(result);
+    }));
   });
+}
+
+LogPosition RecoverySchedule::dedup_begin() const {
+  const storage::DedupEntry* const oldest = context_.storage.dedup().window().oldest();
+  return oldest == nullptr ? context_.storage.log().committed() : oldest->position;
+}
+
+// While a member has an earlier release, a point has the whole local log, as that release expects.
+RecoverySchedule::Writer::Range RecoverySchedule::range() {
+  const state::StateMachine& state = context_.storage.state();
+  const replog::Log& log = context_.storage.log();
+  const LogPosition local = std::max(log.begin(), state.trim_position()), end = log.committed();
+  if (state.feature_level() < state::kRelocationLevel) return {local, local, end};
+  const LogPosition begin = std::max(local, log.files().file_start(state.tier().offloaded_end()));
+  const LogPosition pending = std::min(pending_begin_.find(context_.storage), dedup_begin());
+  return {std::clamp(pending, local, begin), begin, end};
+}
+
+RecoverySchedule::Writer::Source RecoverySchedule::source_of(
+    const Writer::Range& range, std::span<const LogPosition> files) const {
+  const replog::Log& log = context_.storage.log();
+  Writer::Source source{range, {context_.storage.state(), dedup_begin()}, log.epochs()};
+  for (const LogPosition file : files) source.files[file] = log.files().share(file, file + 1);
+  return source;
+}
+
+void RecoverySchedule::step() {
+  const std::int64_t interval = interval_s(), now_us = context_.clock.steady_us();
+  if (is_busy_ ||
+      (last_us_ && now_us - *last_us_ < 1'000'000 * (interval > 0 ? interval : kPruneOnlySeconds)))
+    return;
+  if (!writer_)
+    writer_ = std::make_shared<Writer>(open_(), context_.storage.log().file_bytes(), term_end_);
+  if (!due_since_us_) due_since_us_ = now_us;
+  if (interval > 0) return advance();
+  if (!settings_.effective()) return;
+  last_us_ = now_us;
+  prune("");
+}
+
+void RecoverySchedule::advance() {
+  const auto go_on = [this](const Result<void>& done) { done ? advance() : fail(done.error()); };
+  if (!writer_->is_loaded()) return run([](Writer& writer) { return writer.load(); }, go_on);
+  if (const auto piece = writer_->piece_to_compare()) return adopt(*piece);
+  const Writer::Range wanted = range();
+  if (context_.storage.state().applied() > wanted.end) return;
+  const std::vector<LogPosition> files = writer_->files_to_read(wanted);
+  if (files.size() <= kFilesPerPoint) return write(source_of(wanted, files));
+  // Pending records are extracted in log order. The log is copied from its end, towards the
+  // uploader.
+  const bool extracts = files.front() < wanted.begin;
+  if (!extracts && context_.clock.steady_us() - due_since_us_.value_or(0) < kBacklogWaitUs) return;
+  const std::size_t next = extracts ? 0 : files.size() - 2;
+  run([source = source_of(wanted, {&files[next], 1})](
+          Writer& writer) mutable { return writer.read_files(source); },
+      go_on);
+}
+
+void RecoverySchedule::adopt(const backup::Piece& piece) {
+  const replog::Log& log = context_.storage.log();
+  const LogPosition from(piece.position), to(piece.end());
+  run(
+      [file = from >= log.begin() && to <= log.committed() ? log.files().share(from, to)
+                                                           : nullptr](Writer& writer) mutable {
+        writer.adopt(std::exchange(file, nullptr).get());
+        return writer.newest() == nullptr ? 0 : writer.newest()->made_ms;
+      },
+      [this](std::int64_t made_ms) {
+        up_to_date_ms_ = made_ms;
+        advance();
+      });
+}
+
+void RecoverySchedule::write(Writer::Source source) {
+  storage::Storage& storage = context_.storage;
+  const LogPosition end = source.range.end;
+  last_us_ = context_.clock.steady_us();
+  const auto written = [this, now_ms = context_.clock.wall_ms()](const Result<void>& done) {
+    if (!done) return fail(done.error());
+    up_to_date_ms_ = now_ms;
+    prune("");
+  };
+  if (writer_->newest() != nullptr && writer_->newest()->state.position == end.v)
+    return written({});
+  std::optional<backup::QueueEnds> ends;
+  if (source.range.begin > std::max(storage.log().begin(), storage.state().trim_position())) {
+    storage.queues().for_each([&topics = ends.emplace().topics](std::string_view topic,
+                                                                std::int32_t id,
+                                                                index::ConsumeQueue& queue) {
+      if (queue.max().v > 0) topics[std::string(topic)][id] = queue.max().v;
+    });
+  }
+  backup::Manifest manifest;
+  manifest.made_ms = context_.clock.wall_ms();
+  manifest.term = storage.log().term().v;
+  manifest.membership = storage.replica().core().membership().encode();
+  storage.state().advance(end);
+  oldest_end_ = std::min(oldest_end_, end);
+  run(
+      [source = std::move(source), manifest = std::move(manifest), ends = std::move(ends),
+       snapshot = storage.state().serialize_snapshot()](Writer& writer) mutable -> Result<void> {
+        GANTRY_TRY(writer.read_files(source));
+        return writer.finish(source, std::move(manifest), snapshot, ends);
+      },
+      written);
+}
+
+// Old points are deleted all the same, because the bucket may be full.
+void RecoverySchedule::fail(const Error& error) {
+  last_us_ = context_.clock.steady_us();
+  error_ = numbered(Cause::kBucketFails, error.message);
+  prune(error_);
+}
+
+void RecoverySchedule::prune(std::string write_error) {
+  due_since_us_.reset();
+  const auto settings = settings_.effective();
+  const std::int64_t now_ms = context_.clock.wall_ms();
+  const backup::PointRetention retention{
+      now_ms, settings ? now_ms - 1000 * settings->delete_after_s : 0, interval_s() > 0};
+  run([retention](Writer& writer) { return writer.prune(retention); },
+      [this, retention, write_error = std::move(write_error)](
+          const Result<std::vector<backup::RecoveryPoint>>& kept) {
+        error_ = kept || !write_error.empty() ? write_error
+                                              : numbered(Cause::kBucketFails, kept.error().message);
+        static RateLimit limit(30'000);
+        if (!error_.empty()) kLog.error(limit, "writing a recovery point has failed: {}", error_);
+        if (!kept) return;
+        oldest_end_ =
+            kept->empty() ? LogPosition(retention.keeps_newest ? 0 : INT64_MAX) : kept->front().end;
+        up_to_date_ms_ = kept->empty()        ? 0
+                         : up_to_date_ms_ > 0 ? up_to_date_ms_
+                                              : kept->back().made_ms;
+      });
 }
 
 }  // namespace gantry::broker

@@ -1,42 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a recovery point to the bucket every tierRecoveryInterval, and deletes old ones. Leader
-// only, log shard only.
+// Writes a recovery point to the bucket every tierRecoveryInterval, and deletes old ones
+// (docs/adr/0049-recovery-points-and-backups.md). Leader only, log shard only.
 #pragma once
 
-#include <memory>
-#include <optional>
-#include <stop_token>
-
-#include "backup/recovery_points.h"
+#include "backup/point_writer.h"
 #include "base/lifetime.h"
-#include "broker/messaging/context.h"
+#include "broker/messaging/tier/pending_begin.h"
+#include "broker/messaging/tier/shared_settings.h"
+#include "protocol/tier_status.h"
 
 namespace gantry::broker {
 
 class RecoverySchedule {
  public:
-  explicit RecoverySchedule(MessagingContext& context) : context_(context) {}
+  // `open` gives the folder of the lineage's recovery points.
+  RecoverySchedule(MessagingContext& context, const SharedSettings& settings,
+                   std::function<std::unique_ptr<bucket::Bucket>()> open)
+      : context_(context), settings_(settings), open_(std::move(open)) {}
 
   // `term_end` is requested when this member stops leading.
   void begin_term(std::stop_token term_end);
-  // Starts writing one if that is due. `open` gives the folder of the lineage's recovery points.
-  void step(const std::function<std::unique_ptr<bucket::Bucket>()>& open);
+  // Starts writing one if that is due.
+  void step();
 
   // The state of the oldest point knows everything before this position.
   LogPosition oldest_end() const { return oldest_end_; }
-  std::int64_t up_to_date_ms() const { return up_to_date_ms_; }  // 0: not in this term
-  const std::string& error() const { return error_; }
+  // This lineage has a point, or wants none.
+  bool is_established() const { return up_to_date_ms_ > 0 || interval_s() == 0; }
+  void describe(protocol::TierStatus& status) const;
 
  private:
-  Result<std::optional<backup::RecoveryPointWriter::Source>> take_source() const;
+  using Writer = backup::PointWriter;
+  std::int64_t interval_s() const;
+  LogPosition dedup_begin() const;
+  Writer::Range range();
+  Writer::Source source_of(const Writer::Range& range, std::span<const LogPosition> files) const;
+  void advance();
+  void adopt(const backup::Piece& piece);
+  void write(Writer::Source source);
+  void prune(std::string write_error);
+  void fail(const Error& error);
+  // Runs `work(writer)` on the worker, then `then(result)` on the shard unless the term has ended.
+  template <class Work, class Then>
+  void run(Work work, Then then);
 
   MessagingContext& context_;
+  const SharedSettings& settings_;
+  const std::function<std::unique_ptr<bucket::Bucket>()> open_;
   std::stop_token term_end_;
-  std::shared_ptr<backup::RecoveryPointWriter> writer_;  // of this term
+  std::shared_ptr<Writer> writer_;  // of this term
+  PendingBegin pending_begin_;
   bool is_busy_ = false;
-  std::optional<std::int64_t> last_us_;
-  LogPosition written_end_, oldest_end_;
-  std::int64_t up_to_date_ms_ = 0;
+  std::optional<std::int64_t> last_us_, due_since_us_;
+  LogPosition oldest_end_;
+  std::int64_t up_to_date_ms_ = 0, term_begin_ms_ = 0;
   std::string error_;
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;  // from the first point on

@@ -37,12 +37,12 @@ bucket::Pause pause_unless(const std::stop_token& stop) {
 
 Tiering::Tiering(MessagingContext& context)
     : context_(context),
-      reads_(open(context.config.tier_place, context.config.broker_name, true)),
       writes_(open(context.config.tier_place, context.config.broker_name, false)),
+      reads_(staged_.overlay(open(context.config.tier_place, context.config.broker_name, true))),
       cache_(context.loop, context.clock, *reads_,
              history_cache_bytes(runtime::process_limits().memory_bytes)),
       history_(context.storage.state(), cache_),
-      offloader_(context, *writes_, [this] { return recovery_.oldest_end(); }) {}
+      offloader_(context, *writes_, {settings_, prefix_, recovery_, staged_}) {}
 
 std::unique_ptr<bucket::Bucket> Tiering::open(const std::string& place, const std::string& folder,
                                               bool is_for_readers) {
@@ -64,6 +64,7 @@ std::unique_ptr<bucket::Bucket> Tiering::open(const std::string& place, const st
 void Tiering::begin_term() {
   if (context_.config.tier_place.empty() && !context_.storage.state().tier().is_enabled()) return;
   term_end_ = {};
+  prefix_.begin_term(term_end_.get_token());
   offloader_.begin_term(term_end_.get_token());
   recovery_.begin_term(term_end_.get_token());
   timer_ = context_.loop.every(kTierStepPeriod, [this] { step(); });
@@ -76,18 +77,28 @@ void Tiering::end_term() {
 
 void Tiering::stop() {
   end_term();
+  staged_.stop();
   stop_.request_stop();
 }
 
+std::unique_ptr<bucket::Bucket> Tiering::open_recovery_folder() {
+  const std::string lineage = claim_of(context_.storage).lineages.back();
+  return open(
+      backup::place_below(context_.config.tier_place, context_.config.broker_name + '/' + lineage),
+      backup::kRecoveryFolder, false);
+}
+
 void Tiering::step() {
+  settings_.replicate();
   offloader_.step();
-  if (!offloader_.may_write() || !context_.storage.state().tier().is_enabled()) return;
-  recovery_.step([this] {
-    const std::string& place = context_.config.tier_place;
-    return open(fmt::format("{}{}{}/{}", place, place.ends_with('/') ? "" : "/",
-                            context_.config.broker_name, offloader_.claim().lineages.back()),
-                backup::kRecoveryFolder, false);
-  });
+  if (!context_.storage.state().tier().is_enabled()) return;
+  const auto settings = settings_.effective();
+  tier::Claim claim = claim_of(context_.storage, settings && !settings->spares_inherited);
+  if (!recovery_.is_established() || !staged_.is_done())
+    claim.replaced.clear();  // an owner can be restored
+  if (!staged_.is_done()) claim.has_segments = false;
+  prefix_.step(std::move(claim));
+  if (prefix_.rights().own && staged_.is_done() && !offloader_.needs_all_space()) recovery_.step();
 }
 
 protocol::TierStatus Tiering::status() const {
@@ -98,18 +109,20 @@ protocol::TierStatus Tiering::status() const {
   status.place = context_.config.tier_place;
   status.local_bytes = log.end() - log.begin();
   if (!status.enabled) return status;
-  status.lineage = offloader_.claim().lineages.back();
+  status.lineage = claim_of(context_.storage).lineages.back();
   status.offloaded_end = tier.offloaded_end().v;
   status.pending_bytes = offloader_.pending_bytes();
   status.segment_count = std::ssize(tier.segments());
   status.garbage_count = std::ssize(tier.garbage());
   for (const state::Segment& segment : tier.segments()) status.stored_bytes += segment.stored_bytes;
   if (!tier.segments().empty()) status.oldest_ms = tier.segments().front().first_ms;
-  status.error = cache_.last_error();
+  status.staged_count = staged_.left();
+  status.error = staged_.error().empty() ? cache_.last_error() : staged_.error();
   if (!context_.storage.leading()) return status;
-  status.recovery_point_ms = recovery_.up_to_date_ms();
-  if (!recovery_.error().empty()) status.error = recovery_.error();
+  status.ownership = prefix_.rights().remark;
+  recovery_.describe(status);
   if (!offloader_.error().empty()) status.error = offloader_.error();
+  if (!prefix_.rights().error.empty()) status.error = prefix_.rights().error;
   return status;
 }
 

@@ -23,6 +23,7 @@ class Tiering {
   explicit Tiering(MessagingContext& context);
   ~Tiering() { stop(); }
 
+  void start() { staged_.start(); }
   void begin_term();
   void end_term();
   // Cancels all requests to the bucket.
@@ -30,6 +31,8 @@ class Tiering {
   void collect() { offloader_.collect(); }
 
   tier::History& history() { return history_; }
+  SharedSettings& settings() { return settings_; }
+  bucket::Bucket& bucket_for_readers() { return *reads_; }  // any thread
   const bucket::Traffic& traffic() const { return traffic_; }
   protocol::TierStatus status() const;
   // Adds some segments, and the unused uploads if these are the last ones.
@@ -41,15 +44,20 @@ class Tiering {
   // For readers, a request that takes long is useless.
   std::unique_ptr<bucket::Bucket> open(const std::string& place, const std::string& folder,
                                        bool is_for_readers);
+  std::unique_ptr<bucket::Bucket> open_recovery_folder();
   void step();
 
   MessagingContext& context_;
   std::stop_source stop_, term_end_;
   bucket::Traffic traffic_;
-  const std::unique_ptr<bucket::Bucket> reads_, writes_;
+  const std::unique_ptr<bucket::Bucket> writes_;
+  StagedUpload staged_{context_, *writes_};
+  const std::unique_ptr<bucket::Bucket> reads_;
   tier::FetchCache cache_;
   tier::History history_;
-  RecoverySchedule recovery_{context_};
+  SharedSettings settings_{context_};
+  PrefixKeeper prefix_{context_, *reads_};
+  RecoverySchedule recovery_{context_, settings_, [this] { return open_recovery_folder(); }};
   Offloader offloader_;
   std::unique_ptr<runtime::Timer> timer_;  // while this member leads
 };

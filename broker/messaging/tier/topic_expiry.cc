@@ -64,8 +64,9 @@ std::optional<std::int64_t> TopicExpiry::retention_ms(const protocol::TopicConfi
   std::int64_t hours = reserve_time_hours(topic);
   if (hours <= 0) {
     if (!context_.storage.state().tier().is_enabled()) return std::nullopt;
-    hours = std::max(context_.config.tier_reserved_time_hours,
-                     context_.config.file_reserved_time_hours);
+    const auto settings = context_.tiering->settings().effective();
+    if (!settings) return std::nullopt;
+    hours = settings->retention_hours;
   }
   return std::min(hours, INT64_MAX / kHourMs) * kHourMs;
 }

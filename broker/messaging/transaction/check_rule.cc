@@ -10,7 +10,9 @@ CheckVerdict check_verdict(const state::OpenTransaction& open, std::int64_t now_
   // By the producer's clock. One that is ahead makes ages below 0: such a message is asked about at
   // once, unless it has a time of its own.
   const std::int64_t age_ms = saturating_sub(now_ms, open.born_ms);
-  if (open.checks >= limits.checks_max || age_ms > limits.reserved_ms) return CheckVerdict::kGiveUp;
+  if (open.checks >= limits.checks_max) return CheckVerdict::kGiveUp;
+  if (age_ms > limits.reserved_ms)
+    return limits.asks_old_ones ? CheckVerdict::kAsk : CheckVerdict::kGiveUp;
   if (open.immunity_ms >= 0) {
     return age_ms <= open.immunity_ms ? CheckVerdict::kLeave : CheckVerdict::kAsk;
   }

@@ -12,6 +12,7 @@ struct CheckLimits {
   std::int64_t timeout_ms = 0;   // transactionTimeOut
   std::int32_t checks_max = 0;   // transactionCheckMax
   std::int64_t reserved_ms = 0;  // fileReservedTime
+  bool asks_old_ones = false;    // an outage may have kept them open for longer than that
 };
 
 enum class CheckVerdict : std::uint8_t {

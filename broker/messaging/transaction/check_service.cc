@@ -25,7 +25,8 @@ constexpr std::int64_t kHourMs = 3600 * 1000;
 
 CheckLimits CheckService::limits() const {
   const config::BrokerConfig& c = context_.config;
-  return {c.transaction_time_out_ms, c.transaction_check_max, c.file_reserved_time_hours * kHourMs};
+  return {c.transaction_time_out_ms, c.transaction_check_max, c.file_reserved_time_hours * kHourMs,
+          context_.storage.state().tier().is_enabled()};
 }
 
 Scheduler::Source::Next CheckService::begin() { return end_round(); }
@@ -40,8 +41,11 @@ Scheduler::Source::Next CheckService::end_round() {
 }
 
 Scheduler::Source::Next CheckService::run() {
-  // In maintenance outcomes are refused: asking for them would use up the checks.
-  if (context_.refuses_messages || !context_.storage.accepting()) return end_round();
+  // In maintenance and with a full disk, commits are refused: asking would use up the checks.
+  if (context_.refuses_messages || !context_.storage.accepting() ||
+      context_.storage.log().disk_full()) {
+    return end_round();
+  }
   const auto& open = context_.storage.state().transactions().all();
   const CheckLimits limits = this->limits();
   Slice slice;
@@ -84,31 +88,42 @@ void CheckService::read(Slice slice,
   });
 }
 
-void CheckService::give_up_before(LogPosition limit, std::move_only_function<void()> done) {
-  give_up_from(LogPosition(0), limit, std::move(done));
+void CheckService::make_way(LogPosition limit, std::move_only_function<void()> done) {
+  make_way_from(LogPosition(0), limit, std::move(done));
 }
 
-void CheckService::give_up_from(LogPosition from, LogPosition limit,
-                                std::move_only_function<void()> done) {
+void CheckService::make_way_from(LogPosition from, LogPosition limit,
+                                 std::move_only_function<void()> done) {
   const auto& open = context_.storage.state().transactions().all();
   Slice slice;
   for (auto it = open.lower_bound(from);
        it != open.end() && it->first < limit && slice.size() < kSliceMax; ++it) {
     if (ender_.find(it->first) != nullptr) slice.push_back({it->first, CheckVerdict::kGiveUp, {}});
   }
-  if (slice.empty()) return done();
+  const state::StateMachine& state = context_.storage.state();
+  const bool relocates = state.tier().is_enabled();
+  if (relocates && state.feature_level() < state::kRelocationLevel) return done();
+  if (slice.empty()) {
+    const replog::Log& log = context_.storage.log();
+    if (!relocates || !context_.storage.leading() || log.committed() == log.end()) return done();
+    // The table has the new positions only after the commit.
+    return context_.appender->when_committed(
+        log.end(), [done = std::move(done)](MessageAppender::Outcome) mutable { done(); });
+  }
   read(std::move(slice),
-       [this, limit, done = std::move(done)](const std::shared_ptr<Slice>& due) mutable {
+       [this, limit, relocates, done = std::move(done)](const std::shared_ptr<Slice>& due) mutable {
          std::size_t bytes = 0;
          for (const Due& each : *due) {
            bytes += each.bytes.size();
            const auto half = protocol::decode_record(each.bytes);
-           if (half && ender_.find(each.half) != nullptr) give_up(*half);
+           if (!half || ender_.find(each.half) == nullptr) continue;
+           if (!relocates) give_up(*half);
+           if (relocates && !ender_.relocate(*half)) return done();
          }
-         give_up_timer_ = context_.loop.after(
+         make_way_timer_ = context_.loop.after(
              pause_after(bytes),
              [this, next = due->back().half + 1, limit, done = std::move(done)]() mutable {
-               give_up_from(next, limit, std::move(done));
+               make_way_from(next, limit, std::move(done));
              });
        });
 }

@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/saturating.h"
@@ -21,12 +22,13 @@ constexpr Logger kLog("transaction");
 constexpr const char* kNotFound = "Find prepared transaction message failed";
 
 // RocketMQ ignores the id, so clients may send an offset message id or a placeholder.
-bool names_another_message(std::string_view id, const protocol::RecordView& half) {
+bool names_another_message(const EndRequest& request, const protocol::RecordView& half) {
+  const std::string_view id = request.message_id;
   const auto own =
       protocol::find_property(half.properties, protocol::property::kUniqKey).value_or("");
   if (id.size() != own.size() || id == own) return false;
   const auto place = protocol::decode_message_id(id);
-  return !place || place->position != half.position;
+  return !place || place->position != request.half;
 }
 
 }  // namespace
@@ -55,7 +57,7 @@ void EndRequests::take(EndRequest request, WhenDone done) {
 void EndRequests::find_half(EndRequest request, WhenDone done) {
   look_up(context_.storage.log(), [this, request = std::move(request),
                                    done = std::move(done)](LogLookup& lookup) mutable {
-    const auto bytes = lookup.record(request.half);
+    const auto bytes = lookup.record(context_.storage.state().transactions().current(request.half));
     if (!lookup.complete()) return;
     const auto half = bytes ? protocol::decode_record(*bytes) : std::unexpected(bytes.error());
     if (!half) return done(Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound});
@@ -73,10 +75,12 @@ std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
     return Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
                    "the message is for a topic to which this user may not send"};
   }
+  const state::OpenTransaction* const open = ender_.find(half.position);
   // Beyond the time that the producer has asked for, only answers to checks count.
   const std::int64_t immunity = storage::immunity_ms(half.properties);
   const std::int64_t age_ms =
-      saturating_sub(context_.storage.store_time().now_ms(half.position), half.born_timestamp_ms);
+      saturating_sub(context_.storage.store_time().now_ms(half.position),
+                     open != nullptr ? open->born_ms : half.born_timestamp_ms);
   if (!request.from_check && immunity >= 0 && age_ms > immunity &&
       !ender_.awaits_retry(half.position)) {
     return Refusal{
@@ -89,21 +93,23 @@ std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
   if (!group || *group != request.producer_group) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, "The producer group wrong"};
   }
-  if (half.queue_offset != request.half_offset) {
+  const bool has_moved =
+      open != nullptr &&
+      std::ranges::count(open->former, state::HalfPlace{request.half, request.half_offset}) > 0;
+  if (!has_moved && half.queue_offset != request.half_offset) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
                    "The transaction state table offset wrong"};
   }
-  if (half.position != request.half) {
+  if (!has_moved && half.position != request.half) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
                    "The commit log offset wrong"};
   }
   // After a fork, the position may have been that of a lost transaction.
-  if (!context_.storage.state().forks().forks().empty() &&
-      names_another_message(request.message_id, half)) {
+  if (!context_.storage.state().forks().forks().empty() && names_another_message(request, half)) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
                    fmt::format("{}: the message at this position has another id", kNotFound)};
   }
-  if (ender_.find(half.position) == nullptr) {
+  if (open == nullptr) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
                    fmt::format("{}: the transaction has already ended", kNotFound)};
   }

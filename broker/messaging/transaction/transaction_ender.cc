@@ -38,8 +38,8 @@ TransactionEnder::TransactionEnder(MessagingContext& context) : context_(context
 TransactionEnder::~TransactionEnder() { context_.storage.remove_observer(*this); }
 
 const state::OpenTransaction* TransactionEnder::find(LogPosition half) const {
-  if (ending_.contains(half)) return nullptr;
-  return context_.storage.state().transactions().find(half);
+  const auto* const open = context_.storage.state().transactions().find(half);
+  return open == nullptr || ending_.contains(open->first_position()) ? nullptr : open;
 }
 
 void TransactionEnder::forget_pending() {
@@ -60,14 +60,14 @@ bool TransactionEnder::awaits_retry(LogPosition half) const {
   const std::int64_t time_ms =
       open->immunity_ms >= 0 ? open->immunity_ms : context_.config.transaction_time_out_ms;
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-  const auto retried = retried_ms_.find(half);
+  const auto retried = retried_ms_.find(open->first_position());
   if (retried != retried_ms_.end()) return now_ms - retried->second <= time_ms;
   // Retries are not replicated. The previous leader may have acknowledged one just before this
   // term, unless the message had left the deduplication window.
-  if (half >= term_begin_ || now_ms - term_begin_ms_ > time_ms) return false;
+  if (open->first_position() >= term_begin_ || now_ms - term_begin_ms_ > time_ms) return false;
   const auto* const topic = context_.storage.proposals().find_topic(open->topic);
   const std::int64_t age_ms =
-      saturating_sub(context_.storage.store_time().now_ms(half), open->born_ms);
+      saturating_sub(context_.storage.store_time().now_ms(open->position), open->born_ms);
   return topic != nullptr && topic->deduplicates() &&
          saturating_sub(age_ms, time_ms) <= kSecondMs * context_.config.dedup_window_s;
 }
@@ -84,10 +84,19 @@ Result<Appended> TransactionEnder::end(const protocol::RecordView& half, Transac
                               : how == TransactionEnd::kRollback ? append_op(half, message)
                                                                  : append_given_up(half, message);
   if (appended) {
-    pending_.add(appended->end, {half.position, how, open->topic, open->born_ms});
-    ending_.insert(half.position);
+    pending_.add(appended->end, {open->first_position(), how, open->topic, open->born_ms});
+    ending_.insert(open->first_position());
   }
   return appended;
+}
+
+Result<Appended> TransactionEnder::relocate(const protocol::RecordView& half) {
+  OutgoingMessage message = written_again(half);
+  message.topic = state::kTransHalfTopic;
+  message.queue_id = storage::kTransactionQueue;
+  message.step = storage::TransactionStep{half.position};
+  message.kind = replog::AppendKind::kRelocated;
+  return context_.appender->append(message);
 }
 
 Result<Appended> TransactionEnder::append_final(const protocol::RecordView& half,

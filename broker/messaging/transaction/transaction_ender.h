@@ -37,6 +37,8 @@ class TransactionEnder final : private storage::CommitObserver {
   // `half`: the record of an open transaction, in memory that the log does not move. Errors: those
   // of an append; kNotFound: the message's topic is gone, and with it whoever could read it.
   Result<Appended> end(const protocol::RecordView& half, TransactionEnd how);
+  // Writes the half message again, so that its log file can be deleted. It stays open.
+  Result<Appended> relocate(const protocol::RecordView& half);
   // Leadership is over, or begins: what is not committed may vanish.
   void forget_pending();
 
@@ -67,7 +69,7 @@ class TransactionEnder final : private storage::CommitObserver {
 
   MessagingContext& context_;
   replog::CommitQueue<Pending> pending_;
-  std::set<LogPosition> ending_;                    // the half messages of pending_
+  std::set<LogPosition> ending_;                    // of pending_, by their first positions
   std::map<LogPosition, std::int64_t> retried_ms_;  // of open transactions, in elapsed time
   LogPosition term_begin_;
   std::int64_t term_begin_ms_ = 0;

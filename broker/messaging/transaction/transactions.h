@@ -33,11 +33,11 @@ class Transactions final : public LogUser {
   // Before the clean stop of the store.
   void leave();
 
-  // LogUser: those that are open. They move to TRANS_CHECK_MAX_TIME_TOPIC.
+  // LogUser: those that are open.
   std::string_view needs() const override { return "open transactions"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void make_way(LogPosition limit, std::move_only_function<void()> done) override {
-    checks_.give_up_before(limit, std::move(done));
+    checks_.make_way(limit, std::move(done));
   }
 
   void keep_counts_only(const std::function<bool(std::string_view topic)>& exists) {

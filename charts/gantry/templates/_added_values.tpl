@@ -79,6 +79,7 @@
   "schedule": "",
   "timeZone": "",
   "keep": 7,
+  "localOnly": false,
   "s3": {
    "url": "",
    "secret": "",

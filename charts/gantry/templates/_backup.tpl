@@ -36,6 +36,20 @@
 {{- $mounts = append $mounts (dict "name" "bucket-ca" "mountPath" "/etc/gantry-bucket" "readOnly" true) -}}
 {{- $volumes = append $volumes (dict "name" "bucket-ca" "secret" (dict "secretName" . "items" (list (dict "key" "ca.crt" "path" "ca.crt")))) -}}
 {{- end -}}
+{{- $secrets := list -}}
+{{- with $place.s3.secret }}{{ $secrets = list (dict "secretRef" (dict "name" .)) }}{{ end -}}
+{{- /* A backup's segments go straight to the bucket of tiered storage, which has its own variables. */ -}}
+{{- $usesTier := and (eq .component "restore") $values.tier.s3.url -}}
+{{- if and $usesTier (not $place.tier) -}}
+{{- $authority := "/etc/ssl/certs/ca-certificates.crt" -}}
+{{- with $values.tier.s3.caSecret -}}
+{{- $authority = "/etc/gantry-tier/ca.crt" -}}
+{{- $mounts = append $mounts (dict "name" "tier-ca" "mountPath" "/etc/gantry-tier" "readOnly" true) -}}
+{{- $volumes = append $volumes (dict "name" "tier-ca" "secret" (dict "secretName" . "items" (list (dict "key" "ca.crt" "path" "ca.crt")))) -}}
+{{- end -}}
+{{- $env = append $env (dict "name" "TIER_AWS_CA_BUNDLE" "value" $authority) -}}
+{{- with $values.tier.s3.secret }}{{ $secrets = append $secrets (dict "prefix" "TIER_" "secretRef" (dict "name" .)) }}{{ end -}}
+{{- end -}}
 backoffLimit: 2
 template:
   metadata:
@@ -44,7 +58,7 @@ template:
       app.kubernetes.io/component: {{ .component }}
   spec:
     restartPolicy: Never
-    {{- if $place.tier }}
+    {{- if $usesTier }}
     # The brokers' identity, for a bucket without keys.
     serviceAccountName: {{ include "gantry.serviceAccountName" .root }}
     {{- end }}
@@ -66,8 +80,8 @@ template:
         imagePullPolicy: {{ $values.image.pullPolicy }}
         command: {{ toJson .command }}
         env: {{ toJson $env }}
-        {{- with $place.s3.secret }}
-        envFrom: [{secretRef: {name: {{ quote . }}}}]
+        {{- with $secrets }}
+        envFrom: {{ toJson . }}
         {{- end }}
         terminationMessagePolicy: FallbackToLogsOnError
         resources:
@@ -87,6 +101,9 @@ template:
   (printf "--raft-address=%s.%s:%s" $pod (include "gantry.set.podDomain" .) (include "gantry.port.raft" .)) -}}
 {{- $sets := include "gantry.backup.setArguments" (dict "root" .root "sets" (until (int .root.Values.broker.sets))) | fromYamlArray -}}
 {{- if $restore.tier }}{{ $sets = list }}{{ end -}}
+{{- if and .root.Values.tier.s3.url (not $restore.tier) -}}
+{{- $command = append $command (print "--tier-place=" .root.Values.tier.s3.url) -}}
+{{- end -}}
 {{- include "gantry.backup.job" (dict "root" .root "component" "restore" "command" (concat $command $sets) "env" list
   "mounts" (list (dict "name" "store" "mountPath" "/volume"))
   "volumes" (list (dict "name" "store" "persistentVolumeClaim" (dict "claimName" (print "store-" $pod))))) -}}

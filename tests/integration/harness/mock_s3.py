@@ -51,7 +51,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.respond(200, ("".join(f"<{k}>{v}</{k}>" for k, v in fields.items()) if form else json.dumps(fields)).encode())
 
     def list_objects(self, query):
-        after, prefix = query.get("continuation-token", [""])[0], query["prefix"][0]
+        after, prefix = query.get("continuation-token", [""])[0], query.get("prefix", [""])[0]
         found = sorted((key, len(body)) for key, body in self.server.mock.objects.copy().items()
                        if key.startswith(prefix) and key > after)
         xml = "".join(f"<Contents><Key>{escape(key)}</Key><Size>{size}</Size></Contents>" for key, size in found[:LISTING_PAGE])

@@ -79,6 +79,7 @@ def broker_rows(target):
         Row(290007, {"topics": topic, "groups": group}),
         Row(290003, {"position": 0, "bytes": 8192}),
         Row(290004, {"end": -1, "offset": 0}),
+        Row(290018, {"object": "none/index", "at": 0, "bytes": 8}, served=1),
         Row(290005, {"member": "none", "method": "GET", "path": "/v1/members"}, served=1),
         Row(290001, {"method": "Heartbeat", "address": "127.0.0.1:1", "set": "broker-a", "leftMs": 3000}),
         Row(3004, {"username": "admin"}),

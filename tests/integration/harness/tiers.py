@@ -41,7 +41,8 @@ OTHER_LONG = (
 )
 # These wait for minutes.
 SLOW = ("leases.of-a-response-that-may-have-missed-its-deadline", "group.followers-make-consumers-rebalance-*",
-        "any-member.long-after-*")
+        "any-member.long-after-*", "takeover.*", "recovery-points.stay-small-*", "recovery-points.a-stalled-*",
+        "tier-space.an-outage-*", "tier-space.a-full-bucket-*")
 PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG, *SLOW)
 
 

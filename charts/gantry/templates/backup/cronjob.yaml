@@ -14,6 +14,7 @@
 {{- /* While the password is rotated, its Secret has two lines. */}}
 {{- $command := list "bash" "-c" "read -r GANTRY_PASSWORD <<< \"$GANTRY_PASSWORD\"; exec gantry backup --name=\"$JOB\" \"$@\"" "gantry"
   $place (printf "--keep=%d" (int $values.keep)) }}
+{{- if $values.localOnly }}{{ $command = append $command "--local-only" }}{{ end }}
 {{- $sets := include "gantry.backup.setArguments" (dict "root" $ "sets" (include "gantry.sets" $ | fromJsonArray)) | fromYamlArray }}
 # The operator starts a Job from this template for each GantryBackup.
 apiVersion: batch/v1

@@ -93,6 +93,12 @@ spec:
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryTierBehind" "severity" "warning") | nindent 10 }}
             summary: '{{`The uploads of broker set {{ $labels.node_id }} are falling behind`}}'
             description: The log grows faster than it is offloaded, so the volumes will fill up.
+        - alert: GantryRecoveryPointOverdue
+          expr: max by (namespace, job, cluster, node_id) (gantry_tier_recovery_point_overdue{ {{- $series -}} }) == 1
+          for: 10m
+          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryRecoveryPointOverdue" "severity" "warning") | nindent 10 }}
+            summary: '{{`Broker set {{ $labels.node_id }} has no recent recovery point`}}'
+            description: A restore from the bucket would lose everything since the last one.
         - alert: GantryDedupWindowShort
           expr: |-
             min by (namespace, job, cluster, node_id) (gantry_dedup_window_seconds{ {{- $series -}} }

@@ -1,32 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry backup and gantry restore.
+// gantry backup.
 #include <fmt/chrono.h>
 #include <fmt/core.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <map>
 #include <ranges>
 #include <span>
 
 #include "backup/back_up.h"
-#include "backup/recovery_points.h"
-#include "backup/restore.h"
+#include "backup/segment_pool.h"
 #include "backup/series.h"
+#include "cli/backup/backup_places.h"
+#include "cli/backup/verify_backups.h"
 #include "cli/commands/commands.h"
 #include "cli/common/bucket_pause.h"
 #include "cli/common/command_line.h"
 #include "cli/common/context.h"
 #include "cli/common/json_output.h"
-#include "cli/common/own_offsets.h"
 #include "cli/common/progress.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
 #include "cli/common/wait.h"
 #include "errors/cause.h"
-#include "net/connection.h"
-#include "tier/ownership.h"
 
 namespace gantry::cli {
 namespace {
@@ -41,27 +38,9 @@ struct BackupOptions {
   std::string name;  // in a series
   int keep = 0;      // 0: nothing is deleted
   std::vector<std::string> required;
-  bool lists = false;
+  bool lists = false, verifies = false, is_local_only = false;
+  std::string tier_place;
 };
-
-struct RestoreOptions {
-  std::string place, set, store, raft_address;
-  std::string name;  // in a series
-  std::vector<std::string> required;
-  bool keeps_existing = false;
-  bool is_tier = false;  // the place is a tierPlace
-  std::string at;
-};
-
-std::string bytes_text(std::int64_t bytes) { return format_bytes(static_cast<double>(bytes)); }
-
-backup::OnProgress shown_by(Progress& progress, const Context& context, const std::string& set) {
-  return [&progress, &context, set](std::int64_t done, std::int64_t all) {
-    if (progress.due())
-      progress.update(fmt::format("{}: {} of {}", set, bytes_text(done), bytes_text(all)));
-    return !context.env.stop.stop_requested();
-  };
-}
 
 // A follower that has all that the leader has committed by now; or else the leader.
 Result<std::string> choose_member(Context& context, const std::vector<BrokerNode>& members) {
@@ -93,42 +72,43 @@ Result<backup::Manifest> back_up_set(Context& context, const BackupOptions& opti
   if (!member) return std::unexpected(member.error());
   backup::Source source(context.connections(), *member, pause_of(context));
   Progress progress(context.env);
-  const auto done = backup::back_up(
-      source, **archive,
-      {set, context.env.clock.wall_ms(), options.accepts_damage, shown_by(progress, context, set)});
+  const auto pool = backup::open_pool(options.place, set, context.env.variable, pause_of(context));
+  if (!pool) return std::unexpected(pool.error());
+  const auto tier = context.broker(*member).tier_status().value_or(protocol::TierStatus());
+  backup::BackUpOptions wanted{set,
+                               context.env.clock.wall_ms(),
+                               options.accepts_damage,
+                               {},
+                               options.is_local_only ? nullptr : pool->get(),
+                               tier.place};
+  wanted.on_progress = shown_by(progress, context, set);
+  const auto done = backup::back_up(source, **archive, wanted);
   progress.clear();
   if (!done) return std::unexpected(done.error());
   for (const std::string& warning : done->warnings) context.warn(warning);
-  if (const auto tier = context.broker(*member).tier_status(); tier && tier->segment_count > 0) {
+  if (tier.segment_count > 0 && done->manifest.segments.empty()) {
     context.warn(
         fmt::format("{}: the backup has only the local log, and refers to older messages in {}",
-                    set, tier->place));
+                    set, tier.place));
   }
   const std::int64_t bytes = done->manifest.log_bytes();
   context.env.out << (context.options.json
                           ? to_line({{"broker", set},
                                      {"from", *member},
                                      {"bytes", bytes},
-                                     {"copiedBytes", done->copied_bytes}})
+                                     {"copiedBytes", done->copied_bytes},
+                                     {"segmentBytes", done->segment_bytes},
+                                     {"copiedSegmentBytes", done->copied_segment_bytes}})
                           : fmt::format(
                                 "{}: the backup has {}, of which {} were copied now from {}.", set,
-                                bytes_text(bytes), bytes_text(done->copied_bytes), *member))
+                                bytes_text(bytes + done->segment_bytes),
+                                bytes_text(done->copied_bytes + done->copied_segment_bytes),
+                                *member))
                   << '\n';
   return done->manifest;
 }
 
 using SetMembers = std::map<std::string, std::vector<BrokerNode>>;
-
-backup::Series series_at(const Context& context, const std::string& place) {
-  return {place, context.env.variable, pause_of(context)};
-}
-
-Outcome backup_failure(const Error& error, const std::string& prefix = {}) {
-  return fail(exit_code_of(error.code), cause_of(error), prefix + error.message,
-              error.code == ErrorCode::kConflict
-                  ? "Choose another location for this cluster's backup."
-                  : "");
-}
 
 // Goes on after a failure, so that as many sets as possible are saved.
 Outcome back_up_sets(Context& context, const BackupOptions& options, const std::string& place,
@@ -196,8 +176,20 @@ Outcome list_backups(Context& context, const std::string& place) {
 Outcome run_backup(Context& context, const BackupOptions& options) {
   if (options.lists && (options.keep > 0 || !options.name.empty() || !options.required.empty()))
     return bad_usage("--list makes no backup, so it cannot take --name, --keep or --sets");
+  if (options.verifies &&
+      (options.lists || options.keep > 0 || options.is_local_only || options.accepts_damage ||
+       !options.member.empty() || !options.sets.cluster.empty())) {
+    return bad_usage(
+        "--verify makes no backup, and takes only --name, --broker, --sets and --tier-place");
+  }
+  if (!options.verifies && !options.tier_place.empty())
+    return bad_usage("--tier-place needs --verify");
   if (options.lists) return list_backups(context, options.place);
   const auto& [cluster, name] = options.sets;
+  if (options.verifies) {
+    return verify_backups(context, {options.place, options.name, options.tier_place,
+                                    name.empty() ? options.required : std::vector{name}});
+  }
   SetMembers sets;
   if (!options.member.empty()) {
     if (name.empty()) return bad_usage("--from needs --broker, the name of the member's set");
@@ -224,112 +216,23 @@ Outcome run_backup(Context& context, const BackupOptions& options) {
     return fail(ExitCode::kNotFound, Cause::kNoBroker,
                 "no such broker set is registered with the NameServer",
                 "List the brokers with: gantry cluster");
-  if (options.keep > 0 || !options.name.empty()) return back_up_in_series(context, options, sets);
   std::vector<backup::Manifest> manifests;
-  return back_up_sets(context, options, options.place, sets, manifests);
-}
-
-// The folder with the archives of the backup that is asked for.
-Result<std::string> place_to_restore(const Context& context, const RestoreOptions& options) {
-  if (options.name.empty()) return options.place;
-  const backup::Series series = series_at(context, options.place);
-  const auto entry = series.find(options.name);
-  if (!entry) return std::unexpected(entry.error());
-  if (!options.required.empty() && !std::ranges::is_permutation(entry->sets, options.required)) {
-    return make_error(
-        ErrorCode::kInvalidArgument,
-        fmt::format("the backup {} has the broker sets {}, but the new cluster has {}", entry->name,
-                    fmt::join(entry->sets, ", "), fmt::join(options.required, ", ")));
+  Outcome done = options.keep > 0 || !options.name.empty()
+                     ? back_up_in_series(context, options, sets)
+                     : back_up_sets(context, options, options.place, sets, manifests);
+  if (!done) return done;
+  for (const auto& [set, members] : sets) {
+    const auto swept =
+        backup::sweep_pool(options.place, set, context.env.variable, pause_of(context));
+    if (!swept)
+      context.warn(fmt::format("{}: unused segments remain: {}", set, swept.error().message));
   }
-  return series.place_of(entry->name);
-}
-
-struct RestoreSource {
-  std::unique_ptr<backup::Archive> archive;
-  std::string manifest = backup::RestoreOptions().manifest;
-};
-
-// The newest one of the prefix's owner that was made by `until_ms`.
-Result<RestoreSource> find_recovery_point(const Context& context, const RestoreOptions& options,
-                                          backup::Archive& of_set, std::int64_t until_ms) {
-  const auto owner = tier::read_owner(of_set);
-  if (!owner) {
-    return make_error(owner.error().code, fmt::format("no tiered storage of {} was found: {}",
-                                                      options.set, owner.error().message));
-  }
-  auto archive = backup::open_archive(
-      fmt::format("{}{}{}/{}", options.place, options.place.ends_with('/') ? "" : "/", options.set,
-                  *owner),
-      backup::kRecoveryFolder, context.env.variable, pause_of(context));
-  if (!archive) return std::unexpected(archive.error());
-  const auto points = backup::list_recovery_points(**archive);
-  if (!points) return std::unexpected(points.error());
-  for (const backup::RecoveryPoint& point : *points | std::views::reverse) {
-    if (point.made_ms <= until_ms) return RestoreSource{*std::move(archive), point.manifest};
-  }
-  return make_error(ErrorCode::kNotFound, points->empty()
-                                              ? options.set + " has no recovery point"
-                                              : "the oldest recovery point is from " +
-                                                    format_time(points->front().made_ms));
-}
-
-Outcome run_restore(Context& context, const RestoreOptions& options) {
-  if (options.is_tier ? !options.name.empty() : !options.at.empty()) {
-    return bad_usage("--at needs --tier, and --name cannot be combined with it");
-  }
-  const auto until_ms =
-      options.at.empty() ? INT64_MAX : parse_time(options.at, context.env.clock.wall_ms());
-  if (!until_ms) return bad_usage("--at: " + until_ms.error().message);
-  if (const auto valid = net::parse_host_port(options.raft_address);
-      !valid && !options.raft_address.empty()) {
-    return bad_usage("--raft-address: " + valid.error().message);
-  }
-  if (options.name.empty() && !options.required.empty()) return bad_usage("--sets needs --name");
-  if (std::error_code missing;
-      options.keeps_existing && !std::filesystem::is_empty(options.store, missing) && !missing) {
-    context.warn(options.store + " is not empty, so nothing is restored");
-    return {};
-  }
-  const auto place = place_to_restore(context, options);
-  if (!place) return backup_failure(place.error());
-  auto archive = backup::open_archive(*place, options.set, context.env.variable, pause_of(context));
-  if (!archive) return bad_usage(archive.error().message);
-  const auto source = options.is_tier ? find_recovery_point(context, options, **archive, *until_ms)
-                                      : RestoreSource{*std::move(archive)};
-  if (!source) return backup_failure(source.error());
-  Progress progress(context.env);
-  backup::RestoreOptions wanted{options.store, options.raft_address, {}, source->manifest};
-  wanted.on_progress = shown_by(progress, context, options.set);
-  const auto done = backup::restore(*source->archive, wanted);
-  progress.clear();
-  if (!done)
-    return fail(exit_code_of(done.error().code), cause_of(done.error()), done.error().message);
-  if (done->is_damaged)
-    context.warn(
-        "the log has corrupt records: they are lost, and no member can join until retention has "
-        "deleted them");
-  const auto found = backup::groups_to_reset(*source->archive, *done);
-  if (!found) context.warn("the consumer groups cannot be listed: " + found.error().message);
-  const auto groups = found.value_or(std::vector<std::string>());
-  context.env.out << (context.options.json
-                          ? to_line({{"broker", options.set},
-                                     {"bytes", done->log_bytes()},
-                                     {"madeMs", done->made_ms},
-                                     {"groupsToReset", groups}})
-                          : fmt::format(
-                                "Restored {} as of {}. Start one broker with brokerName={} and "
-                                "storePathRootDir={}; further members join it with empty stores.",
-                                bytes_text(done->log_bytes()), format_time(done->made_ms),
-                                options.set, options.store))
-                  << '\n';
-  if (!context.options.json) context.env.out << own_offsets_advice(groups);
   return {};
 }
 
 }  // namespace
 
-void add_backup_commands(Command app, Context& context) {
-  const std::string place = "A directory, or s3://BUCKET/PREFIX";
+void add_backup_command(Command app, Context& context) {
   auto backup = std::make_shared<BackupOptions>();
   Command command = add_command(app, context, "backup",
                                 "Back up running broker sets, incrementally after the first run",
@@ -337,13 +240,13 @@ void add_backup_commands(Command app, Context& context) {
                                 "  gantry backup s3://backups/mq --broker broker-a\n"
                                 "  gantry backup s3://backups/mq --keep 7\n",
                                 [&context, backup] { return run_backup(context, *backup); });
-  command.add_option("place", backup->place, place).required();
+  command.add_option("place", backup->place, "A directory, or s3://BUCKET/PREFIX").required();
   add_broker_filter(command, backup->sets);
   command
       .add_option("--from", backup->member, "Member to copy from (default: an up-to-date follower)")
       .type_name("ADDR");
   command.add_flag("--accept-damage", backup->accepts_damage,
-                   "Back up a log even if it has corrupt records");
+                   "Back up a set even if it has corrupt records or segments");
   command.add_option("--name", backup->name, "Make a separate backup with this name")
       .type_name("NAME");
   command
@@ -355,32 +258,14 @@ void add_backup_commands(Command app, Context& context) {
       .type_name("NAME");
   command.add_flag("--list", backup->lists, "List the named backups instead");
 
-  auto restore = std::make_shared<RestoreOptions>();
-  command =
-      add_command(app, context, "restore", "Restore a backup into the store of a new broker set",
-                  "  gantry restore /backups/mq --broker broker-a --to /var/lib/gantry/store\n",
-                  [&context, restore] { return run_restore(context, *restore); });
-  command.add_option("place", restore->place, place).required();
-  command.add_option("--broker", restore->set, "Name of the broker set")
-      .required()
-      .type_name("NAME");
-  command.add_option("--to", restore->store, "Directory of the new store; must be empty")
-      .required()
-      .type_name("DIR");
+  command.add_flag("--verify", backup->verifies,
+                   "Read and verify the existing backups instead, or that of --name");
+  command.add_flag("--local-only", backup->is_local_only,
+                   "Leave out the segments of tiered storage, and only refer to them");
   command
-      .add_option("--raft-address", restore->raft_address,
-                  "Raft address that other members will use; required in Kubernetes")
-      .type_name("HOST:PORT");
-  command.add_option("--name", restore->name, "Restore this named backup, or `latest`")
-      .type_name("NAME");
-  command.add_option("--sets", restore->required, "Fail unless it has exactly these broker sets")
-      .type_name("NAME");
-  command.add_flag("--tier", restore->is_tier,
-                   "The place is a tierPlace: restore its newest recovery point");
-  command.add_option("--at", restore->at, "With --tier, the last recovery point before this time")
-      .type_name("TIME");
-  command.add_flag("--keep-existing", restore->keeps_existing,
-                   "Succeed without restoring if the directory is not empty");
+      .add_option("--tier-place", backup->tier_place,
+                  "With --verify, the tierPlace that a backup refers to")
+      .type_name("PLACE");
 }
 
 }  // namespace gantry::cli

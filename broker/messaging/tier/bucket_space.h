@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the leader knows about the space in its bucket. Servers report a full bucket in many ways,
+// so it counts as full while it answers reads and refuses writes. Plain value.
+#pragma once
+
+namespace gantry::broker {
+
+class BucketSpace {
+ public:
+  bool is_full() const { return refusals_ >= 2; }
+  // Since the bucket was last full, not all expired messages have been removed from their segments.
+  bool is_reclaiming() const { return is_reclaiming_; }
+  // False after a rewrite has not fitted, until space has been freed.
+  bool may_rewrite() const { return may_rewrite_ || !is_full(); }
+
+  void note_refusal() {
+    if (!is_full()) ++refusals_;
+    is_reclaiming_ = is_reclaiming_ || is_full();
+  }
+  void note_upload_or_outage() { refusals_ = 0; }
+  void note_failed_rewrite() { may_rewrite_ = false; }
+  void allow_rewrites() { may_rewrite_ = true; }
+  void note_all_reclaimed() { is_reclaiming_ = is_full(); }
+
+ private:
+  int refusals_ = 0;
+  bool is_reclaiming_ = false, may_rewrite_ = true;
+};
+
+}  // namespace gantry::broker

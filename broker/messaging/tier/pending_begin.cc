@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/tier/pending_begin.h"
+
+#include "state/system_topics.h"
+
+namespace gantry::broker {
+
+LogPosition PendingBegin::of_timers(storage::Storage& storage) {
+  constexpr std::size_t kEntriesMax = 65'536;
+  index::ConsumeQueue* const queue = storage.queues().find(state::kTimerTopic, 0);
+  if (queue == nullptr) return storage.log().committed();
+  const state::TimerTable& timers = storage.state().timers();
+  timers_from_ = std::max(timers_from_, queue->min());
+  std::vector<index::QueueEntry> entries(
+      std::min(kEntriesMax, static_cast<std::size_t>(queue->max() - timers_from_)));
+  entries.resize(queue->read(timers_from_, entries).value_or(0));
+  for (const index::QueueEntry& entry : entries) {
+    if (!entry.blank()) {
+      if (entry.size <= 0 || entry.position < timers_begin_ ||
+          entry.position >= storage.log().committed())
+        break;  // damaged
+      timers_begin_ = entry.position;
+      const auto timer = storage::timer_entry(entry);
+      const bool may_wait =
+          !timer || (timer->recall ? timer->key.out_ms >= timers.delivered().out_ms
+                                   : timers.waits(timer->key));
+      if (may_wait && entry.position >= timers.moved_below()) break;
+    }
+    ++timers_from_;
+  }
+  return timers_from_ == queue->max() ? storage.log().committed() : timers_begin_;
+}
+
+LogPosition PendingBegin::find(storage::Storage& storage) {
+  const state::StateMachine& state = storage.state();
+  LogPosition begin = of_timers(storage);
+  if (!state.transactions().all().empty())
+    begin = std::min(begin, state.transactions().all().begin()->first);
+  for (const std::int32_t id : storage.queues().queue_ids(state::kScheduleTopic)) {
+    index::ConsumeQueue& queue = *storage.queues().find(state::kScheduleTopic, id);
+    const QueueOffset next = std::max(queue.min(), state.delays().next(id + 1));
+    if (next >= queue.max()) continue;
+    const LogPosition position = queue.at(next).value_or(index::QueueEntry()).position;
+    begin = std::min(begin, position < storage.log().committed() ? position : LogPosition(0));
+  }
+  return begin;
+}
+
+}  // namespace gantry::broker

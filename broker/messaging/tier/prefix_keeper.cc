@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/tier/prefix_keeper.h"
+
+#include "errors/cause.h"
+#include "logging/log.h"
+#include "replog/hard_state.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("tier");
+constexpr std::int64_t kHeartbeatSecondsMax = 30, kHeartbeatRetryUs = 5'000'000;
+
+}  // namespace
+
+// A restore gives nobody up, because the original may still be running.
+tier::Claim claim_of(storage::Storage& storage, bool takes_over) {
+  const state::TierTable& catalog = storage.state().tier();
+  tier::Claim claim{{catalog.id()}, !catalog.segments().empty()};
+  for (const raft::Recovery& recovery : storage.replica().core().membership().recoveries) {
+    const bool is_restore = recovery.given_up.empty();
+    if (is_restore) claim.replaced.clear();
+    if (!is_restore || takes_over) claim.replaced.push_back(claim.lineages.back());
+    claim.lineages.push_back(recovery.id);
+  }
+  return claim;
+}
+
+void PrefixKeeper::begin_term(std::stop_token term_end) {
+  term_end_ = std::move(term_end);
+  heartbeat_ = std::make_shared<tier::Heartbeat>(replog::make_member_uuid());
+  may_write_ = false;
+  rights_ = {};
+  next_us_ = 0;
+}
+
+// Shorter than tierDeleteAfter, so that a second writer is noticed before anything is deleted.
+std::int64_t PrefixKeeper::period_ms() const {
+  const config::BrokerConfig& c = context_.config;
+  std::int64_t seconds = std::min(kHeartbeatSecondsMax, c.tier_delete_after_s / 4);
+  if (c.tier_recovery_interval_s > 0) seconds = std::min(seconds, c.tier_recovery_interval_s);
+  return 1000 * std::max<std::int64_t>(1, seconds);
+}
+
+void PrefixKeeper::step(tier::Claim claim) {
+  const std::int64_t now_us = context_.clock.steady_us();
+  if (is_busy_ || now_us < next_us_) return;
+  is_busy_ = true;
+  const tier::Heartbeat::Time now{now_us / 1000, context_.clock.wall_ms(), period_ms()};
+  next_us_ = now_us + 1000 * now.period_ms;
+  auto finish =
+      lifetime_.guard([this, stop = term_end_, now_us](const Result<tier::DeletionRights>& rights) {
+        is_busy_ = false;
+        if (stop.stop_requested()) return;
+        may_write_ = rights.has_value();
+        rights_ = rights.value_or(tier::DeletionRights());
+        if (!rights) rights_.error = numbered(Cause::kBucketFails, rights.error().message);
+        if (rights_.error.empty()) return;
+        next_us_ = std::min(next_us_, now_us + kHeartbeatRetryUs);
+        static RateLimit limit(30'000);
+        kLog.error(limit, "tiered storage has failed, and tries again: {}", rights_.error);
+      });
+  if (!worker_) worker_ = context_.loop.make_worker("tier-heartbeat");
+  worker_->post([this, heartbeat = heartbeat_, claim = std::move(claim), now,
+                 finish = std::move(finish)]() mutable {
+    context_.loop.post([rights = heartbeat->beat(bucket_, claim, now),
+                        finish = std::move(finish)]() mutable { finish(rights); });
+  });
+}
+
+}  // namespace gantry::broker

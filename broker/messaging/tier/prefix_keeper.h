@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the set's heartbeat in the bucket, and knows from it what the set may write and delete. It
+// has its own thread, so that a long upload does not look like silence. Leader only, log shard
+// only.
+#pragma once
+
+#include <stop_token>
+
+#include "base/lifetime.h"
+#include "broker/messaging/context.h"
+#include "tier/heartbeat.h"
+
+namespace gantry::broker {
+
+// `takes_over`: tierTakeOver applies.
+tier::Claim claim_of(storage::Storage& storage, bool takes_over = false);
+
+class PrefixKeeper {
+ public:
+  PrefixKeeper(MessagingContext& context, bucket::Bucket& bucket)
+      : context_(context), bucket_(bucket) {}
+
+  // `term_end` is requested when this member stops leading.
+  void begin_term(std::stop_token term_end);
+  // Starts a heartbeat if one is due.
+  void step(tier::Claim claim);
+
+  bool may_write() const { return may_write_; }
+  const tier::DeletionRights& rights() const { return rights_; }
+
+ private:
+  std::int64_t period_ms() const;
+
+  MessagingContext& context_;
+  bucket::Bucket& bucket_;
+  std::stop_token term_end_;
+  std::shared_ptr<tier::Heartbeat> heartbeat_;  // of this term
+  bool is_busy_ = false, may_write_ = false;
+  tier::DeletionRights rights_;
+  std::int64_t next_us_ = 0;
+  Lifetime lifetime_;
+  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first heartbeat on
+};
+
+}  // namespace gantry::broker

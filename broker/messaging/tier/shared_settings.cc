@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/tier/shared_settings.h"
+
+#include "logging/log.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("tier");
+
+}  // namespace
+
+state::TierSettings tier_settings_of(const config::BrokerConfig& config) {
+  return {
+      .retention_hours = std::max(config.tier_reserved_time_hours, config.file_reserved_time_hours),
+      .delete_after_s = config.tier_delete_after_s,
+      .erase_within_s = config.tier_erase_within_s,
+      .recovery_interval_s = config.tier_recovery_interval_s,
+      .spares_inherited = !config.tier_take_over};
+}
+
+std::optional<state::TierSettings> SharedSettings::effective() const {
+  const raft::Core& core = context_.storage.replica().core();
+  state::TierSettings settings = tier_settings_of(context_.config);
+  for (const raft::Member& member : core.membership().members) {
+    if (!member.voter || member.id == core.self()) continue;
+    auto theirs = ask_(member.id);
+    if (!theirs) theirs = context_.storage.state().tier().settings();
+    if (!theirs) return std::nullopt;
+    settings.raise_to(*theirs);
+  }
+  return settings;
+}
+
+void SharedSettings::replicate() {
+  const state::StateMachine& state = context_.storage.state();
+  if (is_proposing_ || !context_.storage.accepting() || !state.tier().is_enabled() ||
+      state.feature_level() < state::kTierSettingsLevel) {
+    return;
+  }
+  const auto settings = effective();
+  if (!settings || settings == state.tier().settings()) return;
+  kLog.info("the set's settings change retention_hours={} delete_after_s={} erase_within_s={}",
+            settings->retention_hours, settings->delete_after_s, settings->erase_within_s);
+  is_proposing_ = true;
+  context_.storage.proposals().change_tier(
+      {.kind = state::TierChange::Kind::kConfigure, .settings = settings},
+      lifetime_.guard([this](const Result<void>&) { is_proposing_ = false; }));
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/tier/staged_upload.h"
+
+#include "broker/messaging/tier/prefix_keeper.h"
+#include "errors/cause.h"
+#include "logging/log.h"
+#include "tier/segment_copy.h"
+#include "tier/staged_bucket.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("tier");
+constexpr std::chrono::seconds kStagedRetry{5};
+
+Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, bucket::Bucket& bucket,
+                         tier::Claim claim) {
+  claim.has_segments = false;  // the prefix may be a new one
+  GANTRY_TRY(tier::claim_prefix(bucket, claim));
+  const auto objects = staged.list(upload + '/');
+  if (!objects) return std::unexpected(objects.error());
+  for (const bucket::Object& object : *objects) {
+    const auto bytes = staged.get(object.name);
+    if (!bytes) return std::unexpected(bytes.error());
+    GANTRY_TRY(bucket.put(object.name, *bytes));
+  }
+  return staged.remove_folder(upload + '/');
+}
+
+// Removes the folder if it is empty.
+Result<std::deque<std::string>> list_staged(bucket::Bucket& staged) {
+  const auto objects = staged.list("");
+  if (!objects) return std::unexpected(objects.error());
+  std::deque<std::string> uploads;
+  for (const auto& [upload, bytes] : tier::sizes_by_upload(*objects)) {
+    if (upload.contains("/segments/")) uploads.push_back(upload);
+  }
+  if (objects->empty()) GANTRY_TRY(staged.remove_folder(""));
+  return uploads;
+}
+
+}  // namespace
+
+StagedUpload::StagedUpload(MessagingContext& context, bucket::Bucket& bucket)
+    : context_(context), bucket_(bucket) {
+  const std::string& store = context.config.store_path_root_dir;
+  if (!context.files.exists(store + '/' + tier::kStagedFolder).value_or(true)) return;
+  auto opened = bucket::open_bucket(store, tier::kStagedFolder, {});
+  staged_ = opened ? *std::move(opened) : bucket::unusable_bucket(std::move(opened).error());
+  is_done_ = false;
+}
+
+std::unique_ptr<bucket::Bucket> StagedUpload::overlay(
+    std::unique_ptr<bucket::Bucket> bucket) const {
+  if (!staged_) return bucket;
+  return tier::with_staged(*staged_, std::move(bucket));
+}
+
+void StagedUpload::stop() {
+  retry_timer_.reset();
+  lifetime_.end();
+}
+
+void StagedUpload::step() {
+  if (is_done_) return;
+  if (!worker_) worker_ = context_.loop.make_worker("tier-restore");
+  worker_->post([this, upload = left() > 0 ? uploads_.front() : "",
+                 claim = claim_of(context_.storage), owner = lifetime_.watch()] {
+    const auto work = [&]() -> Result<Uploads> {
+      if (upload.empty()) return list_staged(*staged_);
+      GANTRY_TRY(move_staged(*staged_, upload, bucket_, claim));
+      return {};
+    };
+    context_.loop.post(
+        owner.guard([this, listed = work()]() mutable { finish(std::move(listed)); }));
+  });
+}
+
+void StagedUpload::finish(Result<Uploads> listed) {
+  error_ = listed ? "" : numbered(Cause::kBucketFails, listed.error().message);
+  if (!listed) {
+    static RateLimit limit(30'000);
+    kLog.error(limit, "tiered storage has failed to take the restored segments: {}", error_);
+    retry_timer_ = context_.loop.after(kStagedRetry, [this] { step(); });
+    return;
+  }
+  if (left() > 0) {
+    uploads_.pop_front();
+  } else {
+    uploads_ = *std::move(listed);
+    is_done_ = uploads_.empty();
+  }
+  if (is_done_) kLog.info("the restored segments are in the bucket");
+  step();
+}
+
+}  // namespace gantry::broker

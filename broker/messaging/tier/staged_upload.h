@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Moves the segments that a restore has left in the store to the bucket. Only the restored member
+// has them, so it goes on whether it leads or not. Log shard only.
+#pragma once
+
+#include <deque>
+
+#include "base/lifetime.h"
+#include "broker/messaging/context.h"
+#include "bucket/bucket.h"
+
+namespace gantry::broker {
+
+class StagedUpload {
+ public:
+  StagedUpload(MessagingContext& context, bucket::Bucket& bucket);
+
+  // A bucket that also has the staged objects. This object must outlive it.
+  std::unique_ptr<bucket::Bucket> overlay(std::unique_ptr<bucket::Bucket> bucket) const;
+  void start() { step(); }
+  void stop();
+
+  bool is_done() const { return is_done_; }
+  std::int64_t left() const { return std::ssize(uploads_); }
+  const std::string& error() const { return error_; }
+
+ private:
+  using Uploads = std::deque<std::string>;
+  void step();
+  void finish(Result<Uploads> listed);
+
+  MessagingContext& context_;
+  bucket::Bucket& bucket_;
+  std::unique_ptr<bucket::Bucket> staged_;  // null: the store has no such folder
+  Uploads uploads_;                         // empty: the folder is listed next
+  bool is_done_ = true;
+  std::string error_;
+  std::unique_ptr<runtime::Timer> retry_timer_;
+  Lifetime lifetime_;
+  std::unique_ptr<runtime::TaskRunner> worker_;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/backup/find_point.h"
+
+#include <fmt/format.h>
+
+#include <ranges>
+
+#include "cli/common/text.h"
+#include "tier/ownership.h"
+
+namespace gantry::cli {
+namespace {
+
+using PointsByLineage = std::map<std::string, std::vector<backup::RecoveryPoint>>;
+
+Result<PointsByLineage> list_all_points(backup::Archive& of_set) {
+  const auto objects = of_set.list("");
+  if (!objects) return std::unexpected(objects.error());
+  PointsByLineage points;
+  for (const auto& [name, bytes] : *objects) {
+    const std::string lineage = name.substr(0, name.find('/'));
+    const std::string folder = fmt::format("{}/{}/", lineage, backup::kRecoveryFolder);
+    if (!name.starts_with(folder)) continue;
+    if (auto point = backup::RecoveryPoint::named(name.substr(folder.size())))
+      points[lineage].push_back(*std::move(point));
+  }
+  return points;
+}
+
+void warn_of_other_points(Context& context, const PointsByLineage& all,
+                          const std::vector<std::string>& searched, std::int64_t after_ms,
+                          std::int64_t until_ms) {
+  for (const auto& [lineage, points] : all) {
+    if (std::ranges::count(searched, lineage) > 0 || points.back().made_ms <= after_ms ||
+        points.front().made_ms > until_ms)
+      continue;
+    context.warn(printable(fmt::format(
+        "another set under this prefix, such as a drill or a successor that has not taken over, "
+        "has a recovery point of {}; --lineage {} restores that",
+        format_time(points.back().made_ms), lineage)));
+  }
+}
+
+}  // namespace
+
+Result<ChosenPoint> find_recovery_point(Context& context, backup::Archive& of_set,
+                                        const std::string& set, const std::string& lineage,
+                                        std::int64_t until_ms) {
+  const auto owner = tier::read_owner(of_set);
+  if (!owner) {
+    return make_error(owner.error().code, fmt::format("no tiered storage of {} was found: {}", set,
+                                                      owner.error().message));
+  }
+  const auto takeover = tier::Takeover::read(of_set, *owner);
+  const auto all = takeover ? list_all_points(of_set) : std::unexpected(takeover.error());
+  if (!all) return std::unexpected(all.error());
+  std::vector<std::string> owners = takeover->former;
+  owners.push_back(*owner);
+  const std::vector<std::string> searched = lineage.empty() ? owners : std::vector{lineage};
+  std::int64_t oldest_ms = INT64_MAX;
+  for (const std::string& each : searched | std::views::reverse) {
+    if (!all->contains(each)) continue;
+    for (const backup::RecoveryPoint& point : all->at(each) | std::views::reverse) {
+      oldest_ms = std::min(oldest_ms, point.made_ms);
+      if (point.made_ms > until_ms) continue;
+      warn_of_other_points(context, *all, searched, point.made_ms, until_ms);
+      return ChosenPoint{each, point, owners};
+    }
+  }
+  warn_of_other_points(context, *all, searched, 0, until_ms);
+  if (oldest_ms != INT64_MAX) {
+    return make_error(ErrorCode::kNotFound,
+                      "the oldest recovery point is from " + format_time(oldest_ms));
+  }
+  return make_error(
+      ErrorCode::kNotFound,
+      set + " has no recovery point" + (lineage.empty() ? "" : " of the lineage " + lineage));
+}
+
+}  // namespace gantry::cli

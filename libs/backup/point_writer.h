@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the recovery points of one leader's term. It works file by file and remembers what the
+// archive has, so it never needs many log files at once. One thread at a time; only the const calls
+// do not block.
+#pragma once
+
+#include <stop_token>
+
+#include "backup/pending_records.h"
+#include "backup/recovery_points.h"
+#include "replog/recovery_scan.h"
+
+namespace gantry::backup {
+
+class PointWriter {
+ public:
+  PointWriter(std::unique_ptr<Archive> archive, std::int64_t file_bytes, std::stop_token stop)
+      : archive_(std::move(archive)), file_bytes_(file_bytes), stop_(std::move(stop)) {}
+
+  // A point has the pending records of [pending_from, begin), and the whole log of [begin, end).
+  struct Range {
+    LogPosition pending_from, begin, end;
+  };
+  struct Source {
+    Range range;
+    PendingRecords pending;
+    replog::EpochTable epochs;
+    std::map<LogPosition, std::unique_ptr<const replog::LogFiles>> files{};  // one each
+  };
+
+  // Reads the newest point of an earlier term.
+  Result<void> load();
+  bool is_loaded() const { return is_loaded_; }
+  // Its last piece, until adopt() has been called.
+  std::optional<Piece> piece_to_compare() const;
+  // Continues that point if it is of this log. `file` has the piece; null: it is gone.
+  void adopt(const replog::LogFiles* file);
+
+  // The log files that a point of this range still needs, by their starts.
+  std::vector<LogPosition> files_to_read(const Range& range) const;
+  // Uploads what is needed of these files, and closes each as soon as possible.
+  Result<void> read_files(Source& source);
+  // After a failure, the part of the log that is corrupt.
+  const std::optional<replog::DamagedRange>& damage() const { return damage_; }
+  // When no file is left to read. `manifest` lacks its pieces. `ends` is needed if the state's log
+  // begins before the range.
+  Result<void> finish(const Source& source, Manifest manifest, std::string_view snapshot,
+                      const std::optional<QueueEnds>& ends);
+
+  // Also notices missing objects of the newest point, which is then written again.
+  Result<std::vector<RecoveryPoint>> prune(const PointRetention& retention);
+  // Of this log; null: there is none.
+  const Manifest* newest() const { return newest_ ? &*newest_ : nullptr; }
+
+ private:
+  Result<Piece> put(std::int64_t position, std::string_view bytes);
+  Result<void> scan(const replog::LogFiles& file, LogPosition from, LogPosition to,
+                    replog::EpochTable& epochs,
+                    const std::function<Result<void>(const protocol::RecordView&)>& take);
+  Result<void> extract_pending(const replog::LogFiles& file, Source& source);
+  Result<void> copy_log(const replog::LogFiles& file, Source& source);
+  LogPosition copied_end(LogPosition file) const;
+
+  const std::unique_ptr<Archive> archive_;
+  const std::int64_t file_bytes_;
+  const std::stop_token stop_;
+  bool is_loaded_ = false;
+  std::optional<Manifest> loaded_, newest_;
+  std::map<LogPosition, std::vector<Piece>> log_;  // by file; they end with a record
+  std::vector<Piece> pending_;
+  std::string unsealed_;  // the pending records after those, less than a piece
+  LogPosition extracted_end_;
+  std::set<std::string> stored_;  // since the last point, or for it
+  std::optional<replog::DamagedRange> damage_;
+  PointPruner pruner_;
+};
+
+}  // namespace gantry::backup

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tier/segment_copy.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/crc32.h"
+#include "errors/cause.h"
+#include "tier/segment_format.h"
+
+namespace gantry::tier {
+namespace {
+
+Result<std::string_view> verified_piece(const std::string& name, std::string_view object,
+                                        const Extent& extent) {
+  if (extent.at >= 0 && extent.at <= std::ssize(object)) {
+    const auto piece =
+        object.substr(static_cast<std::size_t>(extent.at), static_cast<std::size_t>(extent.bytes));
+    if (crc32(piece) == extent.crc) return piece;
+  }
+  return make_error(
+      ErrorCode::kCorrupt, Cause::kDamagedSegment,
+      fmt::format("the object {} is corrupt at byte {}: the checksum is wrong", name, extent.at));
+}
+
+Result<Content> decode_in(std::string_view index, const Piece& piece) {
+  const auto stored = verified_piece(piece.object, index, piece.extent);
+  if (!stored) return std::unexpected(stored.error());
+  return decode_piece(piece, *stored);
+}
+
+using ExtentsByPart = std::map<std::int64_t, std::vector<Extent>>;
+Result<ExtentsByPart> extents_by_part(const state::Segment& segment, std::string_view index) {
+  const auto content = decode_in(index, root_piece(segment));
+  if (!content) return std::unexpected(content.error());
+  const Root& root = std::get<Root>(*content);
+  for (const auto* const table : {&root.positions, &root.keys}) {
+    for (const Fence& fence : *table)
+      GANTRY_TRY(verified_piece(index_object(segment.upload), index, fence.extent));
+  }
+  ExtentsByPart parts;
+  for (const Fence& fence : root.directory) {
+    const auto page = decode_in(index, page_piece(segment, fence, Piece::Kind::kDirectory));
+    if (!page) return std::unexpected(page.error());
+    for (const QueueBlocks& queue : std::get<DirectoryPage>(*page).queues) {
+      for (const Block& block : queue.blocks) parts[block.part].push_back(block.extent);
+    }
+  }
+  return parts;
+}
+
+}  // namespace
+
+ReadRange reader_of(bucket::Bucket& bucket) {
+  return [&bucket](const std::string& object, std::int64_t at,
+                   std::int64_t bytes) -> Result<std::string> {
+    auto stored = bucket.get_range(object, at, bytes);
+    if (stored) return stored;
+    const Error& error = stored.error();
+    if (error.code != ErrorCode::kNotFound && error.code != ErrorCode::kCorrupt) {
+      return make_error(error.code, Cause::kBucketFails, error.message);
+    }
+    return make_error(
+        ErrorCode::kCorrupt, Cause::kDamagedSegment,
+        fmt::format("the object {} is missing or incomplete: {}", object, error.message));
+  };
+}
+
+Result<void> copy_segment(const ReadRange& read, const state::Segment& segment, bucket::Bucket& to,
+                          const std::string& upload) {
+  const auto index = read(index_object(segment.upload), 0, segment.root_at + segment.root_bytes);
+  if (!index) return std::unexpected(index.error());
+  const auto parts = extents_by_part(segment, *index);
+  if (!parts) return std::unexpected(parts.error());
+  for (const auto& [number, extents] : *parts) {
+    const std::string name = part_object(segment.upload, number);
+    const Extent last = std::ranges::max(extents, {}, &Extent::at);
+    const auto part = read(name, 0, last.at + last.bytes);
+    if (!part) return std::unexpected(part.error());
+    for (const Extent& extent : extents) GANTRY_TRY(verified_piece(name, *part, extent));
+    GANTRY_TRY(to.put(part_object(upload, number), *part));
+  }
+  return to.put(index_object(upload), *index);
+}
+
+UploadSizes sizes_by_upload(const std::vector<bucket::Object>& objects) {
+  UploadSizes sizes;
+  for (const auto& [name, bytes] : objects) sizes[name.substr(0, name.rfind('/'))] += bytes;
+  return sizes;
+}
+
+}  // namespace gantry::tier

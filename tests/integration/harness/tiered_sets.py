@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Broker sets with tiered storage in one mock bucket, and their restored copies."""
+
+import json
+import time
+
+from harness.broker import send_ext
+from harness.group import Group
+from harness.mock_s3 import MockS3
+from harness.tool import gantry
+from harness.wait import until
+from tier_tests import FAILURES, SETTINGS, status
+
+PLACE = "s3://mq/tier"
+HALF = "TRAN_MSG\1true\2PGROUP\1it_producer\2"
+
+
+class Site:
+    def __init__(self, context, name="site"):
+        self.context, self.name, self.s3, self.stores = context, name, MockS3(context), 0
+
+    def group(self, *settings, members=1):
+        """Not started."""
+        settings = (*SETTINGS, f"tierPlace={PLACE}", *settings)
+        inside = ["env", *(f"{name}={value}" for name, value in self.s3.variables.items())].copy
+        group = (Group.of_one(self.context, *settings, inside=inside) if members == 1
+                 else Group(self.context, *settings, members=members, inside=inside))
+        for member in group.members:
+            self.stores += 1
+            member.store, member.expect_errors = self.context.work / f"{self.name}{self.stores}", FAILURES
+        return group
+
+    def started(self, *settings):
+        group = self.group(*settings)
+        group.start()
+        return group.leader()
+
+    def tool(self, *words, **options):
+        return gantry("127.0.0.1:1", *words, env=self.s3.variables, **options)
+
+    def restored(self, *settings, source=(PLACE, "--tier")):
+        """A started set, with the output of the command as its `report`."""
+        group = self.group(*settings)
+        done = self.tool("restore", *source, "--json", "--broker", "broker-a", "--to", group.members[0].store)
+        group.report = {**json.loads(done.stdout), "warnings": done.stderr}
+        group.start()
+        return group
+
+    def objects(self, part):
+        return {key: body for key, body in self.s3.objects.copy().items() if part in key}
+
+    def size(self, part=""):
+        return sum(map(len, self.objects(part).values()))
+
+    def owner(self):
+        return self.s3.objects["tier/broker-a/owner"].decode().strip()
+
+
+def send(client, topic, body, properties=""):
+    answer = client.call(310, send_ext(topic, 0, properties), body)
+    assert answer.code == 0, answer
+    return answer.ext
+
+
+def end_transaction(client, half, outcome=8):
+    return client.call(37, {"producerGroup": "it_producer", "tranStateTableOffset": half["queueOffset"], "msgId": "any",
+                            "commitOrRollback": str(outcome), "commitLogOffset": str(int(half["msgId"][-16:], 16))}).code
+
+
+def recovery_point(broker):
+    """Waits for one that has everything so far."""
+    since_ms = 1000 * time.time()
+    until("a recovery point", lambda: status(broker)["recoveryPointMs"] > since_ms, 60)
+
+
+def purge(broker, topic):
+    with broker.connect() as client:
+        assert client.call(290008, {"topic": topic}).code == client.call(329, {}).code == 0

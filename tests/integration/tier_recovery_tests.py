@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Recovery points hold only what the segments lack, and a restored copy cannot harm its original."""
+
+import os
+import shutil
+import time
+
+from doctor_tests import findings
+from harness.broker import check_acked, read_queue
+from harness.namesrv import NameServer
+from harness.runner import test
+from harness.tiered_sets import HALF, PLACE, Site, end_transaction, purge, recovery_point, send
+from harness.tool import gantry
+from harness.wait import until
+from tier_tests import FILE_BYTES, fill_files, loaded, log_of, offload, open_deleted_files, status, topic_ext
+
+TAKES_OVER = ("tierTakeOver=true", "tierDeleteAfter=2")
+
+
+def uploaded(broker):
+    until("the uploads", lambda: status(broker)["enabled"] and status(broker)["pendingBytes"] == 0)
+    recovery_point(broker)
+
+
+@test("recovery-points.pending-records-survive-two-restores")
+def pending(context):
+    site, settings = Site(context), ("tierLocalTime=1h", "dedupWindow=1h", "recallMessageEnable=true")
+    broker = site.started(*settings)
+    with broker.connect() as client:
+        assert client.call(17, {**topic_ext("once"), "attributes": "+dedup=true"}).code == 0
+        first = send(client, "once", b"first", "IDEMPOTENCY_KEY\1k\2")
+        halves = [send(client, "half", b"half %d" % n, HALF) for n in range(3)]
+        assert end_transaction(client, halves[0]) == 0
+        send(client, "timer", b"past", "TIMER_DELAY_MS\x011\2")
+        until("a timer", lambda: read_queue(broker, "timer", 0))
+        recalled = send(client, "timer", b"recalled", "TIMER_DELAY_SEC\x0115\2UNIQ_KEY\1AB\2")
+        recall = {"producerGroup": "it_producer", "topic": "timer", "recallHandle": recalled["recallHandle"]}
+        assert client.call(370, recall).code == 0
+        send(client, "timer", b"timer", "TIMER_DELAY_SEC\x0116\2")
+        delayed = [b"%d" % n + bytes(300_000) for n in range(16)]  # more than one piece
+        for body in delayed:
+            send(client, "delayed", body, "DELAY\x0118\2")
+        fill_files(broker, 3)
+        send(client, "delayed", b"last", "DELAY\x0118\2")
+    for _ in range(2):
+        uploaded(broker)
+        broker.stop()
+        broker.start()  # the next term continues the point
+        uploaded(broker)
+        broker.kill()
+        group = site.restored(*settings, source=(PLACE, "--tier", "--lineage", newest_lineage(site)))
+        assert group.report["bytes"] <= FILE_BYTES
+        broker = group.leader()
+        fill_files(broker, 2)
+    joined = group.add_empty()
+    joined.settings.append("messageDelayLevel=1s")
+    joined.start()
+    group.join(joined)
+    group.converge()
+    assert group.ask_leader("POST", f"/v1/raft/transfer?target={group.uuid(joined)}")[0] == 200
+    until("the new member to lead", lambda: group.leader() is joined)
+    with joined.connect() as client:
+        assert send(client, "once", b"again", "IDEMPOTENCY_KEY\1k\2")["msgId"] == first["msgId"]
+        assert send(client, "once", b"second")["queueOffset"] == "1"
+        outcomes = ((halves[0], 8), (halves[1], 12), (halves[1], 8), (halves[2], 8), (halves[2], 8))
+        assert [end_transaction(client, *outcome) for outcome in outcomes] == [1, 0, 1, 0, 1]
+    for topic, wanted in (("half", [b"half 0", b"half 2"]), ("delayed", [*delayed, b"last"]), ("timer", [b"past", b"timer"])):
+        until(topic, lambda topic=topic, wanted=wanted: list(read_queue(joined, topic, 0).values()) == wanted)
+
+
+def newest_lineage(site):
+    return next(key for key in reversed(site.s3.puts) if "/points/" in key).split("/")[2]
+
+
+@test("recovery-points.stay-small-and-replace-lost-objects")
+def small(context):
+    site = Site(context)
+    broker = site.started("tierDeleteAfter=0")
+    with broker.connect() as client:
+        for n in range(16):
+            send(client, "T", b"%2000d" % n)
+            recovery_point(broker)
+    assert max(body.count(b"crc") for body in site.objects("/points/").values()) <= 6
+    until("old pieces to go", lambda: len(site.objects("/recovery/")) <= 7)
+    for key in site.objects(f"/recovery/{0:020}"):
+        del site.s3.objects[key]
+    until("the first piece", lambda: site.objects(f"/recovery/{0:020}"))
+    recovery_point(broker)
+    assert len(read_queue(site.restored().leader(), "T", 0)) == 16
+
+
+@test("recovery-points.a-stalled-one-holds-few-files-and-is-reported")
+def stalled(context):
+    site, names = Site(context), NameServer(context)
+    site.s3.fault = lambda request: request.command == "PUT" and "/recovery/" in request.key and request.refuse(503, "SlowDown")
+    broker = site.started(f"namesrvAddr={names.address}")
+    fill_files(broker, 20)
+    until("the trim", lambda: log_of(broker)["begin"] > 17 * FILE_BYTES)
+    until("deleted files to be closed", lambda: len(open_deleted_files(broker)) <= 3)
+    until("the alert", lambda: broker.metric("gantry_tier_recovery_point_overdue") == 1, 60)
+    assert ("tier-recovery-point", f"broker {broker.address}") in findings(names.address)
+    assert "there is no recovery point" in gantry(names.address, "tier", "status").stdout
+    site.s3.fault = lambda _: False
+    recovery_point(broker)
+    assert not status(broker)["recoveryOverdue"] and site.size("/recovery/") < 6 * FILE_BYTES
+
+
+@test("takeover.waits-for-every-other-set-and-then-erases")
+def takeover(context):
+    site = Site(context)
+    original = site.started()
+    acked = loaded(original)
+    offload(original)
+    uploaded(original)
+    first, segments = site.owner(), site.objects("/segments/")
+    successor = site.restored().leader()  # nobody has set the key
+    drill = site.restored(*TAKES_OVER).leader()
+    purge(drill, "T")
+    other = status(successor)["lineage"]
+    until("the drill to see both", lambda: all(lineage in status(drill)["ownership"] for lineage in (first, other)))
+    original.kill()
+    until("the lease to end", lambda: first not in status(drill)["ownership"], 90)
+    assert site.owner() == first and segments.keys() <= site.objects("/segments/").keys()
+    check_acked(successor, "T", acked)
+    successor.kill()
+    until("the takeover", lambda: site.owner() == status(drill)["lineage"], 90)
+    until("the inherited objects to go", lambda: not site.objects(f"{first}/recovery/") and status(drill)["garbageCount"] == 0)
+    assert not segments.keys() <= site.objects("/segments/").keys()
+
+
+@test("takeover.earlier-points-stay-and-a-returning-owner-keeps-its-objects")
+def returning(context):
+    site = Site(context)
+    original = site.started()
+    acked = loaded(original)
+    offload(original)
+    uploaded(original)
+    original.kill()
+    first, good_s = site.owner(), int(time.time()) + 1
+    until("the next second", lambda: time.time() > good_s)
+    second = site.restored("tierTakeOver=true").leader()
+    purge(second, "T")
+    until("the takeover", lambda: site.owner() != first, 90)
+    at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(good_s))
+    third = site.restored("tierTakeOver=true", source=(PLACE, "--tier", "--at", at)).leader()
+    check_acked(third, "T", acked)
+    until("the third to wait for the second", lambda: f"heartbeat of {site.owner()}" in status(third)["ownership"])
+    third.kill()
+
+    original.start()
+    until("the refusal", lambda: "has taken it over" in status(original)["error"])
+    until("the second to notice", lambda: "is running again" in status(second)["ownership"])
+    with second.connect() as client:
+        assert client.call(25, {}, b"tierDeleteAfter=0").code == 0
+    for _ in range(3):
+        fill_files(second, 1)
+        uploaded(second)
+    check_acked(original, "T", acked)
+    site.s3.objects["tier/broker-a/owner"] = f"\ufeff{first} \r\n".encode()
+    offload(original)
+
+
+@test("takeover.a-copied-store-deletes-nothing")
+def copied_store(context):
+    site = Site(context)
+    original = site.started()
+    with original.connect() as client:
+        send(client, "T", os.urandom(300_000))
+    offload(original)
+    original.stop()
+    (twin,) = site.group("tierDeleteAfter=0").members
+    shutil.copytree(original.store, twin.store)
+    original.start()
+    twin.start()
+    until("the report", lambda: "a copy of this store" in status(twin)["error"])
+    purge(twin, "T")
+    offload(twin)
+    assert len(read_queue(original, "T", 0)) == 1

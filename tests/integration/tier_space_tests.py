@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Full disks, full buckets, size limits and members with different settings lose nothing."""
+
+import json
+import os
+
+from doctor_tests import findings
+from harness.broker import read_queue, send_ext
+from harness.disk import SmallDisk
+from harness.namesrv import NameServer
+from harness.runner import test
+from harness.tiered_sets import HALF, Site, end_transaction, purge, recovery_point, send
+from harness.wait import until
+from tier_tests import FILE_BYTES, fill_files, log_of, offload, status
+
+
+@test("tier-space.an-outage-that-fills-the-disk-discards-nothing")
+def full_disk(context):
+    site, disk = Site(context), SmallDisk(context.work, 96)
+    try:
+        group = site.group("tierLocalTime=1h", "messageDelayLevel=60s", "cleanFileForciblyEnable=true",
+                           "diskSpaceCleanForciblyRatio=60", "diskSpaceWarningLevelRatio=65", "diskMaxUsedSpaceRatio=50")
+        (broker,) = group.members
+        broker.store = disk.path / "store"
+        site.s3.fault = lambda request: request.refuse(403, "AccessDenied")
+        group.start()
+        until("tiering", lambda: status(broker)["enabled"])
+        kinds = {"timer": "TIMER_DELAY_SEC\x0160\2", "delayed": "DELAY\x011\2", "plain": ""}
+        sent = {topic: [] for topic in kinds}
+        with broker.connect() as client:
+            half = send(client, "half", b"half", HALF)
+            while client.call(329, {}).code == 0 and not log_of(broker)["diskFull"]:
+                for topic, properties in kinds.items():
+                    body = os.urandom(20_000 if properties else 300_000)
+                    if client.call(310, send_ext(topic, 0, properties), body).code == 0:
+                        sent[topic].append(body)
+            assert log_of(broker)["begin"] == 0
+            site.s3.fault = lambda _: False
+            until("room for sends", lambda: log_of(broker)["begin"] > FILE_BYTES and not log_of(broker)["diskFull"], 90)
+            until("the commit", lambda: end_transaction(client, half) == 0)
+        for topic, wanted in {**sent, "half": [b"half"]}.items():
+            until(topic, lambda t=topic, w=wanted: sorted(read_queue(broker, t, 0).values()) == sorted(w), 120)
+    finally:
+        disk.close()
+
+
+@test("tier-space.a-full-bucket-recovers-and-stays-restorable")
+def full_bucket(context):
+    site, orders = Site(context), []
+    broker = site.started("tierDeleteAfter=2")
+    with broker.connect() as client:
+        for _ in range(45):
+            send(client, "clicks", os.urandom(250_000))
+            orders.append(os.urandom(50_000))
+            send(client, "orders", orders[-1])
+    offload(broker)
+    until("the reserve", lambda: site.objects("/reserve/"))
+    recovery_point(broker)
+    until("old points to go", lambda: len(site.objects("/points/")) == 1 and site.size("/recovery/") < 1.1 * FILE_BYTES)
+    quota, held = site.size(), status(broker)["lineage"] + "/recovery/0"  # the point stays the newest
+
+    def over_quota(request):
+        is_over = site.size() + int(request.headers.get("Content-Length", 0)) > quota
+        return request.command == "PUT" and (is_over or held in request.key) and request.refuse(403, "QuotaExceeded")
+
+    site.s3.fault = over_quota
+    with broker.connect() as client:
+        later = [os.urandom(300_000) for _ in range(12)]
+        for body in later:
+            send(client, "orders", body)
+    purge(broker, "clicks")  # every segment also has other messages
+    until("the uploads", lambda: status(broker)["pendingBytes"] == 0, 180)
+    copy = site.restored()
+    assert copy.report["missingSegments"] == [] and "was erased later" in copy.report["warnings"]
+    assert list(read_queue(copy.leader(), "orders", 0).values()) == orders
+    assert list(read_queue(broker, "orders", 0).values()) == orders + later
+
+
+@test("tier-space.pending-records-do-not-defeat-the-local-limit")
+def local_bytes(context):
+    group = Site(context).group("tierLocalTime=6h", f"tierLocalBytes={4 * FILE_BYTES}", members=3)
+    group.start()
+    broker = group.leader()
+    with broker.connect() as client:
+        half = send(client, "half", b"half", HALF)
+        send(client, "timer", b"tomorrow", "TIMER_DELAY_SEC\x0186400\2")
+        send(client, "delayed", b"later", "DELAY\x0118\2")
+    for _ in range(3):
+        fill_files(broker, 7)
+        until("the limit", lambda: status(broker)["localBytes"] <= 4 * FILE_BYTES)
+    broker.stop()
+    with group.leader().connect() as client:
+        assert end_transaction(client, {**half, "queueOffset": "77"}) == 1
+        assert [end_transaction(client, half) for _ in range(2)] == [0, 1]
+    assert read_queue(group.leader(), "half", 0) == {0: b"half"}
+    assert sorted(read_queue(group.leader(), "rmq_sys_wheel_timer", 0).values()) == [b"later", b"tomorrow"]
+
+
+@test("tier-space.light-queues-go-with-their-last-message")
+def light_queues(context):
+    broker = Site(context).started("enableLmq=true", "enableMultiDispatch=true")
+    with broker.connect() as client:
+        send(client, "archive", b"kept", "INNER_MULTI_DISPATCH\1%LMQ%both\2")
+        send(client, "home", b"purged", "INNER_MULTI_DISPATCH\1%LMQ%both,%LMQ%door\2")
+        send(client, "shed", b"deleted", "INNER_MULTI_DISPATCH\1%LMQ%gate\2")
+    broker.stop()
+    broker.start()
+    with broker.connect() as client:
+        for code, topic, left in ((290008, "home", 2), (215, "shed", 1), (290008, "archive", 0)):
+            assert b"kept" in read_queue(broker, "%LMQ%both", 0).values()
+            assert client.call(code, {"topic": topic}).code == 0
+            assert json.loads(client.call(200074, {}).body)["currentLmqNum"] == left
+        send(client, "home", b"new", "INNER_MULTI_DISPATCH\1%LMQ%door\2")
+        assert client.call(30, {"topic": "%LMQ%door", "queueId": "0"}).ext["offset"] == "3", "no offset is given out twice"
+
+
+@test("tier-space.a-lower-retention-needs-every-voter")
+def settings(context):
+    site, names = Site(context), NameServer(context)
+    none = ("tieredStoreFileReservedTime=0", "fileReservedTime=0", "tierDeleteAfter=0")
+    group = site.group(*none, f"namesrvAddr={names.address}", members=3)
+    group.start()
+    leader = group.leader()
+    keeper = group.followers(leader)[0]
+    with keeper.connect() as client:
+        assert client.call(25, {}, b"tieredStoreFileReservedTime=2160").code == 0
+    until("the raise", lambda: "retention_hours=2160" in leader.log_text())
+    until("the doctor", lambda: ("tier-settings-differ", "broker set broker-a") in findings(names.address))
+    with leader.connect() as client:
+        send(client, "T", b"kept")
+        send(client, "witness", os.urandom(300_000))
+    offload(leader)
+    keeper.kill()
+    leader.stop()
+    leader.start()
+    leader = group.leader()
+    purge(leader, "witness")  # its rewrite follows a round of expiry
+    until("the rewrite", lambda: status(leader)["storedBytes"] < 300_000)
+    assert read_queue(leader, "T", 0) == {0: b"kept"}
+    keeper.start()  # without the raise
+    with leader.connect() as client:
+        until("the expiry", lambda: client.call(329, {}).code == 0 and not read_queue(leader, "T", 0))
