@@ -6,7 +6,7 @@ import os
 
 from harness.broker import read_queue
 from harness.runner import test
-from harness.tiered_sets import PLACE, Site, purge, recovery_point, send
+from harness.tiered_sets import PLACE, Site, purge, recovery_point, send, uploads
 from harness.tool import gantry
 from harness.wait import until
 from tier_tests import offload, status
@@ -20,7 +20,7 @@ def filled(site):
                 sent[topic].append(os.urandom(size))
                 send(client, topic, sent[topic][-1])
     offload(broker)
-    until("the uploads", lambda: status(broker)["pendingBytes"] == 0)
+    uploads(broker)
     return broker, sent
 
 

@@ -9,7 +9,7 @@ from doctor_tests import findings
 from harness.broker import check_acked, read_queue
 from harness.namesrv import NameServer
 from harness.runner import test
-from harness.tiered_sets import HALF, PLACE, Site, end_transaction, purge, recovery_point, send
+from harness.tiered_sets import HALF, PLACE, Site, end_transaction, purge, recovery_point, send, uploads
 from harness.tool import gantry
 from harness.wait import until
 from tier_tests import FILE_BYTES, fill_files, loaded, log_of, offload, open_deleted_files, status, topic_ext
@@ -18,7 +18,7 @@ TAKES_OVER = ("tierTakeOver=true", "tierDeleteAfter=2")
 
 
 def uploaded(broker):
-    until("the uploads", lambda: status(broker)["enabled"] and status(broker)["pendingBytes"] == 0)
+    uploads(broker)
     recovery_point(broker)
 
 

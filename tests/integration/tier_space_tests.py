@@ -5,13 +5,13 @@ import json
 import os
 
 from doctor_tests import findings
-from harness.broker import read_queue, send_ext
+from harness.broker import pull, read_queue, send_ext
 from harness.disk import SmallDisk
 from harness.namesrv import NameServer
 from harness.runner import test
-from harness.tiered_sets import HALF, Site, end_transaction, purge, recovery_point, send
+from harness.tiered_sets import HALF, Site, end_transaction, purge, recovery_point, send, uploads
 from harness.wait import until
-from tier_tests import FILE_BYTES, fill_files, log_of, offload, status
+from tier_tests import FILE_BYTES, bodies, fill_files, log_of, offload, status
 
 
 @test("tier-space.an-outage-that-fills-the-disk-discards-nothing")
@@ -54,6 +54,7 @@ def full_bucket(context):
             orders.append(os.urandom(50_000))
             send(client, "orders", orders[-1])
     offload(broker)
+    uploads(broker)
     until("the reserve", lambda: site.objects("/reserve/"))
     recovery_point(broker)
     until("old points to go", lambda: len(site.objects("/points/")) == 1 and site.size("/recovery/") < 1.1 * FILE_BYTES)
@@ -69,7 +70,7 @@ def full_bucket(context):
         for body in later:
             send(client, "orders", body)
     purge(broker, "clicks")  # every segment also has other messages
-    until("the uploads", lambda: status(broker)["pendingBytes"] == 0, 180)
+    uploads(broker, 180)
     copy = site.restored()
     assert copy.report["missingSegments"] == [] and "was erased later" in copy.report["warnings"]
     assert list(read_queue(copy.leader(), "orders", 0).values()) == orders
@@ -107,7 +108,7 @@ def light_queues(context):
     broker.start()
     with broker.connect() as client:
         for code, topic, left in ((290008, "home", 2), (215, "shed", 1), (290008, "archive", 0)):
-            assert b"kept" in read_queue(broker, "%LMQ%both", 0).values()
+            assert bodies(pull(client, "%LMQ%both", 0, 0))[0] == b"kept"
             assert client.call(code, {"topic": topic}).code == 0
             assert json.loads(client.call(200074, {}).body)["currentLmqNum"] == left
         send(client, "home", b"new", "INNER_MULTI_DISPATCH\1%LMQ%door\2")

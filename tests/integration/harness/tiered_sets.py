@@ -9,7 +9,7 @@ from harness.group import Group
 from harness.mock_s3 import MockS3
 from harness.tool import gantry
 from harness.wait import until
-from tier_tests import FAILURES, SETTINGS, status
+from tier_tests import FAILURES, FILE_BYTES, SETTINGS, log_of, status
 
 PLACE = "s3://mq/tier"
 HALF = "TRAN_MSG\1true\2PGROUP\1it_producer\2"
@@ -65,6 +65,11 @@ def send(client, topic, body, properties=""):
 def end_transaction(client, half, outcome=8):
     return client.call(37, {"producerGroup": "it_producer", "tranStateTableOffset": half["queueOffset"], "msgId": "any",
                             "commitOrRollback": str(outcome), "commitLogOffset": str(int(half["msgId"][-16:], 16))}).code
+
+
+def uploads(broker, seconds=60):
+    """Waits until every complete log file is in the bucket."""
+    until("the uploads", lambda: log_of(broker)["end"] - status(broker)["offloadedEnd"] < FILE_BYTES, seconds)
 
 
 def recovery_point(broker):
