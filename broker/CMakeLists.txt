@@ -185,6 +185,7 @@ gantry_library(NAME broker_app
     messaging/send/target.cc
     messaging/send/topic_resolver.cc
     messaging/tier/collection_plan.cc
+    messaging/tier/local_damage.cc
     messaging/tier/offloader.cc
     messaging/tier/pending_begin.cc
     messaging/tier/prefix_keeper.cc

@@ -38,7 +38,7 @@ class BrokerApp {
  public:
   // At a time, at most. Besides, names that are looked up take one each, and see
   // optional_threads().
-  static constexpr int kThreads = 25;
+  static constexpr int kThreads = 26;
   // Everything acknowledged is kept by then, whatever hangs; the next start finds it.
   static constexpr std::chrono::seconds kStopMax{120};
 

@@ -46,7 +46,7 @@ void check_tiering(const BrokerFacts& broker, const protocol::TierStatus& tier, 
                    tier.recovery_age_ms / 1000),
          "Check the bandwidth to the bucket: gantry tier status"});
   }
-  if (!tier.error.empty()) {
+  if (!tier.error.empty() && tier.error != tier.damage) {
     out.push_back({kProblem, "tier-failing", subject,
                    fmt::format("Tiered storage is failing: {}.", tier.error),
                    "Fix the bucket or its credentials before the local disk fills up."});
@@ -85,6 +85,20 @@ void check_tier_settings(const std::vector<BrokerFacts>& brokers, const std::str
   }
 }
 
+void check_corruption(const BrokerFacts& broker, Findings& out) {
+  const std::string subject = "broker " + broker.node.address;
+  if (!broker.damage.empty()) {
+    out.push_back({kProblem, "store-corrupt", subject,
+                   fmt::format("Its store is corrupt: {}.", broker.damage),
+                   "Start all members. If none has a copy: gantry tier skip-corrupt"});
+  } else if (broker.repairs > 0) {
+    out.push_back(
+        {kWarning, "store-repaired", subject,
+         fmt::format("It has repaired corrupt data since its start (repairs: {}).", broker.repairs),
+         "Check its disk, and replace the member if this recurs."});
+  }
+}
+
 void check_attributes(const TopicFacts& topic, Findings& out) {
   for (const auto& [key, value] : topic.attributes) {
     if (const auto consequence = config::consequence_of_attribute(key, value)) {
@@ -110,6 +124,7 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
                      "Remove the key, once nothing relies on it."});
     }
   }
+  check_corruption(broker, out);
   if (broker.tier) check_tiering(broker, *broker.tier, out);
   const auto reaches = [&](std::string_view key) {
     const double limit = number_of(broker.settings, key);

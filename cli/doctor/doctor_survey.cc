@@ -79,6 +79,8 @@ class Surveyor {
     }
     if (facts.settings.contains("tierPlace")) {
       auto tier = asked.tier_status();
+      if (tier) facts.damage = tier->damage;
+      if (tier) facts.repairs = tier->repairs;
       if (known(tier, subject) && tier->enabled) facts.tier = *std::move(tier);
     }
     if (!node.master()) return facts;

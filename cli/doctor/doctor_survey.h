@@ -25,6 +25,8 @@ struct BrokerFacts {
   std::map<std::string, std::string, std::less<>> settings{};
   std::optional<membership_client::SetState> set{};  // only leaders of Gantry tell it
   std::optional<protocol::TierStatus> tier{};        // only with tiered storage
+  std::string damage{};                              // see TierStatus
+  std::int64_t repairs = 0;
 };
 
 struct TopicFacts {

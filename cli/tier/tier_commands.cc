@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry tier status, check and drop.
+// gantry tier status, check, drop and skip-corrupt.
 #include <fmt/format.h>
 
 #include "cli/commands/commands.h"
@@ -36,6 +36,9 @@ std::vector<std::string> tier_notes(const protocol::TierStatus& status) {
     notes.push_back(
         fmt::format("{} restored segments are not in the bucket yet", status.staged_count));
   if (!status.ownership.empty()) notes.push_back(status.ownership);
+  if (status.repairs > 0)
+    notes.push_back(
+        fmt::format("repairs of corrupt data on the leader's disk: {}", status.repairs));
   return notes;
 }
 
@@ -59,6 +62,7 @@ Outcome show_tier_status(Context& context, const TierOptions& options) {
     sets.push_back({{"broker", leader.name},
                     {"state", state},
                     {"error", s->error},
+                    {"repairs", s->repairs},
                     {"place", s->place},
                     {"lineage", s->lineage},
                     {"localBytes", s->local_bytes},
@@ -161,6 +165,23 @@ Outcome run_tier_drop(Context& context, const TierOptions& options) {
   return {};
 }
 
+Outcome run_skip_corrupt(Context& context, const TierOptions& options) {
+  if (!options.accepts_loss || options.sets.broker.empty()) {
+    return bad_usage(
+        "skipping corrupt records loses their messages, and needs --broker and --accept-loss");
+  }
+  const auto leaders = context.masters(options.sets);
+  if (!leaders) return std::unexpected(leaders.error());
+  if (const auto done = context.broker(leaders->front().address).skip_corrupt(); !done) {
+    return fail(done.error());
+  }
+  context.env.out << (context.options.json
+                          ? to_line({{"broker", options.sets.broker}, {"skipped", true}})
+                          : "Uploads skip the corrupt records of which no member has a copy.")
+                  << '\n';
+  return {};
+}
+
 }  // namespace
 
 void add_tier_commands(Command app, Context& context) {
@@ -191,6 +212,13 @@ void add_tier_commands(Command app, Context& context) {
   add_broker_filter(command, options->sets);
   command.add_flag("--accept-loss", options->accepts_loss,
                    "Confirm that consumers will skip its messages");
+
+  command = add_command(family, context, "skip-corrupt",
+                        "Give up corrupt log records of which no member has a copy",
+                        "  gantry tier skip-corrupt --broker broker-a --accept-loss\n",
+                        [&context, options] { return run_skip_corrupt(context, *options); });
+  add_broker_filter(command, options->sets);
+  command.add_flag("--accept-loss", options->accepts_loss, "Confirm that their messages are lost");
 }
 
 }  // namespace gantry::cli

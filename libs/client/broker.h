@@ -62,6 +62,7 @@ class Broker {
   Result<void> purge_topic(std::string_view topic);
   Result<protocol::TierStatus> tier_status(const protocol::TierStatusHeader& wanted = {});
   Result<void> drop_segment(std::string_view upload);
+  Result<void> skip_corrupt();
   Result<protocol::TopicConfig> topic_config(std::string_view topic);
   Result<std::map<std::string, protocol::TopicConfig, std::less<>>> topic_configs();
   Result<protocol::TopicStatsTable> topic_stats(std::string_view topic);

@@ -54,6 +54,11 @@ Result<protocol::TierStatus> Broker::tier_status(const protocol::TierStatusHeade
   return ask_body<protocol::TierStatus>(make_request(RequestCode::kGetTierStatus, wanted));
 }
 
+Result<void> Broker::skip_corrupt() {
+  GANTRY_TRY(ask(protocol::Command::request(protocol::to_int(RequestCode::kSkipCorrupt))));
+  return {};
+}
+
 Result<void> Broker::drop_segment(std::string_view upload) {
   GANTRY_TRY(ask(make_request(RequestCode::kDropSegment, protocol::DropSegmentHeader{upload})));
   return {};

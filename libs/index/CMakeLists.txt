@@ -3,6 +3,7 @@ gantry_library(NAME index
   SRCS
     apache_index.cc
     consume_queue.cc
+    consume_queue_repair.cc
     key_index.cc
     key_index_buffer.cc
     key_index_format.cc
@@ -14,6 +15,7 @@ gantry_library(NAME index
     key_index_worker.cc
     open_files.cc
     queue_bounds_file.cc
+    queue_check.cc
     queue_store.cc
     queue_view.cc
     tag_search.cc

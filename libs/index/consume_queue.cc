@@ -35,8 +35,12 @@ Result<QueueOffset> partition_point(QueueOffset from, QueueOffset to, Pred&& pre
 }  // namespace
 
 ConsumeQueue::ConsumeQueue(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
-                           OpenFiles* open_files)
-    : fs_(fs), directory_(std::move(directory)), file_bytes_(file_bytes), open_(open_files) {}
+                           OpenFiles* open_files, const DamageWatch* watch)
+    : fs_(fs),
+      directory_(std::move(directory)),
+      file_bytes_(file_bytes),
+      open_(open_files),
+      watch_(watch) {}
 
 Result<void> ConsumeQueue::load(LogPosition log_begin, LogPosition log_applied, bool writes_lost) {
   const auto exists = fs_.exists(directory_);
@@ -71,7 +75,7 @@ void ConsumeQueue::restore(const SavedQueue& saved) {
 
 std::optional<SavedQueue> ConsumeQueue::save() const {
   const auto count = static_cast<std::int32_t>(files_.size());
-  if (count == 0 || file_failed_ || dirty() || unsynced() ||
+  if (count == 0 || file_failed_ || !damage_.empty() || dirty() || unsynced() ||
       files_.back() - files_.front() != (count - 1) * file_bytes_) {
     return std::nullopt;
   }
@@ -206,6 +210,7 @@ Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool wr
 
 void ConsumeQueue::append(QueueOffset offset, const QueueEntry& entry) {
   if (offset < max_) return;
+  if (offset > max_) first_gap_ = std::min(first_gap_, max_);
   if (files_.empty() && tail_.empty() && offset.v > 0) {
     // The first message of a queue whose beginning is gone (retention, or another member's log).
     const std::int64_t file_start = offset.v - offset.v % entries_per_file();
@@ -215,8 +220,7 @@ void ConsumeQueue::append(QueueOffset offset, const QueueEntry& entry) {
   if (tail_.empty()) tail_start_ = max_;
   while (max_ < offset) {
     tail_.resize(tail_.size() + kEntry);
-    QueueEntry{LogPosition(0), QueueEntry::kBlankSize, 0}.encode(tail_.data() + tail_.size() -
-                                                                 kEntry);
+    kBlankEntry.encode(tail_.data() + tail_.size() - kEntry);
     ++max_;
   }
   tail_.resize(tail_.size() + kEntry);
@@ -260,6 +264,8 @@ Result<void> ConsumeQueue::read_file(QueueOffset from, std::span<char> out, bool
   // Opening a file may also wait for the disk.
   if (!may_wait && (open_start_ != at - at % file_bytes_ || open_.use() == nullptr)) return busy();
   const auto file = file_for(at, false);
+  const OffsetRange range{from, from + std::ssize(out) / kEntryBytes};
+  if (!file && file.error().code == ErrorCode::kNotFound) report_damage(range);
   if (!file) return std::unexpected(file.error());
   if (!may_wait) {
     const auto bytes = (*file)->try_read_at(at - open_start_, out);
@@ -268,6 +274,7 @@ Result<void> ConsumeQueue::read_file(QueueOffset from, std::span<char> out, bool
   }
   const auto bytes = (*file)->read_at(at - open_start_, out);
   if (bytes && *bytes == out.size()) return {};
+  report_damage(range);
   file_failed_ = true;
   if (!bytes) return std::unexpected(bytes.error());
   return make_error(ErrorCode::kCorrupt,
@@ -275,6 +282,11 @@ Result<void> ConsumeQueue::read_file(QueueOffset from, std::span<char> out, bool
 }
 
 Result<std::size_t> ConsumeQueue::read(QueueOffset from, std::span<QueueEntry> out, bool may_wait) {
+  if (from < damage_.to && !damage_.empty()) {
+    if (from >= damage_.from)
+      return make_error(ErrorCode::kCorrupt, directory_ + " is being rebuilt");
+    out = out.first(std::min(out.size(), static_cast<std::size_t>(damage_.from - from)));
+  }
   if (from < min_ || from >= max_) return std::size_t{0};
   std::size_t count = 0;
   if (from < tail_start_) {
@@ -290,6 +302,7 @@ Result<std::size_t> ConsumeQueue::read(QueueOffset from, std::span<QueueEntry> o
       GANTRY_TRY(read_file(at, {buffer, n * kEntry}, may_wait));
       for (std::size_t i = 0; i < n; ++i) out[count++] = QueueEntry::decode(buffer + i * kEntry);
     }
+    GANTRY_TRY(check_entries(from, out.first(count)));
     if (count < out.size() && from + static_cast<std::int64_t>(count) == tail_start_) {
       from = tail_start_;
     } else {
@@ -402,6 +415,7 @@ Result<void> ConsumeQueue::remove_file(std::int64_t start) {
   }
   std::erase(unsynced_, start);
   auto removed = fs_.remove(path_of(start));
+  if (!removed && removed.error().code == ErrorCode::kNotFound) return {};
   if (!removed) file_failed_ = true;
   return removed;
 }
@@ -411,6 +425,7 @@ Result<void> ConsumeQueue::write_back() {
     const std::int64_t in_file = entries_per_file() - written_.v % entries_per_file();
     const std::int64_t n = std::min(max_ - written_, in_file);
     auto file = file_for(written_.v * kEntryBytes, true);
+    if (!file && file.error().code == ErrorCode::kNotFound) report_damage({written_, max_});
     if (!file) return std::unexpected(file.error());
     const auto skip = static_cast<std::size_t>(written_ - tail_start_) * kEntry;
     const std::string_view bytes(tail_.data() + skip, static_cast<std::size_t>(n) * kEntry);
@@ -455,20 +470,32 @@ void ConsumeQueue::relax() {
   open_start_ = -1;
 }
 
+// The offset of the first message at or after `log_begin`.
+Result<QueueOffset> ConsumeQueue::first_from(LogPosition log_begin) {
+  QueueOffset kept = max_;
+  const auto is_gone = [&](QueueOffset offset) -> Result<bool> {
+    // A blank counts like the next message.
+    for (; offset < kept; ++offset) {
+      const auto entry = at(offset);
+      if (!entry) return std::unexpected(entry.error());
+      if (entry->blank()) continue;
+      if (entry->position < log_begin) return true;
+      kept = offset;
+    }
+    return false;
+  };
+  const auto any_is_gone = is_gone(min_);
+  if (any_is_gone && !*any_is_gone) return kept;
+  auto searched =
+      any_is_gone ? partition_point(min_, max_, is_gone) : std::unexpected(any_is_gone.error());
+  if (searched) return kept;
+  report_damage({min_, kept});  // readers would skip the entries of deleted records
+  return searched;
+}
+
 Result<void> ConsumeQueue::trim(LogPosition log_begin) {
   if (min_ >= max_) return {};
-  const auto first = at(min_);
-  if (!first) return std::unexpected(first.error());
-  if (first->position >= log_begin && !first->blank()) return {};
-  const auto keep = partition_point(min_, max_, [&](QueueOffset i) -> Result<bool> {
-    // A blank inside counts like the first real entry behind it.
-    for (QueueOffset k = i; k < max_; ++k) {
-      const auto entry = at(k);
-      if (!entry) return std::unexpected(entry.error());
-      if (!entry->blank()) return entry->position < log_begin;
-    }
-    return true;
-  });
+  const auto keep = first_from(log_begin);
   if (!keep) return std::unexpected(keep.error());
   min_ = *keep;
   while (files_.size() > 1 && files_.front() + file_bytes_ <= min_.v * kEntryBytes) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -22,13 +23,19 @@
 
 namespace gantry::index {
 
+// Shared by the queues of a store. While `on_damage` is set, they check what they read.
+struct DamageWatch {
+  const LogPosition* log_end = nullptr;  // no entry leads beyond it
+  std::function<void()> on_damage{};
+};
+
 class ConsumeQueue {
  public:
   static constexpr std::int64_t kEntryBytes = QueueEntry::kBytes;
 
   // `open_files`: shared with other queues; null: one file stays open.
   ConsumeQueue(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
-               OpenFiles* open_files = nullptr);
+               OpenFiles* open_files = nullptr, const DamageWatch* watch = nullptr);
 
   // Finds [min, max) of what is on disk and erases entries at or beyond `log_applied`: they come
   // again when the log is replayed from there, or never, and must not be met by a later load.
@@ -95,7 +102,22 @@ class ConsumeQueue {
   // Deletes all files.
   Result<void> destroy();
 
+  // Entries that must be rebuilt from the log. Until then, reading them fails with kCorrupt.
+  const OffsetRange& damage() const { return damage_; }
+  void report_damage(const OffsetRange& range);
+  // After the replay at start-up. Corrupt files load as a shorter queue, which would skip messages
+  // and use offsets again. So a queue with less than it had gets its bounds back, as damage.
+  void expect_bounds(const OffsetRange& bounds, bool is_min_current);
+  // Replaces entries, recreates their files if needed, and extends the queue. True: any differed.
+  Result<bool> overwrite(QueueOffset first, std::span<const QueueEntry> entries);
+  // The queue's first message in the log has this offset.
+  Result<void> correct_min(QueueOffset min);
+
  private:
+  bool is_watched() const { return watch_ != nullptr && watch_->on_damage; }
+  Result<void> check_entries(QueueOffset from, std::span<const QueueEntry> entries);
+  Result<bool> overwrite_in_file(QueueOffset first, std::span<const QueueEntry> entries);
+  Result<QueueOffset> first_from(LogPosition log_begin);
   Result<std::size_t> read(QueueOffset from, std::span<QueueEntry> out, bool may_wait);
   Result<void> read_file(QueueOffset from, std::span<char> out, bool may_wait);
   Result<io::File*> file_for(std::int64_t byte_offset, bool create);
@@ -127,6 +149,10 @@ class ConsumeQueue {
 
   // These entries are probably cached, which not every file system can tell.
   std::pair<QueueOffset, QueueOffset> prefetched_;
+
+  const DamageWatch* const watch_;
+  OffsetRange damage_;
+  QueueOffset first_gap_{INT64_MAX};  // the lowest offset that append() has left out
 
   QueueOffset min_, max_, next_;
   QueueOffset written_;     // entries below are in the files

@@ -60,6 +60,14 @@ std::string encode_queue_bounds(const StoreStamp& stamp, const SavedTopics& topi
   return out;
 }
 
+std::optional<StoreStamp> stamp_of_queue_bounds(std::string_view bytes) {
+  if (bytes.size() < bounds_header({}).size()) return std::nullopt;
+  bytes.remove_prefix(kBoundsMagic.size());
+  return StoreStamp{LogPosition(take_number<std::int64_t>(bytes)),
+                    LogPosition(take_number<std::int64_t>(bytes)),
+                    take_number<std::int64_t>(bytes)};
+}
+
 std::optional<SavedTopics> decode_queue_bounds(const StoreStamp& stamp, std::string_view bytes) {
   const std::string header = bounds_header(stamp);
   if (bytes.size() < header.size() + 4 || !bytes.starts_with(header)) return std::nullopt;

@@ -32,6 +32,8 @@ struct StoreStamp {
 };
 
 std::string encode_queue_bounds(const StoreStamp& stamp, const SavedTopics& topics);
+// Not verified; nullopt: there are too few bytes.
+std::optional<StoreStamp> stamp_of_queue_bounds(std::string_view bytes);
 // nullopt: the bytes are damaged, or have another stamp.
 std::optional<SavedTopics> decode_queue_bounds(const StoreStamp& stamp, std::string_view bytes);
 

@@ -2,6 +2,7 @@
 // One entry of a consume queue: where its message is. File format: docs/formats/consume-queue.md.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -19,6 +20,8 @@ struct QueueEntry {
   bool blank() const { return size == kBlankSize; }
   static constexpr std::int32_t kBlankSize = 0x7FFFFFFF;
 
+  bool operator==(const QueueEntry&) const = default;
+
   static constexpr std::size_t kBytes = 20;
   void encode(char* p) const {
     store_be<std::int64_t>(p, position.v);
@@ -28,6 +31,19 @@ struct QueueEntry {
   static QueueEntry decode(const char* p) {
     return {LogPosition(load_be<std::int64_t>(p)), load_be<std::int32_t>(p + 8),
             load_be<std::int64_t>(p + 12)};
+  }
+};
+
+inline constexpr QueueEntry kBlankEntry{LogPosition(0), QueueEntry::kBlankSize, 0};
+
+// The offsets [from, to).
+struct OffsetRange {
+  QueueOffset from, to;
+
+  bool empty() const { return from >= to; }
+  // Grows to cover `other`.
+  void add(const OffsetRange& other) {
+    *this = empty() ? other : OffsetRange{std::min(from, other.from), std::max(to, other.to)};
   }
 };
 

@@ -48,6 +48,8 @@ Result<void> QueueStore::load(LogPosition log_begin, LogPosition log_applied, bo
   if (fs_.exists(trash_directory()).value_or(false)) {
     GANTRY_TRY(fs_.remove_recursively(trash_directory()));
   }
+  log_begin_ = log_begin;
+  appended_ = durable_ = log_applied;
   const StoreStamp stamp{log_begin, log_applied, file_bytes_};
   const auto saved = take_saved_bounds(stamp);
   if (!saved) return std::unexpected(saved.error());
@@ -61,7 +63,6 @@ Result<void> QueueStore::load(LogPosition log_begin, LogPosition log_applied, bo
       GANTRY_TRY(load_topic(topic.name, stamp, writes_lost));
     }
   }
-  appended_ = durable_ = log_applied;
   return {};
 }
 
@@ -112,6 +113,37 @@ Result<void> QueueStore::save_bounds(LogPosition log_begin, LogPosition log_appl
   }
   return io::write_file_atomically(
       fs_, bounds_path(), encode_queue_bounds({log_begin, log_applied, file_bytes_}, topics));
+}
+
+void QueueStore::check_bounds(const std::function<bool(std::string_view, LogPosition)>& existed) {
+  syncs_bounds_ = true;
+  const std::string bytes = io::read_file(fs_, synced_bounds_path()).value_or("");
+  const auto stamp = stamp_of_queue_bounds(bytes);
+  // The log may have been truncated since, or replaced by a snapshot.
+  if (!stamp || stamp->file_bytes != file_bytes_ || stamp->log_applied > appended_ ||
+      stamp->log_applied <= log_begin_) {
+    return;
+  }
+  for (const auto& [topic, queues] : decode_queue_bounds(*stamp, bytes).value_or(SavedTopics())) {
+    if (!existed(topic, stamp->log_applied)) continue;
+    for (const SavedQueue& saved : queues) {
+      ConsumeQueue& queue = get(topic, saved.id);
+      queue.expect_bounds({saved.min, saved.max}, stamp->log_begin == log_begin_);
+      if (queue.dirty() || queue.unsynced()) mark_changed(queue);
+    }
+  }
+}
+
+std::string QueueStore::encode_bounds() {
+  SavedTopics topics;
+  for_each([&](std::string_view topic, std::int32_t id, const ConsumeQueue& queue) {
+    if (!queue.has_files()) return;
+    const std::int64_t first = queue.min().v * ConsumeQueue::kEntryBytes / file_bytes_;
+    const std::int64_t last = queue.max().v * ConsumeQueue::kEntryBytes / file_bytes_;
+    topics[std::string(topic)].push_back({id, static_cast<std::int32_t>(last - first + 1),
+                                          first * file_bytes_, queue.min(), queue.max()});
+  });
+  return encode_queue_bounds({log_begin_, appended_, file_bytes_}, topics);
 }
 
 void QueueStore::forget() {
@@ -166,7 +198,7 @@ ConsumeQueue& QueueStore::make(TopicQueues& topic_queues, std::string_view topic
     topic_queues.by_id.resize(index + 1);
   }
   topic_queues.by_id[index] = std::make_unique<ConsumeQueue>(fs_, queue_directory(topic, queue_id),
-                                                             file_bytes_, &open_files_);
+                                                             file_bytes_, &open_files_, &watch_);
   ++queue_count_;
   return *topic_queues.by_id[index];
 }
@@ -296,6 +328,11 @@ Result<QueueStore::SyncWork> QueueStore::begin_sync() {
   const auto [twice, end] = std::ranges::unique(work.directories);
   work.directories.erase(twice, end);
   work.trash = std::exchange(trash_, {});
+  if (const std::pair at(log_begin_, appended_);
+      syncs_bounds_ && std::exchange(bounds_synced_at_, at) != at) {
+    work.bounds_path = synced_bounds_path();
+    work.bounds = encode_bounds();
+  }
   return work;
 }
 
@@ -312,6 +349,10 @@ Result<void> QueueStore::SyncWork::run(io::FileSystem& fs) const {
     const auto synced = fs.sync_directory(directory);
     if (!synced && synced.error().code != ErrorCode::kNotFound) return synced;
   }
+  if (!bounds.empty()) {
+    ignore_result(io::write_file_atomically(fs, bounds_path, bounds),
+                  "the older bounds still hold");
+  }
   for (const std::string& directory : trash) {
     ignore_result(fs.remove_recursively(directory), "nothing reads it; the next start tries again");
   }
@@ -319,6 +360,8 @@ Result<void> QueueStore::SyncWork::run(io::FileSystem& fs) const {
 }
 
 Result<void> QueueStore::trim(LogPosition log_begin) {
+  log_begin_ = log_begin;
+  repeated_.erase(repeated_.begin(), repeated_.lower_bound(log_begin));
   Result<void> first_error;
   for_each([&](std::string_view, std::int32_t, ConsumeQueue& queue) {
     if (auto trimmed = queue.trim(log_begin); !trimmed && first_error) first_error = trimmed;

@@ -7,8 +7,10 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -71,7 +73,8 @@ class QueueStore {
     LogPosition up_to;
     std::vector<std::string> files;
     std::vector<std::string> directories;
-    std::vector<std::string> trash;  // directories of large topics that were removed
+    std::vector<std::string> trash;   // directories of large topics that were removed
+    std::string bounds_path, bounds;  // see check_bounds(); empty: they have not changed
     Result<void> run(io::FileSystem& fs) const;
   };
   // Writes back and hands over the work. After work.run() has succeeded: complete_sync().
@@ -86,6 +89,18 @@ class QueueStore {
   // record ends at or before `begin`.
   Result<void> remove_before(std::string_view topic, LogPosition begin);
 
+  // From now on, queues check what they read. `on_damage` must not use them.
+  void watch(std::function<void()> on_damage) { watch_.on_damage = std::move(on_damage); }
+  // After the replay at start-up: compares the queues with their bounds at the last sync, and has
+  // each further sync save them. `existed(topic, position)`: the topic is the same as it was there.
+  void check_bounds(const std::function<bool(std::string_view, LogPosition)>& existed);
+  // The queue was changed directly, so the next sync must include it.
+  void mark_changed(ConsumeQueue& queue) { dirty_.push_back(&queue); }
+  // Records that got no entry because they repeat a step, such as a timer's delivery. Those from
+  // before this start are not known.
+  void note_repeated(LogPosition position) { repeated_.insert(position); }
+  const std::set<LogPosition>& repeated() const { return repeated_; }
+
   std::size_t queue_count() const { return queue_count_; }
   // The same with the gaps between the queues of each topic.
   std::size_t place_count() const { return place_count_; }
@@ -98,6 +113,8 @@ class QueueStore {
   };
   void forget();
   std::string bounds_path() const;
+  std::string synced_bounds_path() const { return directory_ + ".bounds"; }
+  std::string encode_bounds();
   Result<SavedTopics> take_saved_bounds(const StoreStamp& stamp);
   Result<void> load_topic(const std::string& topic, const StoreStamp& stamp, bool writes_lost);
   std::string trash_directory() const { return directory_ + ".removed"; }
@@ -121,7 +138,11 @@ class QueueStore {
   std::size_t queue_count_ = 0, place_count_ = 0;
   std::size_t appends_unweighed_ = 0;  // since limit_memory() has last looked at all queues
   LastFound<TopicQueues> last_found_;
-  LogPosition appended_, durable_;
+  LogPosition log_begin_, appended_, durable_;
+  DamageWatch watch_{&appended_};
+  std::set<LogPosition> repeated_;
+  bool syncs_bounds_ = false;
+  std::pair<LogPosition, LogPosition> bounds_synced_at_;  // log_begin_ and appended_
 };
 
 }  // namespace gantry::index

@@ -26,6 +26,7 @@ class QueueView {
     QueueOffset written;          // entries below are in the files,
     std::vector<char> in_memory;  // the others here, encoded
   };
+  QueueView() = default;  // of an empty queue
   // `files` must outlive the view.
   QueueView(io::FileSystem& files, Content content);
 
@@ -51,7 +52,7 @@ class QueueView {
   Result<void> read_file(QueueOffset from, std::span<char> out);
   Result<QueueEntry> message_from(QueueOffset offset);
 
-  io::FileSystem* files_;
+  io::FileSystem* files_ = nullptr;
   Content content_;
   std::unique_ptr<io::File> file_;
   std::int64_t file_start_ = -1;

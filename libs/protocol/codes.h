@@ -182,6 +182,8 @@ enum class RequestCode : std::int32_t {
   // Gantry's own, for quotas.
   kSetQuota = 290011,
   kGetQuotas = 290012,
+  // Gantry's own, for corrupt records of which no member has a copy.
+  kSkipCorrupt = 290013,
 };
 
 enum class ResponseCode : std::int32_t {
@@ -606,6 +608,8 @@ inline constexpr std::array kRequestCodes = {
     RequestCodeInfo{RequestCode::kSetQuota, "GANTRY_SET_QUOTA", HandlerSide::kBroker,
                     CodePriority::kP2},
     RequestCodeInfo{RequestCode::kGetQuotas, "GANTRY_GET_QUOTAS", HandlerSide::kBroker,
+                    CodePriority::kP2},
+    RequestCodeInfo{RequestCode::kSkipCorrupt, "GANTRY_SKIP_CORRUPT", HandlerSide::kBroker,
                     CodePriority::kP2},
     RequestCodeInfo{RequestCode::kReadSegment, "GANTRY_READ_SEGMENT", HandlerSide::kBroker,
                     CodePriority::kP2},

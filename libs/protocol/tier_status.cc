@@ -19,6 +19,7 @@ void describe(F& f, T& t) {
 
 template <class F, Is<TierStatus> T>
 void describe(F& f, T& t) {
+  f("damage", t.damage);
   f("enabled", t.enabled);
   f("error", t.error);
   f("garbageCount", t.garbage_count);
@@ -32,6 +33,7 @@ void describe(F& f, T& t) {
   f("recoveryAgeMs", t.recovery_age_ms);
   f("recoveryOverdue", t.recovery_overdue);
   f("recoveryPointMs", t.recovery_point_ms);
+  f("repairs", t.repairs);
   f("segmentCount", t.segment_count);
   f("segments", t.segments);
   f("stagedCount", t.staged_count);

@@ -34,7 +34,9 @@ struct ListedSegment {
 struct TierStatus {
   bool enabled = false;
   std::string place, lineage;
-  std::string error;  // of the last upload, deletion or read; empty: they succeeded
+  std::string error;         // of the last upload, deletion or read; empty: they succeeded
+  std::string damage;        // unrepaired corruption on this member's disk; also without tiering
+  std::int64_t repairs = 0;  // of such corruption, since the member started
   std::int64_t offloaded_end = 0, local_bytes = 0;
   std::int64_t pending_bytes = 0;  // in complete log files that are not offloaded
   std::int64_t segment_count = 0, stored_bytes = 0, garbage_count = 0;

@@ -396,6 +396,20 @@ Result<Decoded> get(const proto::Message& in, std::size_t body_bytes) {
                        in.receiver_start(), std::move(*body)};
 }
 
+Result<Decoded> get(const proto::Repair& in, std::size_t body_bytes) {
+  using Kind = replog::RepairMessage::Kind;
+  GANTRY_TRY(check("Repair", {{"from", in.from()}, {"to", in.to()}}));
+  if (in.from() >= in.to()) return bad("a Repair of an empty range");
+  if (in.kind() == 0 || in.kind() > std::to_underlying(Kind::kTrimmed)) {
+    return bad("a Repair of no known kind");
+  }
+  const auto kind = static_cast<Kind>(in.kind());
+  if ((kind == Kind::kRecords) != (body_bytes > 0)) {
+    return bad(fmt::format("{} bytes beside a Repair of kind {}", body_bytes, in.kind()));
+  }
+  return replog::RepairMessage{kind, LogPosition(in.from()), LogPosition(in.to())};
+}
+
 Result<Decoded> get(const proto::Hello& in) {
   if (!valid_member_id(in.member_uuid())) {
     return bad(fmt::format("Hello.member_uuid is '{}', expected {} hexadecimal digits",
@@ -430,6 +444,7 @@ Result<Decoded> get(const proto::Hello& in) {
   hello.feature_level = in.feature_level();
   hello.start = in.start();
   hello.snapshot_pieces = in.snapshot_pieces();
+  hello.repairs = in.repairs();
   hello.nonce = in.nonce();
   hello.formed = in.formed();
   if (hello.formed) {
@@ -471,6 +486,7 @@ std::string encode(const Hello& hello) {
   out.set_clock_set_ms(hello.clock_set_ms);
   out.set_process(hello.process);
   out.set_snapshot_pieces(hello.snapshot_pieces);
+  out.set_repairs(hello.repairs);
   out.set_nonce(hello.nonce);
   out.set_formed(hello.formed);
   out.set_given_up(hello.given_up);
@@ -487,6 +503,15 @@ std::string encode(const Refusal& refusal) {
 std::string encode(const Proof& proof) {
   proto::Header header;
   header.mutable_proof()->set_mac(proof.mac);
+  return header.SerializeAsString();
+}
+
+std::string encode(const replog::RepairMessage& repair) {
+  proto::Header header;
+  proto::Repair& out = *header.mutable_repair();
+  out.set_kind(std::to_underlying(repair.kind));
+  out.set_from(repair.from.v);
+  out.set_to(repair.to.v);
   return header.SerializeAsString();
 }
 
@@ -509,6 +534,7 @@ Result<Decoded> decode(std::string_view header, std::size_t body_bytes) {
     return bad("the header is not Protobuf");
   }
   if (in.kind_case() == proto::Header::kMessage) return get(in.message(), body_bytes);
+  if (in.kind_case() == proto::Header::kRepair) return get(in.repair(), body_bytes);
   if (body_bytes > 0) return bad(fmt::format("{} bytes beside a header that has none", body_bytes));
   if (in.kind_case() == proto::Header::kHello) return get(in.hello());
   if (in.kind_case() == proto::Header::kRefusal) return Refusal{readable(in.refusal().reason())};

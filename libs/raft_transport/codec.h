@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "raft/message.h"
 #include "raft_transport/hello.h"
+#include "replog/repair_message.h"
 
 namespace gantry::raft_transport {
 
@@ -30,10 +31,11 @@ struct Proof {
 std::string encode(const Hello& hello);
 std::string encode(const Proof& proof);
 std::string encode(const Refusal& refusal);
+std::string encode(const replog::RepairMessage& repair);
 // An append's memberships are left out: its receiver reads them from the records.
 std::string encode(const raft::Message& message);
 
-using Decoded = std::variant<Hello, Refusal, raft::Message, Proof>;
+using Decoded = std::variant<Hello, Refusal, raft::Message, Proof, replog::RepairMessage>;
 // kCorrupt names what is wrong.
 Result<Decoded> decode(std::string_view header, std::size_t body_bytes);
 

@@ -34,6 +34,7 @@ struct Hello {
   std::int64_t clock_ms = 0;   // the sender's clock when it sent this, Unix milliseconds
   std::int64_t clock_set_ms = 0;  // by how much that clock has been set since its start
   bool snapshot_pieces = true;    // it takes a state snapshot in pieces
+  bool repairs = true;            // it understands replog::RepairMessage
   bool formed = false;            // it belongs to a group:
   raft::Membership membership;    // this one; empty unless formed
   std::string nonce;              // random; empty: the sender knows no secret and proves nothing

@@ -178,6 +178,14 @@ void TcpTransport::send(const raft::Member& to, const raft::Message& message,
   if (!link->channel->send(encode(message), pieces_)) ++dropped_;
 }
 
+void TcpTransport::send_repair(const raft::MemberId& to, const replog::RepairMessage& message,
+                               std::string_view bytes) {
+  const Link* link = link_to(to);
+  // An earlier release would close the connection.
+  if (link == nullptr || link->refused || !link->hello->repairs) return;
+  if (!link->channel->send(encode(message), {&bytes, 1})) ++dropped_;
+}
+
 void TcpTransport::flush() {
   for (const auto& [id, link] : links_) link.channel->flush();
 }
@@ -231,6 +239,9 @@ void TcpTransport::on_frame(net::FrameChannel& channel, std::string_view header,
   }
   if (const auto* proof = std::get_if<Proof>(&*decoded)) return on_proof(channel, *proof);
   if (const auto* refusal = std::get_if<Refusal>(&*decoded)) return on_refusal(channel, *refusal);
+  if (const auto* repair = std::get_if<replog::RepairMessage>(&*decoded)) {
+    return on_repair(channel, *repair, body);
+  }
   on_message(channel, std::get<raft::Message>(std::move(*decoded)), body);
 }
 
@@ -381,6 +392,14 @@ void TcpTransport::on_message(net::FrameChannel& channel, raft::Message message,
                                       message.to, link.hello->member_uuid, self_.member_uuid));
   }
   if (callbacks_.receive) callbacks_.receive(std::move(message), body);
+}
+
+void TcpTransport::on_repair(net::FrameChannel& channel, const replog::RepairMessage& message,
+                             std::string_view body) {
+  const Link& link = links_[channel.id()];
+  if (link.refused) return;
+  if (!link.hello) return channel.reject("a message before the hello");
+  if (callbacks_.receive_repair) callbacks_.receive_repair(link.hello->member_uuid, message, body);
 }
 
 void TcpTransport::refuse(net::FrameChannel& channel, const Hello& hello,

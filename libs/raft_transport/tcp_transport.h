@@ -64,6 +64,9 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
     // `newer` is the membership of a group that has recovered without this member.
     std::function<void(const raft::Membership& newer)> given_up{};
     std::function<std::int64_t()> log_bytes{};  // for each hello
+    std::function<void(const raft::MemberId& sender, const replog::RepairMessage& message,
+                       std::string_view body)>
+        receive_repair{};
   };
 
   TcpTransport(runtime::Shard& shard, Callbacks callbacks, net::FrameOptions options = {},
@@ -96,6 +99,8 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
 
   void send(const raft::Member& to, const raft::Message& message,
             std::span<const io::Slice> bytes) override;
+  void send_repair(const raft::MemberId& to, const replog::RepairMessage& message,
+                   std::string_view bytes) override;
   void flush() override;
   std::optional<bool> takes_pieces(const raft::MemberId& to) const override;
 
@@ -147,6 +152,8 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   void on_own_uuid(net::FrameChannel& channel, const Hello& hello);
   void on_refusal(net::FrameChannel& channel, const Refusal& refusal);
   void on_message(net::FrameChannel& channel, raft::Message message, std::string_view body);
+  void on_repair(net::FrameChannel& channel, const replog::RepairMessage& message,
+                 std::string_view body);
   void refuse(net::FrameChannel& channel, const Hello& hello, const std::string& reason);
   void refuse_strangers();
   // `hello`: the peer's, null if it has not come.

@@ -3,6 +3,7 @@ gantry_library(NAME replog
   SRCS
     catch_up_reader.cc
     checkpoint.cc
+    committed_log.cc
     file_size.cc
     flusher.cc
     hard_state.cc
@@ -13,6 +14,7 @@ gantry_library(NAME replog
     log_range.cc
     log_reader.cc
     log_reading.cc
+    log_repair.cc
     log_start.cc
     recovery_scan.cc
     replica.cc

@@ -32,6 +32,7 @@ struct CatchUpReader::Load {
   std::function<void()> done;
   Range range;
   std::string error;
+  LogPosition error_at;
 
   void read();
 
@@ -52,11 +53,19 @@ Result<std::string> CatchUpReader::Load::record_at(LogPosition position) {
   std::string head(protocol::kBlankHeaderBytes, '\0');
   auto n = p->file->read_at(position - p->start, head);
   if (!n) return std::unexpected(n.error());
-  if (load_be<std::uint32_t>(head.data() + 4) == protocol::kBlankMagic) return head;
   const auto size = static_cast<std::int64_t>(load_be<std::uint32_t>(head.data()));
+  if (load_be<std::uint32_t>(head.data() + 4) == protocol::kBlankMagic &&
+      position + size == p->start + file_bytes) {
+    return head;
+  }
   if (size < static_cast<std::int64_t>(protocol::kRecordBytesMin) ||
       position + size > std::min(limit, p->start + file_bytes)) {
     return make_error(ErrorCode::kCorrupt, fmt::format("record size {} is impossible", size));
+  }
+  if (size > range_bytes) {
+    head.resize(kConfirmingBytes);
+    GANTRY_TRY(p->file->read_at(position - p->start, head));
+    if (!confirms_size(head, size)) return make_error(ErrorCode::kCorrupt, "the lengths differ");
   }
   std::string bytes(static_cast<std::size_t>(size), '\0');
   n = p->file->read_at(position - p->start, bytes);
@@ -74,6 +83,7 @@ void CatchUpReader::Load::read() {
     auto bytes = record_at(position);
     if (!bytes) {
       if (range.to == from) error = fmt::format("at {}: {}", position.v, bytes.error().message);
+      error_at = position;
       break;
     }
     const bool blank = bytes->size() == protocol::kBlankHeaderBytes;
@@ -158,6 +168,7 @@ void CatchUpReader::run(std::shared_ptr<Load> load) {
       if (!load->error.empty()) {
         static RateLimit limit(10000);
         kLog.error(limit, "a member cannot be sent the log from here on: {}", load->error);
+        if (on_unreadable) on_unreadable(load->error_at);
         return;
       }
       if (load->cuts == cuts_ && load->range.to > load->from) {

@@ -47,6 +47,9 @@ class CatchUpReader {
   // The log was cut: what was read may be void.
   void forget();
 
+  // Hears where a record that a member needs is corrupt or unreadable.
+  std::function<void(LogPosition)> on_unreadable;
+
  private:
   struct Range {
     LogPosition from, to;

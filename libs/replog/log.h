@@ -50,6 +50,8 @@
 
 namespace gantry::replog {
 
+class LogRepair;
+
 // Who applies committed records: queues, index, state. Owned by the broker, outlives the log.
 class LogListener {
  public:
@@ -89,6 +91,7 @@ struct LogOptions {
   std::int64_t stored_bytes_max() const {
     return std::max<std::int64_t>(record_bytes_max, 17 << 20);
   }
+  bool recreates_files = false;                      // see LogFiles::Options
   std::string new_member_uuid = make_member_uuid();  // of a store that is new
   // Called with the last words when the process must not go on (a failed write or sync of the log,
   // a record that cannot be applied); must not return. Default: logs and exits with 70.
@@ -222,7 +225,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   // The verified record at `position`, `size` bytes long. Only committed records. The view is valid
   // until the next call into the log.
   // kNotFound: below begin() or not committed. kCorrupt: rotten (logged, counted, never served).
-  // *would_block: not in memory; fetch() it and ask again.
+  // *would_block: not in memory, or being repaired; fetch() it and ask again.
   Result<protocol::RecordView> read_record(LogPosition position, std::size_t size,
                                            bool* would_block);
   // The same for a record that is followed by others up to `run_end`, which will be read next.
@@ -255,6 +258,14 @@ class Log final : public CommandLog, private runtime::TurnHook {
       const ScanOptions& options, EpochTable& epochs,
       const std::function<Result<void>(const protocol::RecordView&)>& on_record) const;
   bool in_memory(LogPosition position) const;
+
+  // --- repairs ----------------------------------------------------------------------------------
+  // It is told of reads that fail; null: nobody is.
+  void set_repair(LogRepair* repair) { repair_ = repair; }
+  // The next read of the range goes to the file.
+  void forget_cached(LogPosition from, LogPosition to) const;
+  // Adds a file of zeros before begin(), in place of one that was lost. Blocks.
+  Result<void> prepend_file() { return files_->prepend(); }
 
   // --- upkeep -----------------------------------------------------------------------------------
   void flush();  // asks for a sync of what is written
@@ -290,6 +301,9 @@ class Log final : public CommandLog, private runtime::TurnHook {
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
                                      std::optional<Missing>* missing) const;
   void open_readers();
+  // Reports that no valid record was found there. True: the reader must wait for a repair.
+  bool awaits_repair(LogPosition position, std::size_t size) const;
+  LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry);
   void on_turn_end() override;
   // `ahead`: bytes that will be appended before this record.
   Result<void> admit(std::size_t size, std::int64_t ahead, AppendKind kind) const;
@@ -299,7 +313,8 @@ class Log final : public CommandLog, private runtime::TurnHook {
   bool apply_from_memory(LogPosition to);
   void apply_from_files(LogPosition to);
   void count_commits();
-  Result<protocol::RecordView> verify_stored(std::string_view bytes, LogPosition position);
+  Result<protocol::RecordView> verify_stored(std::string_view bytes, LogPosition position,
+                                             bool* would_block);
   void apply_one(const protocol::RecordView& record);
   void on_durable(LogPosition position, std::uint64_t cuts);
   void request_flush();
@@ -319,6 +334,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   Clock& clock_;
   LogListener* listener_ = nullptr;
   LogDriver* driver_ = nullptr;
+  LogRepair* repair_ = nullptr;
 
   std::unique_ptr<LogFiles> files_;
   std::unique_ptr<HardStateFile> hard_state_;

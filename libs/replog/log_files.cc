@@ -7,7 +7,13 @@
 #include <charconv>
 #include <mutex>
 
+#include "logging/log.h"
+
 namespace gantry::replog {
+namespace {
+constexpr Logger kLog("replog");
+}
+
 std::string position_file_name(std::int64_t position) { return fmt::format("{:020}", position); }
 
 std::optional<std::int64_t> parse_position_file_name(std::string_view name) {
@@ -25,6 +31,7 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options opt
   const std::string& dir = log->options_.directory;
   const std::int64_t file_bytes = log->options_.file_bytes;
   GANTRY_TRY(io::create_directories_durably(fs, dir));
+  if (log->options_.recreates_files) GANTRY_TRY(log->recreate_lost_files());
   const auto entries = fs.list(dir);
   if (!entries) return std::unexpected(entries.error());
   for (const io::DirectoryEntry& entry : *entries) {
@@ -68,6 +75,40 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options opt
   }
   log->naming_->end = log->end();
   return log;
+}
+
+Result<LogFiles::Entry> LogFiles::recreate(LogPosition start) {
+  const std::string path = options_.directory + "/" + position_file_name(start.v);
+  kLog.warn("{} is short or missing, and is filled with zeros until it is repaired", path);
+  auto file = fs_.open(path, io::OpenMode::kCreate);
+  if (!file) return std::unexpected(file.error());
+  GANTRY_TRY((*file)->truncate(file_bytes()));
+  GANTRY_TRY((*file)->sync());
+  GANTRY_TRY(fs_.sync_directory(options_.directory));
+  return Entry{start, std::move(*file)};
+}
+
+Result<void> LogFiles::recreate_lost_files() {
+  constexpr std::int64_t kGapFilesMax = 16;  // a longer gap suggests a file of another store
+  const auto entries = fs_.list(options_.directory);
+  if (!entries) return std::unexpected(entries.error());
+  std::optional<std::int64_t> lost_from;
+  for (const io::DirectoryEntry& entry : *entries) {
+    const auto start = parse_position_file_name(entry.name);
+    if (!start || *start % file_bytes() != 0) continue;
+    if (lost_from && *start - *lost_from <= kGapFilesMax * file_bytes()) {
+      for (LogPosition at(*lost_from); at.v < *start; at += file_bytes()) GANTRY_TRY(recreate(at));
+    }
+    lost_from = *start + (entry.size < file_bytes() ? 0 : file_bytes());
+  }
+  return {};
+}
+
+Result<void> LogFiles::prepend() {
+  auto entry = recreate(begin() - file_bytes());
+  if (!entry) return std::unexpected(entry.error());
+  files_.push_front(*std::move(entry));
+  return {};
 }
 
 LogPosition LogFiles::begin() const { return files_.empty() ? base_ : files_.front().start; }
@@ -207,7 +248,9 @@ std::vector<std::shared_ptr<io::File>> LogFiles::files_in(LogPosition from, LogP
 Result<std::int64_t> LogFiles::remove_before(LogPosition position) {
   std::int64_t freed = 0;
   while (files_.size() > 2 && files_.front().start + options_.file_bytes <= position) {
-    GANTRY_TRY(fs_.remove(files_.front().file->path()));
+    const auto removed = fs_.remove(files_.front().file->path());
+    if (!removed && removed.error().code != ErrorCode::kNotFound)
+      return std::unexpected(removed.error());
     files_.pop_front();
     freed += options_.file_bytes;
   }

@@ -24,6 +24,8 @@ class LogFiles {
   struct Options {
     std::string directory;
     std::int64_t file_bytes = 1LL << 30;
+    // Short and missing files before the newest one are filled with zeros, to be repaired later.
+    bool recreates_files = false;
   };
 
   // Opens what is there; an empty or missing directory is an empty log that begins at 0.
@@ -40,6 +42,8 @@ class LogFiles {
   // First position of the file that holds `position`.
   LogPosition file_start(LogPosition position) const;
 
+  // Adds one file of zeros before the oldest.
+  Result<void> prepend();
   // Adds one zero-filled file at the end. kDiskFull leaves nothing behind.
   Result<void> extend();
   // The same in three steps, so that the part that waits for the disk runs on another thread.
@@ -100,6 +104,8 @@ class LogFiles {
   LogFiles(io::FileSystem& fs, Options options) : fs_(fs), options_(std::move(options)) {}
   const Entry* find(LogPosition position) const;
   Result<void> remove_unadopted();
+  Result<Entry> recreate(LogPosition start);
+  Result<void> recreate_lost_files();
 
   io::FileSystem& fs_;
   Options options_;

@@ -192,7 +192,7 @@ void LogReader::start(Fetch fetch) {
         kLog.error(limit, "reading the log failed: {}", n.error().message);
         failed = true;
       }
-      read.block.valid = n.value_or(0);
+      read.wanted = std::exchange(read.block.valid, n.value_or(0));
     }
     loop_.post(owner.guard(
         [this, cuts, failed, reads = std::move(reads), retry = std::move(retry)]() mutable {
@@ -216,6 +216,9 @@ void LogReader::retry_later(Retry retry) {
 
 void LogReader::take_fetched(std::vector<ColdRead> reads) {
   for (ColdRead& read : reads) {
+    if (read.block.valid < read.wanted && on_unreadable) {
+      on_unreadable(read.block.start, read.block.start + static_cast<std::int64_t>(read.wanted));
+    }
     if (read.block.valid > 0) insert(std::move(read.block));
   }
 }
@@ -230,6 +233,12 @@ void LogReader::forget_below(LogPosition position) {
       ++it;
     }
   }
+}
+
+void LogReader::forget(LogPosition from, LogPosition to) {
+  std::erase_if(lru_, [&](const Block& block) {
+    return block.start < to && from < block.start + kBlockBytes && blocks_.erase(block.number) > 0;
+  });
 }
 
 void LogReader::forget_from(LogPosition position) {

@@ -47,6 +47,12 @@ class LogReader {
   // Forgets blocks below a position (retention), or with bytes at and beyond it (a cut).
   void forget_below(LogPosition position);
   void forget_from(LogPosition position);
+  void forget(LogPosition from, LogPosition to);
+  // Runs `retry` after a pause.
+  void retry_later(Retry retry);
+
+  // Hears of blocks that cannot be fetched completely.
+  std::function<void(LogPosition from, LogPosition to)> on_unreadable;
 
  private:
   struct Block {
@@ -60,6 +66,7 @@ class LogReader {
     std::shared_ptr<io::File> file;
     std::int64_t offset = 0;
     Block block;
+    std::size_t wanted = 0;
   };
 
   struct Fetch {
@@ -84,7 +91,6 @@ class LogReader {
   void start_fetches();
   void start(Fetch fetch);
   void take_fetched(std::vector<ColdRead> reads);
-  void retry_later(Retry retry);
 
   runtime::Loop& loop_;
   const LogFiles& files_;

@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "logging/log.h"
 #include "replog/log.h"
+#include "replog/log_repair.h"
 
 namespace gantry::replog {
 namespace {
@@ -17,6 +18,29 @@ constexpr Logger kLog("replog");
 void Log::open_readers() {
   reader_ = std::make_unique<LogReader>(loop_, *files_, options_.block_cache_bytes);
   runs_ = std::make_unique<RunReader>(*files_, *reader_);
+  reader_->on_unreadable = [this](LogPosition from, LogPosition to) {
+    if (repair_ != nullptr) repair_->report_damage(from, to);
+  };
+}
+
+void Log::forget_cached(LogPosition from, LogPosition to) const {
+  reader_->forget(from, to);
+  runs_->forget();
+}
+
+bool Log::awaits_repair(LogPosition position, std::size_t size) const {
+  if (repair_ == nullptr || in_memory(position)) return false;
+  const LogPosition end = position + static_cast<std::int64_t>(size);
+  repair_->report_damage(position, end);
+  if (!repair_->is_pending(position, end)) return false;
+  forget_cached(position, end);
+  return true;
+}
+
+// Readers fetch again at once, which would spin until the repair is done.
+LogReader::Retry Log::paused_by_repair(Run range, LogReader::Retry retry) {
+  if (repair_ == nullptr || !repair_->is_pending(range.position, range.end())) return retry;
+  return [this, retry = std::move(retry)]() mutable { reader_->retry_later(std::move(retry)); };
 }
 
 bool Log::in_memory(LogPosition position) const {
@@ -36,12 +60,12 @@ Result<protocol::RecordView> Log::read_record(LogPosition position, std::size_t 
   }
   LogReader::Status status{};
   const auto bytes = reader_->read(position, size, written_, &status);
-  if (!bytes) return std::unexpected(bytes.error());
-  if (status == LogReader::Status::kWouldBlock) {
+  if (!bytes && !awaits_repair(position, size)) return std::unexpected(bytes.error());
+  if (!bytes || status == LogReader::Status::kWouldBlock) {
     *would_block = true;
     return make_error(ErrorCode::kBusy, "not in memory");
   }
-  return verify_stored(*bytes, position);
+  return verify_stored(*bytes, position, would_block);
 }
 
 Result<protocol::RecordView> Log::read_in_run(Run record, LogPosition run_end, bool* would_block) {
@@ -53,7 +77,7 @@ Result<protocol::RecordView> Log::read_in_run(Run record, LogPosition run_end, b
   }
   *would_block = false;
   if (const auto bytes = runs_->read(record, run_end))
-    return verify_stored(*bytes, record.position);
+    return verify_stored(*bytes, record.position, would_block);
   if (reader_->has(record.position, record.size)) {
     return read_record(record.position, record.size, would_block);
   }
@@ -61,13 +85,16 @@ Result<protocol::RecordView> Log::read_in_run(Run record, LogPosition run_end, b
   return make_error(ErrorCode::kBusy, "not in memory");
 }
 
-Result<protocol::RecordView> Log::verify_stored(std::string_view bytes, LogPosition position) {
+Result<protocol::RecordView> Log::verify_stored(std::string_view bytes, LogPosition position,
+                                                bool* would_block) {
   auto record = verify_record(bytes, position, epochs_);
   if (!record) {
     ++stats_.rotten_reads;
     static RateLimit limit(10000);
     kLog.warn(limit, "a stored record is corrupt and is not served position={} size={} reason={}",
               position.v, bytes.size(), record.error().message);
+    *would_block = awaits_repair(position, bytes.size());
+    if (*would_block) record = make_error(ErrorCode::kBusy, "the record is being repaired");
   }
   return record;
 }
@@ -111,6 +138,10 @@ Result<protocol::RecordView> Log::find_record(LogPosition position,
   const LogPosition file_end = files_->file_start(position) + files_->file_bytes();
   if (size < protocol::kRecordBytesMin || size > options_.stored_bytes_max() ||
       position + size > std::min(applied_, file_end)) {
+    if (awaits_repair(position, sizeof size)) {
+      *missing = Missing{position, sizeof size};
+      return make_error(ErrorCode::kBusy, "the record is being repaired");
+    }
     return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));
   }
   bool would_block = false;
@@ -151,7 +182,11 @@ std::optional<std::int64_t> Log::find_store_time_ms(LogPosition position,
                                                     std::optional<Missing>* missing) const {
   const auto head = find_head(position, kHeadBytes, missing);
   if (!head) return std::nullopt;
-  return store_time_in(*head);
+  const std::int64_t time_ms = store_time_in(*head);
+  const auto stored_at = load_be<std::int64_t>(head->data() + protocol::kPhysicalOffsetAt);
+  if (stored_at == position.v || !awaits_repair(position, kHeadBytes)) return time_ms;
+  *missing = Missing{position, kHeadBytes};
+  return std::nullopt;
 }
 
 // The first `size` bytes at a position, where a record may begin.
@@ -168,8 +203,8 @@ Result<std::string_view> Log::find_head(LogPosition position, std::size_t size,
   }
   LogReader::Status status{};
   const auto read = reader_->read(position, size, written_, &status);
-  if (!read) return read;
-  if (status == LogReader::Status::kWouldBlock) {
+  if (!read && !awaits_repair(position, size)) return read;
+  if (!read || status == LogReader::Status::kWouldBlock) {
     *missing = Missing{position, size};
     return make_error(ErrorCode::kBusy, "not in memory");
   }
@@ -177,12 +212,13 @@ Result<std::string_view> Log::find_head(LogPosition position, std::size_t size,
 }
 
 void Log::fetch(LogPosition position, std::size_t size, LogReader::Retry retry) {
-  reader_->fetch(position, size, written_, std::move(retry));
+  reader_->fetch(position, size, written_, paused_by_repair({position, size}, std::move(retry)));
 }
 
 void Log::fetch(RunsToFetch runs, LogReader::Retry retry) {
   // A damaged queue entry may point at bytes that can still change.
   std::erase_if(runs.needed, [&](const Run& run) { return run.end() > applied_; });
+  if (!runs.needed.empty()) retry = paused_by_repair(runs.needed.front(), std::move(retry));
   runs_->fetch(runs, written_, std::move(retry));
 }
 

@@ -12,7 +12,9 @@ constexpr Logger kLog("replog");
 
 Result<void> Log::open() {
   GANTRY_TRY(io::create_directories_durably(fs_, options_.raft_directory));
-  auto files = LogFiles::open(fs_, {options_.commit_log_directory, options_.file_bytes});
+  const bool recreates = options_.recreates_files &&
+                         stored_file_bytes(fs_, options_.raft_directory) == options_.file_bytes;
+  auto files = LogFiles::open(fs_, {options_.commit_log_directory, options_.file_bytes, recreates});
   if (!files) return std::unexpected(files.error());
   files_ = std::move(*files);
   auto hard_state = HardStateFile::open(fs_, options_.raft_directory + "/hardstate",

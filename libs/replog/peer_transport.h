@@ -5,10 +5,12 @@
 
 #include <optional>
 #include <span>
+#include <string_view>
 
 #include "io/file_system.h"
 #include "raft/membership.h"
 #include "raft/message.h"
+#include "replog/repair_message.h"
 
 namespace gantry::replog {
 
@@ -19,6 +21,9 @@ class PeerTransport {
   // valid during the call only.
   virtual void send(const raft::Member& to, const raft::Message& message,
                     std::span<const io::Slice> bytes) = 0;
+  // Dropped if the member is not connected, or runs a release without repairs.
+  virtual void send_repair(const raft::MemberId& /*to*/, const RepairMessage& /*message*/,
+                           std::string_view /*bytes*/) {}
   // If messages wait for the end of the turn, they leave now.
   virtual void flush() {}
   // Whether the member takes a state snapshot in pieces; nullopt: it is not connected. Earlier

@@ -19,7 +19,8 @@ class Window {
  public:
   static constexpr std::size_t kBytes = 4U << 20;
 
-  Window(const LogFiles& files, LogPosition limit) : files_(files), limit_(limit) {}
+  Window(const LogFiles& files, const ScanOptions& options)
+      : files_(files), limit_(options.to), skips_errors_(options.skips_read_errors) {}
 
   // Bytes from `position` to the end of its file or the window, at least `need` unless the file or
   // the limit ends before.
@@ -36,7 +37,11 @@ class Window {
         capacity_ = want;
         data_ = std::make_unique_for_overwrite<char[]>(capacity_);
       }
-      const auto n = files_.read(position, {data_.get(), want});
+      auto n = files_.read(position, {data_.get(), want});
+      if (skips_errors_ && n.value_or(0) < want) {
+        read_pages(position, {data_.get(), want});
+        n = want;
+      }
       if (!n) return std::unexpected(n.error());
       start_ = position;
       size_ = *n;
@@ -46,8 +51,21 @@ class Window {
   }
 
  private:
+  void read_pages(LogPosition position, std::span<char> out) const {
+    constexpr std::size_t kPageBytes = 4096;
+    constexpr char kFiller = '\xA5';  // zeros would pass for the body of many records
+    while (!out.empty()) {
+      const auto in_file = static_cast<std::size_t>(position - files_.file_start(position));
+      const auto page = out.first(std::min(out.size(), kPageBytes - in_file % kPageBytes));
+      std::ranges::fill(page.subspan(files_.read(position, page).value_or(0)), kFiller);
+      position += std::ssize(page);
+      out = out.subspan(page.size());
+    }
+  }
+
   const LogFiles& files_;
   const LogPosition limit_;
+  const bool skips_errors_;
   std::unique_ptr<char[]> data_;
   std::size_t capacity_ = 0;
   LogPosition start_;
@@ -62,7 +80,7 @@ bool all_zero(std::string_view bytes) {
 class Scanner {
  public:
   Scanner(const LogFiles& files, const ScanOptions& options, EpochTable& epochs)
-      : files_(files), options_(options), epochs_(epochs), window_(files, options.to) {}
+      : files_(files), options_(options), epochs_(epochs), window_(files, options) {}
 
   Result<ScanResult> run(
       const std::function<Result<void>(const protocol::RecordView&)>& on_record) {
@@ -145,7 +163,10 @@ class Scanner {
       step.reason = fmt::format("record size {} is impossible here", size);
       return step;
     }
-    bytes = window_.at(position, size);
+    bytes = window_.at(position, std::min<std::size_t>(size, Window::kBytes));
+    if (bytes && size > Window::kBytes && confirms_size(*bytes, size)) {
+      bytes = window_.at(position, size);
+    }
     if (!bytes) return std::unexpected(bytes.error());
     auto record = verify_record(*bytes, position, epochs_);
     if (!record) {
@@ -268,6 +289,18 @@ class Scanner {
 };
 
 }  // namespace
+
+bool confirms_size(std::string_view head, std::int64_t size) {
+  constexpr std::size_t kBodyLengthAt = 84, kLongerHostBytes = 12;
+  constexpr std::int64_t kOverheadMax = 256 << 10;
+  if (head.size() < kConfirmingBytes) return false;
+  const auto flags = load_be<std::int32_t>(head.data() + protocol::kSysFlagAt);
+  std::size_t at = kBodyLengthAt;
+  if ((flags & protocol::sys_flag::kBornHostV6) != 0) at += kLongerHostBytes;
+  if ((flags & protocol::sys_flag::kStoreHostV6) != 0) at += kLongerHostBytes;
+  const std::int64_t overhead = size - load_be<std::uint32_t>(head.data() + at);
+  return overhead > 0 && overhead <= kOverheadMax;
+}
 
 Result<protocol::RecordView> verify_record(std::string_view bytes, LogPosition position,
                                            const EpochTable& epochs) {

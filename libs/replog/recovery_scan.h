@@ -49,6 +49,8 @@ struct ScanOptions {
   bool writes_lost = false;
   // Look for valid records behind a bad one (position and checksum identify them).
   bool resynchronise = true;
+  // Unreadable pages and the missing end of a short file count as corrupt bytes.
+  bool skips_read_errors = false;
 };
 
 // `epochs` decides how records are verified and grows with the term starts that are found.
@@ -56,6 +58,11 @@ struct ScanOptions {
 Result<ScanResult> scan_log(
     const LogFiles& files, const ScanOptions& options, EpochTable& epochs,
     const std::function<Result<void>(const protocol::RecordView&)>& on_record);
+
+// Whether the body's length in a record's first bytes confirms its size. Reading as much as a
+// corrupt size says could exhaust the memory.
+inline constexpr std::size_t kConfirmingBytes = 112;
+bool confirms_size(std::string_view head, std::int64_t size);
 
 // The checks a record at `position` must pass: lengths, own position, checksum as its epoch wants
 // it.

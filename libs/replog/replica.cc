@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "logging/log.h"
+#include "replog/log_repair.h"
 
 namespace gantry::replog {
 namespace {
@@ -69,6 +70,8 @@ Result<void> Replica::start(RecoveredLog recovered) {
   initial.epochs = log_.epochs();
   initial.memberships = std::move(recovered.memberships);
   make_core(std::move(initial));
+  repair_ = std::make_unique<LogRepair>(*this, transport_, clock_);
+  catch_up_->on_unreadable = [this](LogPosition at) { repair_->report_damage(at, at + 1); };
   tick_timer_ = loop_.every(options_.tick, [this] {
     core_->set_flush_ticks(
         static_cast<int>(std::chrono::microseconds(log_.sync_running_us()) / options_.tick));
@@ -245,6 +248,11 @@ void Replica::receive(raft::Message message, std::string_view bytes) {
   }
 }
 
+void Replica::receive_repair(const raft::MemberId& sender, const RepairMessage& message,
+                             std::string_view bytes) {
+  if (!stopped_ && repair_) repair_->receive(sender, message, bytes);
+}
+
 // A snapshot in one message, or pieces and the offers around them. The core decides on a snapshot
 // that is complete or not needed. Anything else only tells it that its leader is alive.
 void Replica::receive_snapshot(raft::Message message, std::string_view bytes) {
@@ -270,6 +278,7 @@ void Replica::receive_snapshot(raft::Message message, std::string_view bytes) {
 }
 
 Result<void> Replica::transfer(const raft::MemberId& target, bool leaves) {
+  if (stopped_) return std::unexpected(not_leading());
   tell_appended();
   auto done = core_->transfer(target, leaves);
   process();

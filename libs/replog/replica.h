@@ -29,6 +29,8 @@
 
 namespace gantry::replog {
 
+class LogRepair;
+
 struct ReplicaOptions {
   protocol::RecordHost store_host;  // goes into the records of this member's terms
   LogPosition apache_from{-1};      // see Log::begin_term, for the first term only
@@ -60,6 +62,8 @@ class Replica final : public LogDriver, public raft::RecordBounds {
 
   // A message of another member with the bytes that came beside it.
   void receive(raft::Message message, std::string_view bytes);
+  void receive_repair(const raft::MemberId& sender, const RepairMessage& message,
+                      std::string_view bytes);
 
   // See raft::Core.
   void set_introductions(const std::vector<raft::Introduction>& introductions) {
@@ -93,6 +97,7 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   // The leader as a member; null: not known.
   const raft::Member* leader() const;
   Log& log() { return log_; }
+  LogRepair& repair() { return *repair_; }  // from start() on
   // Of what this leader sends to the member; nullopt: it is being sent none.
   std::optional<SnapshotSender::Progress> snapshot_progress(const raft::MemberId& to) const {
     return snapshots_ ? snapshots_->progress(to) : std::nullopt;
@@ -142,6 +147,7 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   Clock& clock_;
   ReplicaOptions options_;
   std::unique_ptr<raft::Core> core_;
+  std::unique_ptr<LogRepair> repair_;
   std::unique_ptr<CatchUpReader> catch_up_;
   std::unique_ptr<SnapshotSender> snapshots_;
   SnapshotInbox inbox_;

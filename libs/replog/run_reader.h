@@ -51,6 +51,12 @@ class RunReader {
   void fetch(const RunsToFetch& runs, LogPosition written, LogReader::Retry retry);
   // After log files were deleted.
   void close_files() { handles_.clear(); }
+  // Drops all bytes that were read.
+  void forget() {
+    current_ = {};
+    fetched_.clear();
+    fetched_bytes_ = 0;
+  }
 
  private:
   struct Handle {

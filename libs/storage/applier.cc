@@ -183,7 +183,7 @@ void Applier::apply_message(const protocol::RecordView& record, LogPosition end)
   const bool is_new = end > parts_.state.applied();
   const bool belongs = is_new || belongs_to_topic(record, end);
   const RecordFacts facts = RecordFacts::of(record.properties);
-  if (!apply_step(record, facts, end)) return;
+  if (!apply_step(record, facts, end)) return parts_.queues.note_repeated(record.position);
   const std::int32_t type = record.transaction_type();
   if (type == protocol::sys_flag::kTransactionRollback) return;
   const bool queued = belongs && (type == 0 || type == protocol::sys_flag::kTransactionCommit);

@@ -32,13 +32,15 @@ class Applier final : public replog::LogListener, private state::StateMachine::L
   Result<void> apply(const protocol::RecordView& record) override;
   void on_committed(LogPosition committed) override;
 
+  // Of the record's queue entry. Any thread.
+  std::int64_t tags_code_of(const protocol::RecordView& record, const RecordFacts& facts) const;
+
  private:
   Result<void> apply_internal(const protocol::RecordView& record, LogPosition end);
   void apply_message(const protocol::RecordView& record, LogPosition end);
   bool apply_step(const protocol::RecordView& record, const RecordFacts& facts, LogPosition end);
   void apply_light(const protocol::RecordView& record, std::int64_t tags_code, LogPosition end);
   void apply_lite(const protocol::RecordView& record, const RecordFacts& facts, LogPosition end);
-  std::int64_t tags_code_of(const protocol::RecordView& record, const RecordFacts& facts) const;
   bool belongs_to_topic(const protocol::RecordView& record, LogPosition end) const;
   void on_topics_changed(std::span<const std::string> names) override;
 

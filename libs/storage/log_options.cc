@@ -26,6 +26,7 @@ replog::LogOptions log_options(const config::BrokerConfig& config) {
   options.tail_cache_bytes = tail_cache_bytes(config, runtime::process_limits().memory_bytes);
   // A record is the message and its names, properties and fixed parts.
   options.record_bytes_max = config.max_message_size + (64 << 10);
+  options.recreates_files = !config.tier_place.empty();  // uploads verify every file
   return options;
 }
 

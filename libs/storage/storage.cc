@@ -63,6 +63,7 @@ Result<void> Storage::start(const protocol::RecordHost& store_host,
   GANTRY_TRY(remember_being_alone(parts_, recovered_.log.memberships.current()));
   member_ = std::make_unique<Member>(parts_, checkpoints_, transport, replica_options(store_host),
                                      std::move(import));
+  queue_repair_.start(member_->replica());
   GANTRY_TRY(member_->start(recovered_.log));
   started_ = true;
   parts_.files.refill_space_reserve(parts_.config.store_path_root_dir);
@@ -106,6 +107,7 @@ void Storage::propose_trim(LogPosition position, state::Proposals::Done done) {
 Result<void> Storage::stop() {
   write_back_timer_.reset();
   index_timer_.reset();
+  queue_repair_.stop();
   // What was only opened is left as it was found: a clean mark would be a lie.
   if (!started_) return {};
   GANTRY_TRY(member_->stop());

@@ -19,6 +19,7 @@
 #include "storage/checkpoints.h"
 #include "storage/member.h"
 #include "storage/parts.h"
+#include "storage/queue_repair.h"
 #include "storage/recovery.h"
 
 namespace gantry::storage {
@@ -52,6 +53,8 @@ class Storage final {
   state::Proposals& proposals() { return member_->proposals(); }
   state::OffsetManager& offsets() { return member_->offsets(); }
   StoreTime& store_time() { return member_->store_time(); }
+  replog::LogRepair& log_repair() { return replica().repair(); }
+  const QueueRepair& queue_repair() const { return queue_repair_; }
   Checkpoints& checkpoints() { return checkpoints_; }
   // Asks for removal of the log files before the one that begins at `position`; `done` when
   // applied.
@@ -94,6 +97,7 @@ class Storage final {
   Checkpoints checkpoints_{parts_, write_back_};
   Recovered recovered_;
   std::unique_ptr<Member> member_;
+  QueueRepair queue_repair_{parts_, applier_};
   bool started_ = false;
   std::unique_ptr<runtime::Timer> write_back_timer_, index_timer_;
 };

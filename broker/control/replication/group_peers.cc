@@ -52,7 +52,11 @@ GroupPeers::GroupPeers(runtime::Shard& shard, storage::Storage& storage,
                   [this](const raft::Membership& newer) {
                     shard_.post(lifetime_.guard([this, newer] { given_up(newer); }));
                   },
-                  [this] { return storage_.log().end() - storage_.log().begin(); }},
+                  [this] { return storage_.log().end() - storage_.log().begin(); },
+                  [this](const raft::MemberId& sender, const replog::RepairMessage& message,
+                         std::string_view body) {
+                    storage_.replica().receive_repair(sender, message, body);
+                  }},
                  frame_options(config, security), clock) {
   storage_.add_role_observer(*this);
   storage_.log().store_clock().judge_by([this] { return median_wall(); });

@@ -20,6 +20,7 @@
 #include "net/remoting_server.h"
 #include "protocol/codes.h"
 #include "protocol/version.h"
+#include "replog/log_repair.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
 
@@ -120,6 +121,11 @@ void collect_own(const ScrapeTurn& turn) {
   static constexpr MetricSpec kRotten{.name = "gantry_log_damaged_reads_total",
                                       .type = MetricType::kCounter,
                                       .help = "Stored records found corrupt and not served"};
+  static constexpr MetricSpec kCorrupt{.name = "gantry_log_corrupt_bytes",
+                                       .help = "Corrupt bytes of the log that are not repaired"};
+  static constexpr MetricSpec kRepairs{.name = "gantry_store_repairs_total",
+                                       .type = MetricType::kCounter,
+                                       .help = "Repairs of the log and of consume queues"};
   static constexpr MetricSpec kDamaged{.name = "gantry_log_damaged_ranges",
                                        .help = "Corrupt ranges of the log found at start-up"};
   static constexpr MetricSpec kTail{.name = "gantry_tail_cache_bytes",
@@ -154,6 +160,9 @@ void collect_own(const ScrapeTurn& turn) {
   turn.sink.sample(kProtocolErrors, {}, number(server.protocol_errors));
   turn.sink.sample(kRotten, {}, number(stats.rotten_reads));
   turn.sink.sample(kDamaged, {}, number(storage.recovery().damaged.size()));
+  turn.sink.sample(kCorrupt, {}, number(storage.log_repair().damaged_bytes()));
+  turn.sink.sample(kRepairs, {},
+                   number(storage.log_repair().repairs() + storage.queue_repair().repairs()));
   turn.sink.sample(kTail, {}, number(log.tail_cache().bytes()));
   turn.sink.sample(kShort, {}, memory::Shortage::exists() ? 1 : 0);
   turn.sink.sample(kQueues, {}, number(storage.queues().queue_count()));

@@ -80,7 +80,7 @@ std::span<const Row> user_requests();     // 3001 to 3010
 std::span<const Row> grpc_requests();     // 290001
 std::span<const Row> backup_requests();   // 290003, 290004, 290018
 std::span<const Row> member_requests();   // 290005
-std::span<const Row> tier_requests();     // 290009, 290010
+std::span<const Row> tier_requests();     // 290009, 290010, 290013
 std::span<const Row> quota_requests();    // 290011, 290012
 
 // For a handler that is a method of a part of the broker.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tiered storage (codes 290009 and 290010).
+// Tiered storage (codes 290009, 290010 and 290013).
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/tier/tiering.h"
 #include "protocol/tier_status.h"
+#include "replog/log_repair.h"
 
 namespace gantry::broker {
 namespace {
@@ -20,11 +21,23 @@ void on_drop_segment(BrokerContext& context, Exchange& exchange,
   context.tiering->drop_segment(std::string(header.upload), reply_later(exchange));
 }
 
+void on_skip_corrupt(BrokerContext& context, Exchange& exchange) {
+  replog::LogRepair& repair = context.storage.log_repair();
+  WhenDone done = reply_later(exchange);
+  if (repair.accept_loss() > 0) return done({});
+  const std::string problem = repair.problem();
+  done(Refusal{protocol::ResponseCode::kSystemError,
+               problem.empty() ? Cause::kNotFound : Cause::kDamagedLog,
+               problem.empty() ? "the leader knows of no corrupt records"
+                               : "nothing is lost yet: " + problem});
+}
+
 constexpr auto kRows = std::to_array<Row>({
     {protocol::RequestCode::kGetTierStatus, typed<on_tier_status>,
      anybody_serves(needs::cluster<access::kGet>)},
     {protocol::RequestCode::kDropSegment, typed<on_drop_segment>,
      administration(needs::only_super_users)},
+    {protocol::RequestCode::kSkipCorrupt, on_skip_corrupt, administration(needs::only_super_users)},
 });
 
 }  // namespace

@@ -35,7 +35,9 @@ inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
   QueueBounds bounds;
   bounds.local = queue;
   if (queue != nullptr) {
-    bounds.local_min = queue->min();
+    // Damaged entries before min() may lead to messages that are not in the bucket.
+    const index::OffsetRange& damage = queue->damage();
+    bounds.local_min = damage.empty() ? queue->min() : std::min(queue->min(), damage.from);
     bounds.max = queue->max();
   } else if (const auto* lite = queue_id == 0 ? state.lites().find_queue(topic) : nullptr) {
     return QueueBounds{lite->begin(), lite->end(), lite->begin()};

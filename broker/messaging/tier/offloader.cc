@@ -8,9 +8,11 @@
 #include "broker/common/memory_shares.h"
 #include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/retention/retention.h"
+#include "broker/messaging/tier/local_damage.h"
 #include "errors/cause.h"
 #include "logging/log.h"
 #include "replog/hard_state.h"
+#include "replog/log_repair.h"
 #include "runtime/process_limits.h"
 #include "tier/erased_segments.h"
 
@@ -50,7 +52,7 @@ const std::string& Offloader::error() const {
 std::int64_t Offloader::pending_bytes() const {
   const replog::Log& log = context_.storage.log();
   const LogPosition safe = std::min(log.committed(), log.durable());
-  const LogPosition from = std::max(catalog().offloaded_end(), log.begin());
+  const LogPosition from = upload_start(context_.storage);
   return catalog().is_enabled() ? std::max<std::int64_t>(0, safe - safe.v % log.file_bytes() - from)
                                 : 0;
 }
@@ -140,7 +142,7 @@ bool Offloader::start_job() {
   };
   const auto collects = [&] { return settings && collect_segment(*settings); };
   const auto uploads = [this] {
-    if (pending_bytes() == 0) return false;
+    if (pending_bytes() == 0 || upload_awaits_repair(context_.storage)) return false;
     upload();
     return true;
   };
@@ -214,31 +216,40 @@ void Offloader::write_segment(Change change, Write write) {
 tier::LogUpload Offloader::plan_upload() const {
   storage::Storage& storage = context_.storage;
   const replog::Log& log = storage.log();
-  tier::LogUpload job;
-  job.from = std::max(catalog().offloaded_end(), log.begin());
-  job.to = log.files().file_start(job.from) + log.file_bytes();
-  job.files = log.files().share(job.from, job.to);
-  job.epochs = log.epochs();
-  job.memory_bytes = builder_bytes();
+  tier::LogUpload job{.log = {log, log.begin(), log.committed()},
+                      .from = upload_start(storage),
+                      .accepted_losses = storage.log_repair().accepted_losses(),
+                      .repeated = storage.queues().repeated(),
+                      .memory_bytes = builder_bytes()};
   const state::TopicTable& topics = storage.state().topics();
-  storage.queues().for_each(
-      [&](std::string_view topic, std::int32_t id, index::ConsumeQueue& queue) {
-        if (queue.max().v == 0 || !is_offloaded_topic(topic) || topics.find(topic) == nullptr)
-          return;
-        tier::LogUpload::Topic& entry = job.topics[std::string(topic)];
-        entry.retained_from = topics.retained_from(topic);
-        entry.queues.emplace(id, queue.view());
-      });
+  for (const protocol::TopicConfig* const topic : topics.all()) {
+    const std::string& name = topic->topic_name;
+    if (!is_offloaded_topic(name)) continue;
+    tier::LogUpload::Topic& entry = job.topics[name];
+    entry.retained_from = topics.retained_from(name);
+    for (const std::int32_t id : storage.queues().queue_ids(name)) {
+      const index::ConsumeQueue& queue = *storage.queues().find(name, id);
+      if (queue.max().v > 0) entry.queues.emplace(id, queue.view());
+    }
+  }
   return job;
 }
 
 void Offloader::upload() {
-  write_segment(
-      {.kind = Change::Kind::kAdd, .position = catalog().offloaded_end()},
-      [this, job = plan_upload()](const std::string& upload, const std::stop_token& stop) mutable {
-        job.upload = upload;
-        return tier::upload_log(bucket_, std::move(job), stop);
-      });
+  storage::Storage& storage = context_.storage;
+  if (upload_start(storage) < storage.log().begin()) return finish(recreate_lost_files(storage));
+  write_segment({.kind = Change::Kind::kAdd, .position = catalog().offloaded_end()},
+                [this, job = plan_upload(), owner = lifetime_.watch()](
+                    const std::string& upload, const std::stop_token& stop) mutable {
+                  job.upload = upload;
+                  const LogPosition seen_at = job.log.end();
+                  tier::FoundDamage damage;
+                  auto segment = tier::upload_log(bucket_, std::move(job), damage, stop);
+                  context_.loop.post(owner.guard([this, stop, seen_at, damage = std::move(damage)] {
+                    if (!stop.stop_requested()) report_damage(context_.storage, damage, seen_at);
+                  }));
+                  return segment;
+                });
 }
 
 // The former owners' recovery points and segments stay for tierDeleteAfter after the takeover.

@@ -3,6 +3,7 @@
 
 #include "errors/cause.h"
 #include "logging/log.h"
+#include "replog/log_repair.h"
 
 namespace gantry::broker {
 namespace {
@@ -166,6 +167,8 @@ void RecoverySchedule::write(Writer::Source source) {
 
 // Old points are deleted all the same, because the bucket may be full.
 void RecoverySchedule::fail(const Error& error) {
+  if (const auto& damage = writer_->damage())
+    context_.storage.log_repair().report_damage(damage->from, damage->to);
   last_us_ = context_.clock.steady_us();
   error_ = numbered(Cause::kBucketFails, error.message);
   prune(error_);

@@ -8,7 +8,9 @@
 #include <mutex>
 
 #include "broker/common/memory_shares.h"
+#include "broker/messaging/tier/local_damage.h"
 #include "logging/log.h"
+#include "replog/log_repair.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -63,6 +65,7 @@ std::unique_ptr<bucket::Bucket> Tiering::open(const std::string& place, const st
 
 void Tiering::begin_term() {
   if (context_.config.tier_place.empty() && !context_.storage.state().tier().is_enabled()) return;
+  ignore_result(recreate_lost_files(context_.storage), "the next upload tries again");
   term_end_ = {};
   prefix_.begin_term(term_end_.get_token());
   offloader_.begin_term(term_end_.get_token());
@@ -108,6 +111,9 @@ protocol::TierStatus Tiering::status() const {
   status.enabled = tier.is_enabled();
   status.place = context_.config.tier_place;
   status.local_bytes = log.end() - log.begin();
+  status.damage = describe_damage(context_.storage);
+  status.repairs =
+      context_.storage.log_repair().repairs() + context_.storage.queue_repair().repairs();
   if (!status.enabled) return status;
   status.lineage = claim_of(context_.storage).lineages.back();
   status.offloaded_end = tier.offloaded_end().v;
@@ -123,6 +129,7 @@ protocol::TierStatus Tiering::status() const {
   recovery_.describe(status);
   if (!offloader_.error().empty()) status.error = offloader_.error();
   if (!prefix_.rights().error.empty()) status.error = prefix_.rights().error;
+  if (!status.damage.empty()) status.error = status.damage;
   return status;
 }
 

@@ -26,9 +26,10 @@ constexpr auto kRows = std::to_array<Entry>({
     {Cause::kDamagedLog, "The log is corrupt",
      "Records fail their checksums. A torn write at the end is normal after a crash; the broker "
      "truncates it at the next start.",
-     "`gantry log verify` lists the corrupt ranges. If the other members are intact, replace this "
-     "one. Otherwise keep the store and look for a backup.",
-     "operations/backup.md#restore"},
+     "`gantry log verify` lists the corrupt ranges. A running member repairs them from the others; "
+     "replace one that cannot. If no member has a copy, keep the store and look for a backup, or "
+     "give the records up with `gantry tier skip-corrupt`.",
+     "operations/disks.md#corruption"},
     {Cause::kForeignStore, "The store is incompatible",
      "The store was written by a newer release or another RocketMQ storage engine, or its files do "
      "not match the configuration.",

@@ -117,6 +117,7 @@ def broker_rows(target):
         Row(25, body=b"fileReservedTime=11"),
         *map(Row, (35, 306, 316, 329, 200056)),
         Row(290010, {"upload": "none"}, served=1),
+        Row(290013, served=1),
         Row(290011, body={"kind": "topic", "name": topic, "limits": {"sendRate": 100000}}),
         Row(3001, {"username": "new"}, {"password": "new"}),
         Row(3002, user, {"password": "changed"}),

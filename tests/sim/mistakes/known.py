@@ -146,7 +146,7 @@ MISTAKES = [
             "if (!outcome)\n      return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});",
             "if (!outcome) ++pull.read_from;", TIERED),
     Mistake("tier: a repeated step is uploaded", "libs/tier/log_upload.cc",
-            "if (!*is_message) return {};",
+            "if (job_.repeated.contains(record.position)) return false;",
             "", TIERED),
     Mistake("dedup: a duplicate is acknowledged before its original is committed", "broker/messaging/send/message_sender.cc",
             "Sent sent{context_.storage.log().end(),",

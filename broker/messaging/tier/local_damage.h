@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Connects uploads with the repair of the local log and queues. Log shard only.
+#pragma once
+
+#include <string>
+
+#include "storage/storage.h"
+#include "tier/log_upload.h"
+
+namespace gantry::broker {
+
+// Where the next upload starts. It lies before the local log if the oldest files are lost.
+LogPosition upload_start(storage::Storage& storage);
+// Recreates such files, and starts their repair. Leader only; blocks.
+Result<void> recreate_lost_files(storage::Storage& storage);
+// The next upload would fail before a repair has ended, or an operator has accepted a loss.
+bool upload_awaits_repair(storage::Storage& storage);
+// `seen_at`: the end of the log when the upload was planned.
+void report_damage(storage::Storage& storage, const tier::FoundDamage& damage, LogPosition seen_at);
+// For the operator. Empty: no known corruption is left.
+std::string describe_damage(storage::Storage& storage);
+
+}  // namespace gantry::broker

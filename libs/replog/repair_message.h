@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// What members send each other to repair a corrupt log (docs/protocol/peer.md#repairs).
+#pragma once
+
+#include <cstdint>
+
+#include "base/types.h"
+
+namespace gantry::replog {
+
+struct RepairMessage {
+  // The numbers are sent.
+  enum class Kind : std::uint8_t {
+    kRequest = 1,  // for the records that start in the range
+    kRecords = 2,  // the body has the range's records, with a blank as its 8 bytes
+    kNoCopy = 3,   // no valid record starts in the range
+    kTrimmed = 4,  // the sender's log begins after the range
+  };
+  Kind kind = Kind::kRequest;
+  LogPosition from, to;  // committed, and within one log file
+  bool operator==(const RepairMessage&) const = default;
+};
+
+}  // namespace gantry::replog

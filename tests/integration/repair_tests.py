@@ -1,0 +1,258 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Corruption on one member loses no message. Corruption on all members stops uploads until an operator accepts it."""
+import os
+import random
+import shutil
+
+from access_tests import FIRST_USER, MEMBERS
+from authority import Authority
+from doctor_tests import findings
+from harness.broker import Load, check_acked, offsets_and_bodies, pull
+from harness.group import Group
+from harness.namesrv import NameServer
+from harness.rolling import earlier_binaries
+from harness.runner import test
+from harness.shim import shimmed
+from harness.tool import gantry
+from harness.wait import until
+from tier_tests import FAILURES, FILE_BYTES, SETTINGS, fill_files, log_of, offload, status
+from tls_tests import SET, members_tls
+from upgrade_tests import secret_setting
+
+PAGE, ENTRY, COUNT = 4096, 20, 500
+ZEROS, GARBAGE = bytes(PAGE), random.Random(1).randbytes(PAGE)
+ERRORS = (*FAILURES, "reading a consume queue failed", "reading the log failed", "cannot be sent the log")
+SKIP = ("tier", "skip-corrupt", "--broker", "broker-a", "--accept-loss")
+
+
+def started(group):
+    for member in group.members:
+        member.expect_errors = ERRORS
+    group.start()
+    return group.leader()
+
+
+def tiered_settings(context):
+    return (*SETTINGS, f"tierPlace={context.work}/bucket", "tierRecoveryInterval=0")
+
+
+def tiered_leader(group):
+    started(group)
+    until("tiered storage", lambda: status(group.leader())["enabled"])
+    return group.leader()
+
+
+def log_file(member, number=0):
+    return member.store / "commitlog" / f"{number * FILE_BYTES:020}"
+
+
+def queue_file(member, topic):
+    return member.store / "consumequeue" / topic / "0" / f"{0:020}"
+
+
+def overwrite(path, at, data):
+    with open(path, "r+b") as file:
+        file.seek(at)
+        file.write(data)
+
+
+def send(leader, topic, count=COUNT, size=20):
+    """Returns when the queue's file has the entries."""
+    leader.create_topic(topic, 1)
+    load = Load(leader, topic, queues=1, size=size)
+    load.run(count)
+    load.drain()
+    path, last = queue_file(leader, topic), max(offset for _, offset in load.acked)
+    until("the queue's file", lambda: path.exists() and any(path.read_bytes()[last * ENTRY:][:ENTRY]))
+    return load.acked
+
+
+def check_consumer(member, topic, acked):
+    """A consumer may have to wait, but is never sent past a message."""
+    found, offset = {}, 0
+
+    def has_ended():
+        nonlocal offset
+        while (answer := pull(client, topic, 0, offset)).code in (0, 20, 21):
+            found.update({(0, at): body for at, body in offsets_and_bodies(answer.body)})
+            offset = int(answer.ext["nextBeginOffset"])
+        return answer.code == 19 and offset >= int(answer.ext["maxOffset"])
+
+    with member.connect() as client:
+        until(f"the end of {topic}", has_ended)
+    assert found == dict(acked.items()), f"{topic}: {len(found)} of {len(acked)} messages"
+
+
+def make_leader(group, member):
+    def leads():
+        if group.leader() is not member:
+            group.ask_leader("POST", f"/v1/raft/transfer?target={group.uuid(member)}")
+        return group.leader() is member
+    until("the hand-over", leads)
+
+
+# By topic. They get the queue's file and its number of entries.
+QUEUE_FAULTS = {
+    "first": lambda path, _: overwrite(path, 0, ZEROS),
+    "middle": lambda path, _: overwrite(path, PAGE, GARBAGE),
+    "last": lambda path, count: overwrite(path, count * ENTRY - 1000, ZEROS),
+    "short": lambda path, _: os.truncate(path, PAGE),
+    "missing": lambda path, _: shutil.rmtree(path.parent),
+}
+
+
+def damage_queues(member, sent):
+    for topic, fault in QUEUE_FAULTS.items():
+        fault(queue_file(member, topic), len(sent[topic]))
+
+
+@test("repair.uploads-lose-nothing-to-the-leaders-disk")
+def uploads(context):
+    names, authority = NameServer(context), Authority(context.work / "ca.pem")
+    tls = members_tls(authority.issue(context.work / "member.pem", SET), authority.path)
+    group = Group(context, *tiered_settings(context), f"namesrvAddr={names.address}", *tls, "raftTlsMode=enforcing",
+                  secret_setting(context), "authenticationEnabled=true", FIRST_USER, "anonymousAllowed=true", MEMBERS)
+    leader = tiered_leader(group)
+    sent = {topic: send(leader, topic) for topic in QUEUE_FAULTS}
+    group.converge()
+    damage_queues(leader, sent)
+    overwrite(log_file(leader), 0, ZEROS)
+    overwrite(log_file(leader), 20 * PAGE, 3 * GARBAGE)
+    for follower, page in zip(group.followers(leader), (20, 22)):  # neither has all three pages
+        overwrite(log_file(follower), page * PAGE, ZEROS)
+    offload(leader)
+    for member in group.members:
+        for topic, acked in sent.items():
+            check_consumer(member, topic, acked)
+    assert leader.metric("gantry_store_repairs_total") >= 2 and leader.metric("gantry_log_corrupt_bytes") == 0
+    assert ("store-repaired", f"broker {leader.address}") in findings(names.address)
+    assert "repairs of corrupt data" in gantry(names.address, "tier", "status").stdout
+
+
+@test("repair.short-and-missing-log-files")
+def lost_files(context):
+    group = Group(context, *tiered_settings(context))
+    leader = tiered_leader(group)
+    place = context.work / "bucket"
+    until("the bucket", place.exists)
+    place.rename(context.work / "away")
+    place.write_text("an outage")
+    acked = send(leader, "T", size=10_000)
+    group.converge()
+    leader.stop()
+    log_file(leader, 0).unlink()
+    os.truncate(log_file(leader, 1), FILE_BYTES // 2)
+    log_file(leader, 2).unlink()
+    leader.start()
+    os.truncate(log_file(leader, 3), FILE_BYTES - 5 * PAGE)
+    log_file(leader, 4).unlink()
+    make_leader(group, leader)
+    check_consumer(leader, "T", acked)
+    place.unlink()
+    (context.work / "away").rename(place)
+    offload(leader)
+    check_consumer(leader, "T", acked)
+
+
+@test("repair.queues-keep-their-bounds-over-a-restart")
+def restart(context):
+    broker = tiered_leader(Group.of_one(context, *tiered_settings(context)))
+    sent = {topic: send(broker, topic) for topic in QUEUE_FAULTS}
+    broker.stop()
+    for end in (broker.kill, broker.stop):
+        damage_queues(broker, sent)
+        broker.start()
+        for topic, acked in sent.items():
+            check_consumer(broker, topic, acked)
+        end()
+
+
+@test("repair.reads-and-catch-up-without-tiering")
+def reads(context):
+    group = Group(context, *SETTINGS)
+    leader = started(group)
+    behind = group.followers(leader)[0]
+    behind.stop()
+    sent = {topic: send(leader, topic) for topic in QUEUE_FAULTS}
+    leader.stop()  # empties its caches
+    leader.start()
+    make_leader(group, leader)
+    overwrite(log_file(leader), 20 * PAGE, GARBAGE)
+    behind.start()
+    group.equal_logs()
+    damage_queues(leader, sent)
+    overwrite(log_file(leader), 30 * PAGE, ZEROS)
+    for topic, acked in sent.items():
+        check_consumer(leader, topic, acked)
+    group.equal_logs()
+
+
+@test("repair.a-leader-with-read-errors-hands-over")
+def read_errors(context):
+    link = context.work / "bad"
+    group = Group(context, *tiered_settings(context), inside=lambda: shimmed(context, SHIM_BAD_PAGE=link))
+    leader = tiered_leader(group)
+    acked = send(leader, "T")
+    link.symlink_to(log_file(leader))
+    fill_files(leader, 1)
+    until("another leader", lambda: group.leader() is not leader)
+    offload(group.leader())
+    check_consumer(leader, "T", acked)
+
+
+def accept_loss(names, leader, acked):
+    until("the loss", lambda: "no member has a copy" in status(leader)["error"])
+    assert status(leader)["offloadedEnd"] == log_of(leader)["begin"] == 0
+    assert leader.metric("gantry_log_corrupt_bytes") >= PAGE
+    assert ("store-corrupt", f"broker {leader.address}") in findings(names.address)
+    gantry(names.address, *SKIP[:-1], status=2)
+    gantry(names.address, *SKIP)
+    offload(leader)
+    assert check_acked(leader, "T", acked, queues=1, missing_allowed=PAGE // 100)
+    assert not status(leader)["error"]
+
+
+@test("repair.a-single-broker-needs-consent")
+def single(context):
+    names = NameServer(context)
+    broker = tiered_leader(Group.of_one(context, *tiered_settings(context), f"namesrvAddr={names.address}"))
+    acked = send(broker, "T")
+    gantry(names.address, *SKIP, status=1)
+    overwrite(log_file(broker), 8 * PAGE, GARBAGE)
+    fill_files(broker, 4)
+    accept_loss(names, broker, acked)
+
+
+@test("repair.a-member-that-is-down-may-have-a-copy")
+def member_down(context):
+    names = NameServer(context)
+    group = Group(context, *tiered_settings(context), f"namesrvAddr={names.address}")
+    leader = tiered_leader(group)
+    acked = send(leader, "T")
+    group.converge()
+    down = group.followers(leader)[0]
+    down.stop()
+    for member in group.members:
+        overwrite(log_file(member), 8 * PAGE, ZEROS)
+    overwrite(log_file(leader), 7 * PAGE, 4 * ZEROS)  # only the common page is lost
+    fill_files(leader, 4)
+    until("the report", lambda: f"waiting for a copy from {down.raft_address}" in status(leader)["error"])
+    assert "nothing is lost yet" in gantry(names.address, *SKIP, status=1).stderr
+    down.start()
+    until("the other pages", lambda: leader.metric("gantry_log_corrupt_bytes") < 2 * PAGE)
+    accept_loss(names, leader, acked)
+
+
+@test("upgrade.a-repair-beside-the-earlier-release")
+def mixed(context):
+    group = Group(context, *SETTINGS)
+    damaged, _, earlier = group.members
+    earlier.binaries = earlier_binaries()
+    acked = send(started(group), "T")
+    group.converge()
+    damaged.stop()
+    damaged.start()
+    make_leader(group, damaged)
+    overwrite(log_file(damaged), 8 * PAGE, GARBAGE)
+    check_consumer(damaged, "T", acked)
+    assert "no known kind" not in earlier.log_text()
