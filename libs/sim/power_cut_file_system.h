@@ -39,6 +39,7 @@ class PowerCutFileSystem final : public io::FileSystem {
   std::function<Result<void>(DiskOperation, const std::string& path)> before;
   // Whether what is read now is not in the page cache. Without it, everything is.
   std::function<bool()> cold;
+  bool is_nearly_full = false;  // only for space()
 
   // What the next boot finds, chosen by `seed`.
   std::unique_ptr<PowerCutFileSystem> after_power_cut(std::uint32_t seed) const {
@@ -87,7 +88,7 @@ class PowerCutFileSystem final : public io::FileSystem {
     const std::lock_guard lock(mutex_);
     const NodePtr node = find(path);
     bytes.copy(node->bytes.data() + at, bytes.size());
-    bytes.copy(node->synced.data() + at, bytes.size());
+    if (at < node->synced.size()) bytes.copy(node->synced.data() + at, node->synced.size() - at);
   }
 
   std::string boot_id() override { return "boot-" + std::to_string(boot_); }
@@ -180,7 +181,7 @@ class PowerCutFileSystem final : public io::FileSystem {
     return {};
   }
   Result<io::DiskSpace> space(const std::string&) override {
-    return io::DiskSpace{1LL << 40, 1LL << 39};
+    return io::DiskSpace{1LL << 40, is_nearly_full ? 1LL << 35 : 1LL << 39};
   }
 
  private:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_executable(NAME raft_sim SRCS clock_faults.cc cluster.cc consumers.cc expected_queues.cc ledger.cc lite_clients.cc main.cc node.cc operator.cc
-                       object_store.cc offloading.cc orderly_clients.cc pod.cc pod_churn.cc producers.cc retrying_producers.cc
+                       node_corruption.cc object_store.cc offloading.cc orderly_clients.cc pod.cc pod_churn.cc producers.cc retrying_producers.cc
                        scenario.cc set_api.cc stranger.cc takers.cc
                   DEPS broker_app sidecar_app sim LINK CLI11::CLI11)
 add_test(NAME raft_sim COMMAND raft_sim --seeds 100 --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")

@@ -108,7 +108,8 @@ bool Cluster::voters_whole(const Node* except) {
       if (!member.voter) continue;
       const Node* node = by_uuid(member.id);
       if (node != nullptr && node == except) continue;
-      if (node == nullptr || !node->up() || node->recovering()) return false;
+      if (node == nullptr || !node->up() || node->recovering() || node->has_corrupt_log())
+        return false;
     }
   }
   return !all.empty();
@@ -300,6 +301,7 @@ void Cluster::compare(Node& node, LogPosition from, LogPosition to) {
     if (!n || *n == 0) {
       throw Violation{fmt::format("node {} cannot read its log at {}", node.number(), from.v)};
     }
+    node.hide_corruption(from, {bytes.data(), *n});
     const std::string_view piece(bytes.data(), *n);
     const auto at = static_cast<std::size_t>(from.v);
     if (at > canonical_.size()) {

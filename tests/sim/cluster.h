@@ -90,6 +90,14 @@ class Node final : private storage::CommitObserver,
   void trim_offloaded_files();
   // Flips a byte that the next start reads. False: there is none.
   bool rot();
+  // Overwrite committed bytes of one log file, or entries of a queue, while the process runs.
+  void corrupt_log(LogPosition at, std::size_t size, char filler);
+  bool corrupt_queue(std::string_view topic, std::int32_t queue_id,
+                     char filler);  // false: it is empty
+  bool has_corrupt_log() const;
+  // Undoes corrupt_log() in `bytes`, which were read at `from`.
+  void hide_corruption(LogPosition from, std::span<char> bytes) const;
+  void fill_disk(bool is_full) { disk_->is_nearly_full = is_full; }
   void fail_syncs(bool fail) { fail_syncs_ = fail; }
   void refuse_space(bool refuse) { refuse_space_ = refuse; }
   sim::SimLoop& loop() { return process_->loop; }
@@ -110,12 +118,20 @@ class Node final : private storage::CommitObserver,
     std::unique_ptr<SimulatedBroker> broker;
   };
 
+  struct BadSector {
+    LogPosition at;
+    std::string original;
+    char filler = 0;
+  };
+
   void ended(const std::string& last_words);
   replog::StoreClock::Median median_wall() const;
   void drop();
   void check_that_a_loss_was_noticed();
   void send(const raft::Member& to, const raft::Message& message,
             std::span<const io::Slice> bytes) override;
+  void send_repair(const raft::MemberId& to, const replog::RepairMessage& message,
+                   std::string_view bytes) override;
   std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
   void on_committed(LogPosition position) override;
   void on_leading(Term term) override;
@@ -130,6 +146,7 @@ class Node final : private storage::CommitObserver,
   std::shared_ptr<testing::PowerCutFileSystem> disk_;
   std::unique_ptr<Process> process_;
   std::vector<std::unique_ptr<Process>> dead_;  // destroyed outside of their own code
+  std::vector<BadSector> bad_sectors_;
   bool serving_ = false, gone_ = false;
   LogPosition written_before_loss_;
   bool fail_syncs_ = false, refuse_space_ = false;

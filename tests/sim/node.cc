@@ -42,6 +42,10 @@ Node::Node(Cluster& cluster, int number)
   config_.tier_delete_after_s = 20;         // longer than a pause and a late write
   config_.tier_erase_within_s = 0;
   config_.tier_recovery_interval_s = cluster.options.recovery_interval_s;
+  // By itself, this member would erase all history at once. A set always has another voter.
+  if (number != 1) return;
+  config_.tier_reserved_time_hours = config_.file_reserved_time_hours = 0;
+  config_.tier_delete_after_s = config_.tier_recovery_interval_s = 0;
 }
 
 void Node::trim_offloaded_files() {
@@ -266,6 +270,18 @@ void Node::send(const raft::Member& to, const raft::Message& message,
                         [target, message, body = std::move(body), hello = std::move(hello)] {
                           target->receive(message, body, hello);
                         });
+}
+
+void Node::send_repair(const raft::MemberId& to, const replog::RepairMessage& message,
+                       std::string_view bytes) {
+  Node* const target = cluster_.by_uuid(to);
+  if (target == nullptr) return;
+  cluster_.network.send(
+      number_, target->number_, [target, to, from = uuid_, message, body = std::string(bytes)] {
+        if (!target->up() || target->uuid_ != to) return;
+        target->loop().post(
+            [=] { target->storage().replica().receive_repair(from, message, body); });
+      });
 }
 
 void Node::receive(const raft::Message& message, const std::string& bytes,

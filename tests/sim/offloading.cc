@@ -10,6 +10,7 @@
 #include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/send/message_appender.h"
 #include "tests/sim/calls.h"
+#include "tests/sim/producers.h"
 #include "tests/sim/time_units.h"
 #include "tier/segment_reader.h"
 
@@ -65,21 +66,75 @@ Offloading::Offloading(Cluster& cluster, Operator& members, std::map<std::string
 
 void Offloading::begin(std::int64_t until_us) {
   cluster_.objects.on_removed = [this](const std::string& name) { check_removal(name); };
+  if (cluster_.world.one_in(3)) {
+    outage_from_us_ = until_us / 4 + cluster_.world.random(until_us / 2);
+    ++counts_["long outage with full disks"];
+  }
+  for (const std::int64_t later_ms : {10'000, 20'000}) {
+    cluster_.world.at(until_us + later_ms * kMs, [this] { read_all_queues(); });
+  }
   watch_catalog();
   inject_fault(until_us);
 }
 
 void Offloading::inject_fault(std::int64_t until_us) {
   sim::World& world = cluster_.world;
-  cluster_.objects.fail_one_in = 0;
+  const bool is_outage = world.now_us() >= outage_from_us_ && world.now_us() < until_us;
+  cluster_.objects.fail_one_in = is_outage ? 1 : 0;
+  for (const auto& node : cluster_.nodes()) node->fill_disk(is_outage);
   trim();
   if (world.now_us() >= until_us) return;
   if (world.one_in(4)) collect();
-  if (world.one_in(5)) {
+  if (world.one_in(3)) corrupt_leader();
+  if (!is_outage && world.one_in(5)) {
     cluster_.objects.fail_one_in = world.one_in(4) ? 1 : 2 + world.random(20);
     ++counts_["failing bucket"];
   }
   world.at(world.random(800) * kMs, [this, until_us] { inject_fault(until_us); });
+}
+
+// Only bytes that are not offloaded, and that all other voters have on their disks.
+void Offloading::corrupt_leader() {
+  sim::World& world = cluster_.world;
+  Node* const node = cluster_.leader();
+  if (node == nullptr || !cluster_.voters_whole(nullptr)) return;
+  storage::Storage& storage = node->storage();
+  if (!storage.state().tier().is_enabled()) return;
+  const char filler = world.one_in(2) ? '\0' : '\x5A';
+  if (world.one_in(2)) {
+    const auto id = static_cast<std::int32_t>(world.random(kClientQueues));
+    if (node->corrupt_queue(world.one_in(2) ? kClientTopic : "T", id, filler))
+      ++counts_["corrupt queue of the leader"];
+    return;
+  }
+  LogPosition end = storage.log().committed();
+  for (const raft::Member& member : storage.replica().core().membership().members) {
+    Node* const other = cluster_.by_uuid(member.id);
+    if (!member.voter) continue;
+    if (other == nullptr || !other->up()) return;
+    end = std::min({end, other->storage().log().durable(), other->storage().log().committed()});
+  }
+  LogPosition at = std::max(storage.state().tier().offloaded_end(), storage.log().begin());
+  if (at >= end) return;
+  at += world.random(end - at);
+  end =
+      std::min({end, at + 4096, storage.log().files().file_start(at) + storage.log().file_bytes()});
+  node->corrupt_log(at, static_cast<std::size_t>(end - at), filler);
+  ++counts_["corrupt log of the leader"];
+}
+
+// A member repairs only what it reads, and in the end all queues are compared.
+void Offloading::read_all_queues() {
+  for (const auto& node : cluster_.nodes()) {
+    if (!node->up()) continue;
+    node->loop().post([&queues = node->storage().queues()] {
+      queues.for_each([](std::string_view, std::int32_t, index::ConsumeQueue& queue) {
+        for (QueueOffset at = queue.min(); at < queue.max(); ++at) {
+          ignore_result(queue.at(at), "the queue reports its damage");
+        }
+      });
+    });
+  }
 }
 
 // Not while a voter is lost: see Scenario::trim().
@@ -96,7 +151,10 @@ void Offloading::trim() {
 }
 
 void Offloading::collect() {
-  ask_leader(cluster_, [](SimulatedBroker& broker) { broker.context.tiering->collect(); });
+  ask_leader(cluster_, [](SimulatedBroker& broker) {
+    broker.context.expiry->run();
+    broker.context.tiering->collect();
+  });
 }
 
 // Leaders do not repeat a step by themselves. This repeats the newest delivery of a delayed message

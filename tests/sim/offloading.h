@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tiered storage in a simulation: trims, collections and faults of the bucket. Throws Violation if
-// a message is neither local nor offloaded, an object is deleted while it is needed, or one leaks.
+// Tiered storage in a simulation: trims, collections, faults of the bucket, full disks and
+// corruption. Throws Violation if a message is neither local nor offloaded, an object is deleted
+// while it is needed, or one leaks.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +28,8 @@ class Offloading {
 
  private:
   void inject_fault(std::int64_t until_us);
+  void corrupt_leader();
+  void read_all_queues();
   void trim();
   void collect();
   void repeat_step();
@@ -42,6 +45,8 @@ class Offloading {
   std::map<std::string, int>& counts_;
   const std::unique_ptr<bucket::Bucket> bucket_;  // never fails
   LogPosition newest_applied_;
+  std::int64_t outage_from_us_ =
+      INT64_MAX;  // the bucket is down and the disks are full until healing
   std::map<std::string, std::int64_t> last_live_us_;  // by upload: when it was in the catalog
   std::string checked_point_;
   bool has_new_removals_ = false;
