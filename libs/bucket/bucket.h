@@ -38,6 +38,8 @@ class Bucket {
   // All objects below `folder`, which is empty or ends with '/', by their full names in order.
   virtual Result<std::vector<Object>> list(const std::string& folder) = 0;
   virtual Result<void> remove_folder(const std::string& folder);
+  // Whether calls mostly wait for a server, so that several at a time are faster.
+  virtual bool is_remote() const { return false; }
 };
 
 // Looks up an environment variable.

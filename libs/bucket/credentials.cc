@@ -8,6 +8,8 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
+#include "bucket/s3_hosts.h"
+#include "bucket/s3_replies.h"
 #include "bucket/s3_text.h"
 #include "json/parse.h"
 #include "secrets/secret_text.h"
@@ -50,8 +52,10 @@ Result<std::string> ask_service(HttpTransfers& http, const HttpRequest& request)
   if (!response) return std::unexpected(std::move(response).error());
   if (response->status == 200) return std::move(response->body);
   const std::string code = xml_text(response->body, "Code");
-  const bool is_transient = response->status >= 500 || response->status == 429 ||
-                            code == "Throttling" || code == "IDPCommunicationError";
+  // STS also calls a token invalid when it cannot reach its issuer. An expired one is read again.
+  const bool is_transient = is_transient_reply(response->status, code) ||
+                            code == "IDPCommunicationError" || code == "InvalidIdentityToken" ||
+                            code.starts_with("ExpiredToken");
   return make_error(is_transient ? ErrorCode::kUnavailable : ErrorCode::kIo,
                     fmt::format("{} gives no credentials: {} {} {}", request.url, response->status,
                                 code, xml_text(response->body, "Message")));
@@ -64,8 +68,10 @@ Result<Credentials> temporary(const std::string& url, const char* token_name, co
       strptime(field("Expiration").c_str(), "%Y-%m-%dT%H:%M:%S", &expiry) != nullptr;
   Credentials made{field("AccessKeyId"), field("SecretAccessKey"), field(token_name),
                    timegm(&expiry)};
-  if (has_expiry && !made.key_id.empty() && !made.secret.empty()) return made;
-  return make_error(ErrorCode::kIo, url + " has responded without keys or their expiry time");
+  if (has_expiry && !made.key_id.empty() && !made.secret.empty() && !made.token.empty())
+    return made;
+  return make_error(ErrorCode::kUnavailable,
+                    url + " has responded without keys, their token or their expiry time");
 }
 
 Read web_identity(const std::string& url, const std::string& role, const std::string& session,
@@ -148,8 +154,7 @@ Result<Read> CredentialSource::choose(const Variables& variables, const std::str
   const Secret identity(variables, "AWS_WEB_IDENTITY_TOKEN");
   if (const std::string role = first_variable(variables, {"AWS_ROLE_ARN"});
       !role.empty() && identity.is_set()) {
-    const auto url = endpoint_of(variables, "AWS_ENDPOINT_URL_STS",
-                                 fmt::format("https://sts.{}.amazonaws.com", region));
+    const auto url = endpoint_of(variables, "AWS_ENDPOINT_URL_STS", aws_endpoint("sts", region));
     if (!url) return std::unexpected(url.error());
     const std::string session = first_variable(variables, {"AWS_ROLE_SESSION_NAME"});
     return web_identity(*url, role, session.empty() ? "gantry" : session, identity);

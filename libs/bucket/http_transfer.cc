@@ -7,10 +7,12 @@
 #include <array>
 #include <cstdio>
 
+#include "bucket/s3_text.h"
+
 namespace gantry::bucket {
 namespace {
 
-constexpr long kConnectSeconds = 10, kStalledSeconds = 30;
+constexpr long kConnectSeconds = 10, kStalledSeconds = 30, kBufferBytes = 256 << 10;
 constexpr std::size_t kResponseBytesMax = INT32_MAX;
 
 struct Transfer {
@@ -50,6 +52,7 @@ void set_body(CURL* curl, const HttpRequest& request, Transfer& transfer) {
   if (request.method == "HEAD") curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
   if (request.method == "PUT" || request.method == "POST") {
     curl_easy_setopt(curl, CURLOPT_UPLOAD, 1L);
+    curl_easy_setopt(curl, CURLOPT_UPLOAD_BUFFERSIZE, kBufferBytes);
     curl_easy_setopt(curl, CURLOPT_INFILESIZE_LARGE, curl_off_t{std::ssize(request.body)});
   }
   curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request.method.c_str());
@@ -62,6 +65,15 @@ void set_body(CURL* curl, const HttpRequest& request, Transfer& transfer) {
     curl_easy_setopt(curl, option, &transfer);
   }
   curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+}
+
+void read_headers(CURL* curl, HttpResponse& response) {
+  for (curl_header* header = curl_easy_nextheader(curl, CURLH_HEADER, -1, nullptr);
+       header != nullptr; header = curl_easy_nextheader(curl, CURLH_HEADER, -1, header)) {
+    response.headers[lower_case(header->name)] = header->value;
+  }
+  const auto date_s = curl_getdate(std::string(response.header("date")).c_str(), nullptr);
+  if (date_s > 0) response.date_s = date_s;
 }
 
 bool is_transient(CURLcode code) {
@@ -90,6 +102,7 @@ Result<HttpResponse> HttpTransfers::send(const HttpRequest& request) {
   if (curl == nullptr) return make_error(ErrorCode::kIo, "libcurl cannot be initialised");
 
   Transfer transfer{request.body, pause_};
+  transfer.response.body.reserve(request.expected_bytes);
   std::array<char, CURL_ERROR_SIZE> detail{};
   curl_slist* headers = nullptr;
   for (const auto& [name, value] : request.headers) {
@@ -101,6 +114,7 @@ Result<HttpResponse> HttpTransfers::send(const HttpRequest& request) {
   curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
   curl_easy_setopt(curl, CURLOPT_PROXY, "");
   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+  curl_easy_setopt(curl, CURLOPT_BUFFERSIZE, kBufferBytes);
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
   curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, long{timeout_.count()});
@@ -117,10 +131,7 @@ Result<HttpResponse> HttpTransfers::send(const HttpRequest& request) {
   long status = 0;
   curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
   transfer.response.status = static_cast<int>(status);
-  if (curl_header* region = nullptr;
-      curl_easy_header(curl, "x-amz-bucket-region", 0, CURLH_HEADER, -1, &region) == CURLHE_OK) {
-    transfer.response.bucket_region = region->value;
-  }
+  read_headers(curl, transfer.response);
   curl_easy_reset(curl);  // keeps its connections
   curl_slist_free_all(headers);
   {
@@ -128,7 +139,10 @@ Result<HttpResponse> HttpTransfers::send(const HttpRequest& request) {
     idle_.push_back(curl);
   }
   // A server that refuses a request may close the connection before it has read the body.
-  if (code == CURLE_OK || (status >= 300 && !transfer.response.body.empty())) {
+  const bool is_refusal =
+      status >= 300 && code != CURLE_PARTIAL_FILE &&
+      (!transfer.response.body.empty() || transfer.response.headers.contains("location"));
+  if (code == CURLE_OK || is_refusal) {
     return std::move(transfer.response);
   }
   return make_error(is_transient(code) ? ErrorCode::kUnavailable : ErrorCode::kIo,

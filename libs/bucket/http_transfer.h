@@ -15,12 +15,19 @@ struct HttpRequest {
   std::string method, url;
   Headers headers{};
   std::string_view body{};
+  std::size_t expected_bytes = 0;  // of the response, if known
 };
 
 struct HttpResponse {
   int status = 0;
   std::string body;
-  std::string bucket_region;  // x-amz-bucket-region
+  Headers headers{};
+  std::optional<std::int64_t> date_s{};  // the server's Unix time
+
+  std::string_view header(const std::string& name) const {
+    const auto found = headers.find(name);
+    return found == headers.end() ? std::string_view() : found->second;
+  }
 };
 
 class HttpTransfers {

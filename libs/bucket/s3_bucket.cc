@@ -3,12 +3,16 @@
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
+#include <cstdlib>
 #include <random>
+#include <set>
 
 #include "bucket/credentials.h"
+#include "bucket/s3_hosts.h"
+#include "bucket/s3_replies.h"
 #include "bucket/s3_text.h"
 #include "io/file_system.h"
 #include "secrets/secret_text.h"
@@ -19,8 +23,11 @@ namespace {
 constexpr std::chrono::milliseconds kFirstBackoff{100}, kBackoffMax{5000};
 // Two key files are not replaced at the same instant, and a token may expire in transit.
 constexpr int kRejectedKeyRetries = 2;
+constexpr int kRedirectsMax = 5;
+constexpr std::int64_t kSkewSecondsMax = 60;
 
 struct S3Address {
+  std::string endpoint, bucket;
   std::string scheme, host;  // "https://"; with the port and, if virtual-hosted, the bucket
   std::string root;          // "/BUCKET" in path style
   std::string prefix;        // of all keys, with a final '/'
@@ -34,7 +41,24 @@ struct S3Request {
   std::string query{};  // encoded, and sorted as the signature requires
   Headers headers{};
   std::string_view body{};
+  std::size_t expected_bytes = 0;
+  // Examines a successful response. kUnavailable repeats the request.
+  std::function<Result<void>(HttpResponse&)> accept{};
 };
+
+// What the earlier attempts of a request have changed.
+struct S3Attempt {
+  std::string origin, path;
+  bool uses_crc = false;  // instead of a signed hash of the body
+  std::int64_t skew_s = 0;
+  int rejections = 0, redirects = 0;
+};
+
+Result<void> accept_unless_error(const HttpResponse& response) {
+  if (!is_error_page(response.body)) return {};
+  return make_error(ErrorCode::kUnavailable,
+                    "the response is an error page " + xml_text(response.body, "Code"));
+}
 
 class S3Bucket final : public Bucket {
  public:
@@ -47,28 +71,39 @@ class S3Bucket final : public Bucket {
   Result<void> put(const std::string& name, std::string_view bytes) override {
     S3Request request{"PUT", path_of(name), {}, address_.encryption, bytes};
     request.headers["content-type"] = "application/octet-stream";
+    request.accept = accept_unless_error;
     GANTRY_TRY(send(request));
     return {};
   }
 
   Result<std::string> get(const std::string& name) override {
-    auto response = send({"GET", path_of(name)});
+    S3Request request{"GET", path_of(name)};
+    // An object may look like an error page, but only an object has these headers.
+    request.accept = [](const HttpResponse& got) {
+      const bool is_object = got.headers.contains("etag") || got.headers.contains("last-modified");
+      return is_object ? Result<void>() : accept_unless_error(got);
+    };
+    auto response = send(request);
     if (!response) return std::unexpected(std::move(response).error());
     return std::move(response->body);
   }
 
   Result<std::string> get_range(const std::string& name, std::int64_t at,
                                 std::int64_t bytes) override {
-    auto response = send(
-        {"GET", path_of(name), {}, {{"range", fmt::format("bytes={}-{}", at, at + bytes - 1)}}});
-    if (!response) return std::unexpected(std::move(response).error());
-    std::string& body = response->body;
-    if (response->status == 200 && std::ssize(body) >= at) {  // the server has ignored the range
-      body = body.substr(static_cast<std::size_t>(at), static_cast<std::size_t>(bytes));
+    std::string all;
+    while (std::ssize(all) < bytes) {  // a server may send less than the range
+      const std::int64_t from = at + std::ssize(all), left = bytes - std::ssize(all);
+      auto response =
+          send({.method = "GET",
+                .path = path_of(name),
+                .headers = {{"range", fmt::format("bytes={}-{}", from, from + left - 1)}},
+                .expected_bytes = static_cast<std::size_t>(left),
+                .accept = [&](HttpResponse& got) { return cut_to_range(got, from, left); }});
+      if (!response) return std::unexpected(std::move(response).error());
+      if (std::ssize(response->body) == bytes) return std::move(response->body);
+      all += response->body;
     }
-    if (std::ssize(body) == bytes) return std::move(body);
-    return make_error(ErrorCode::kCorrupt,
-                      fmt::format("the object {} is shorter than {} bytes", name, at + bytes));
+    return all;
   }
 
   Result<bool> has(const std::string& name) override {
@@ -78,37 +113,42 @@ class S3Bucket final : public Bucket {
   }
 
   Result<void> remove(const std::string& name) override {
-    const auto response = send({"DELETE", path_of(name)});
+    const auto response =
+        send({.method = "DELETE", .path = path_of(name), .accept = accept_unless_error});
     if (response || response.error().code == ErrorCode::kNotFound) return {};
     return std::unexpected(response.error());
   }
 
   Result<std::vector<Object>> list(const std::string& folder) override {
-    constexpr std::string_view kEntry = "<Contents>";
     const std::string prefix = address_.prefix + folder;
     std::vector<Object> objects;
-    for (std::string token;;) {
-      std::string query = "list-type=2&prefix=" + percent_encoded(prefix);
-      if (!token.empty()) query = "continuation-token=" + percent_encoded(token) + '&' + query;
-      const auto page = send({"GET", address_.root.empty() ? "/" : address_.root, query});
+    Result<ListingPage> page;
+    S3Request request{"GET", address_.root.empty() ? "/" : address_.root};
+    request.accept = [&](const HttpResponse& got) -> Result<void> {
+      page = parse_listing(got.body);
       if (!page) return std::unexpected(page.error());
-      const std::string_view xml = page->body;
-      for (auto at = xml.find(kEntry); at != xml.npos; at = xml.find(kEntry, at + 1)) {
-        const std::string key = xml_text(xml.substr(at), "Key");
-        if (!key.starts_with(prefix) || key.ends_with('/')) continue;
-        const std::string size = xml_text(xml.substr(at), "Size");
-        objects.push_back({key.substr(address_.prefix.size())});
-        std::from_chars(size.data(), size.data() + size.size(), objects.back().bytes);
-      }
-      if (xml_text(xml, "IsTruncated") != "true") break;
-      const std::string before = std::exchange(token, xml_text(xml, "NextContinuationToken"));
-      if (token.empty() || token == before) {
+      return {};
+    };
+    std::set<std::string> asked;
+    do {
+      if (!asked.insert(page->next).second) {
         return make_error(ErrorCode::kIo, "the bucket's listing does not say where it continues");
       }
-    }
+      std::set<std::string> query{"list-type=2", "prefix=" + percent_encoded(prefix)};
+      if (!page->next.empty()) query.insert(page->next);
+      request.query = fmt::format("{}", fmt::join(query, "&"));
+      GANTRY_TRY(send(request));
+      for (const auto& [key, bytes] : page->objects) {
+        if (key.starts_with(prefix) && !key.ends_with('/'))
+          objects.push_back({key.substr(address_.prefix.size()), bytes});
+      }
+    } while (!page->next.empty());
     std::ranges::sort(objects, {}, &Object::name);
+    objects.erase(std::ranges::unique(objects, {}, &Object::name).begin(), objects.end());
     return objects;
   }
+
+  bool is_remote() const override { return true; }
 
  private:
   std::string path_of(const std::string& name) const {
@@ -116,12 +156,16 @@ class S3Bucket final : public Bucket {
   }
 
   // Signature Version 4.
-  HttpRequest signed_request(const S3Request& request, const Credentials& keys) const {
-    const std::string now = fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(std::time(nullptr)));
-    const std::string day = now.substr(0, now.find('T')), content = sha256_hex(request.body);
+  HttpRequest signed_request(const S3Request& request, const S3Attempt& attempt,
+                             const Credentials& keys) const {
+    const std::string now =
+        fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(std::time(nullptr) + attempt.skew_s));
+    const std::string day = now.substr(0, now.find('T'));
+    const std::string content = attempt.uses_crc ? "UNSIGNED-PAYLOAD" : sha256_hex(request.body);
+    const std::string host = attempt.origin.substr(attempt.origin.find("//") + 2);
     Headers headers = request.headers;
-    headers.insert(
-        {{"host", address_.host}, {"x-amz-content-sha256", content}, {"x-amz-date", now}});
+    headers.insert({{"host", host}, {"x-amz-content-sha256", content}, {"x-amz-date", now}});
+    if (attempt.uses_crc) headers["x-amz-checksum-crc32"] = crc32_base64(request.body);
     if (!keys.token.empty()) headers["x-amz-security-token"] = keys.token;
     if (needs_md5_ && request.method == std::string_view("PUT")) {
       headers["content-md5"] = md5_base64(request.body);
@@ -132,7 +176,7 @@ class S3Bucket final : public Bucket {
       names += names.empty() ? name : ';' + name;
     }
     const std::string canonical = fmt::format("{}\n{}\n{}\n{}\n{}\n{}", request.method,
-                                              request.path, request.query, lines, names, content);
+                                              attempt.path, request.query, lines, names, content);
     const std::string scope = fmt::format("{}/{}/s3/aws4_request", day, address_.region);
     std::string key = "AWS4" + keys.secret;
     for (const std::string& part :
@@ -144,9 +188,9 @@ class S3Bucket final : public Bucket {
     headers["authorization"] =
         fmt::format("AWS4-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}",
                     keys.key_id, scope, names, hex(signature));
-    const std::string url = address_.scheme + address_.host + request.path;
+    const std::string url = attempt.origin + attempt.path;
     return {request.method, request.query.empty() ? url : url + '?' + request.query,
-            std::move(headers), request.body};
+            std::move(headers), request.body, request.expected_bytes};
   }
 
   void count(const S3Request& request, const Result<HttpResponse>& response) const {
@@ -154,24 +198,54 @@ class S3Bucket final : public Bucket {
     if (traffic == nullptr) return;
     const std::string_view method = request.method;
     ++(method == "PUT" ? traffic->puts : method == "GET" ? traffic->gets : traffic->others);
-    if (!response || (response->status >= 300 && response->status != 404)) ++traffic->failures;
+    if (!response ||
+        (response->status >= 300 && response->status != 307 && response->status != 404))
+      ++traffic->failures;
     traffic->uploaded_bytes += std::ssize(request.body);
     if (response) traffic->downloaded_bytes += std::ssize(response->body);
   }
 
+  // The target must be the same object: any other page could pass for a successful write.
+  bool follow(std::string_view location, const S3Request& request, S3Attempt& attempt) const {
+    std::string url(location.substr(0, location.find('?')));
+    if (url.starts_with('/')) url.insert(0, attempt.origin);
+    const std::string origin = url.substr(0, url.find('/', std::size("https://")));
+    const std::string path = percent_encoded(percent_decoded(url.substr(origin.size())), true);
+    if (++attempt.redirects > kRedirectsMax ||
+        !may_redirect(address_.endpoint, address_.bucket, origin) ||
+        !path.ends_with(request.path.substr(address_.root.size()))) {
+      return false;
+    }
+    attempt.origin = origin;
+    attempt.path = path.empty() ? "/" : path;
+    return true;
+  }
+
   // Decides whether the request is repeated.
   ErrorCode classify(const HttpRequest& request, const HttpResponse& response,
-                     const Credentials& keys, int& rejections) {
+                     const Credentials& keys, S3Attempt& attempt) {
     const std::string code = xml_text(response.body, "Code");
     const int status = response.status;
     if (code == "NoSuchKey" || (request.method == "HEAD" && status == 404)) {
       return ErrorCode::kNotFound;
     }
     if (status == 416) return ErrorCode::kCorrupt;
-    if (code == "ExpiredToken" || code == "InvalidToken" || code == "InvalidAccessKeyId" ||
-        code == "SignatureDoesNotMatch" || (request.method == "HEAD" && status / 100 == 4)) {
+    // Servers have several codes for a wrong time, and the response to HEAD has none.
+    if ((status == 400 || status == 401 || status == 403) && response.date_s) {
+      const std::int64_t skew_s = *response.date_s - std::time(nullptr);
+      if (std::abs(skew_s - attempt.skew_s) > kSkewSecondsMax) {
+        skew_s_ = skew_s;
+        return ErrorCode::kUnavailable;
+      }
+    }
+    if (code == "RequestTimeTooSkewed" || code == "RequestExpired") return ErrorCode::kUnavailable;
+    const bool is_bad_key = code == "ExpiredToken" || code == "InvalidToken" ||
+                            code == "TokenRefreshRequired" || code == "InvalidAccessKeyId";
+    if (is_bad_key || code == "SignatureDoesNotMatch" ||
+        (request.method == "HEAD" && status / 100 == 4)) {
       credentials_.invalidate();
-      if (!keys.is_fixed && ++rejections <= kRejectedKeyRetries) return ErrorCode::kUnavailable;
+      if (!keys.is_fixed && ++attempt.rejections <= kRejectedKeyRetries)
+        return ErrorCode::kUnavailable;
     }
     // Object Lock requires this digest. Other buckets are spared its cost.
     if (status == 400 && request.method == "PUT" && !request.headers.contains("content-md5") &&
@@ -179,26 +253,46 @@ class S3Bucket final : public Bucket {
       needs_md5_ = true;
       return ErrorCode::kUnavailable;
     }
-    const bool is_transient = (status >= 500 && status != 501) || status == 408 || status == 429 ||
-                              code == "RequestTimeout" || code == "OperationAborted";
+    const bool is_transient = is_transient_reply(status, code);
+    // Some servers know no CRC, and a bucket's policy may demand a signed body.
+    if (attempt.uses_crc && !is_bad_key && (status == 400 || status == 403 || status == 501) &&
+        (!is_transient || code == "XAmzContentSHA256Mismatch")) {
+      attempt.uses_crc = false;
+      return ErrorCode::kUnavailable;
+    }
     return is_transient ? ErrorCode::kUnavailable : ErrorCode::kIo;
   }
 
-  Result<HttpResponse> send_once(const S3Request& request, int& rejections) {
+  Result<HttpResponse> send_once(const S3Request& request, S3Attempt& attempt) {
     const auto keys = credentials_.get(http_);
     if (!keys) return std::unexpected(keys.error());
-    const HttpRequest sent = signed_request(request, *keys);
+    attempt.skew_s = skew_s_;
+    const HttpRequest sent = signed_request(request, attempt, *keys);
     auto response = http_.send(sent);
     count(request, response);
-    if (!response || response->status / 100 == 2) return response;
+    if (!response) return response;
+    if (response->status / 100 == 2) {
+      const Result<void> accepted = request.accept ? request.accept(*response) : Result<void>();
+      if (accepted) return response;
+      if (options_.traffic != nullptr) ++options_.traffic->failures;
+      return make_error(accepted.error().code,
+                        fmt::format("{} {}: {}", sent.method, sent.url, accepted.error().message));
+    }
+    const std::string_view location =
+        response->status / 100 == 3 ? response->header("location") : "";
+    if (!location.empty() && follow(location, request, attempt)) return send_once(request, attempt);
     std::string message =
         fmt::format("{} {}: {} {} {}", sent.method, sent.url, response->status,
                     xml_text(response->body, "Code"), xml_text(response->body, "Message"));
-    const std::string& region = response->bucket_region;
+    if (!location.empty()) {
+      message += fmt::format("; the redirect to {} is not followed",
+                             location.substr(0, location.find('?')));
+    }
+    const std::string_view region = response->header("x-amz-bucket-region");
     if (!region.empty() && region != address_.region) {
       message.insert(0, fmt::format("the bucket is in the region {}, so set AWS_REGION: ", region));
     }
-    return make_error(classify(sent, *response, *keys, rejections), std::move(message));
+    return make_error(classify(sent, *response, *keys, attempt), std::move(message));
   }
 
   Result<HttpResponse> send(const S3Request& request) {
@@ -207,9 +301,16 @@ class S3Bucket final : public Bucket {
     if (!options_.pause(std::chrono::milliseconds(0))) {
       return make_error(ErrorCode::kUnavailable, "the request was cancelled");
     }
-    int rejections = 0;
+    // TLS authenticates the body, so a CRC is enough, at a fraction of the cost of SHA-256.
+    const bool tries_crc = address_.scheme == "https://" && !request.body.empty() && !refuses_crc_;
+    S3Attempt attempt;
+    attempt.uses_crc = tries_crc;
     for (auto backoff = kFirstBackoff;; backoff = std::min(2 * backoff, kBackoffMax)) {
-      auto response = send_once(request, rejections);
+      attempt.origin = address_.scheme + address_.host;
+      attempt.path = request.path;
+      attempt.redirects = 0;
+      auto response = send_once(request, attempt);
+      if (response && tries_crc && !attempt.uses_crc) refuses_crc_ = true;
       if (response || response.error().code != ErrorCode::kUnavailable) return response;
       const std::chrono::milliseconds wait(
           std::uniform_int_distribution(backoff.count() / 2, backoff.count())(jitter));
@@ -221,7 +322,8 @@ class S3Bucket final : public Bucket {
   const Options options_;
   CredentialSource credentials_;
   HttpTransfers http_;
-  std::atomic<bool> needs_md5_{false};
+  std::atomic<bool> needs_md5_{false}, refuses_crc_{false};
+  std::atomic<std::int64_t> skew_s_{0};  // how far the server's clock is ahead
 };
 
 // AWS's wildcard certificate covers only one label.
@@ -234,7 +336,7 @@ Result<S3Address> address_of(const std::string& place, const Variables& variable
   S3Address address;
   address.region = first_variable(variables, {"AWS_REGION", "AWS_DEFAULT_REGION"});
   if (address.region.empty()) address.region = "us-east-1";
-  const std::string of_aws = fmt::format("https://s3.{}.amazonaws.com", address.region);
+  const std::string of_aws = aws_endpoint("s3", address.region);
   const auto url = endpoint_of(variables, "AWS_ENDPOINT_URL_S3", of_aws);
   if (!url) return std::unexpected(url.error());
   const std::string style = first_variable(variables, {"AWS_S3_ADDRESSING_STYLE"});
@@ -244,6 +346,8 @@ Result<S3Address> address_of(const std::string& place, const Variables& variable
         fmt::format("AWS_S3_ADDRESSING_STYLE is '{}'; expected path or virtual", style));
   }
   const std::string bucket = place.substr(0, place.find('/'));
+  address.endpoint = *url;
+  address.bucket = bucket;
   address.prefix = place.substr(bucket.size() + 1) + '/';
   address.scheme = url->substr(0, url->find("//") + 2);
   address.host = url->substr(address.scheme.size());

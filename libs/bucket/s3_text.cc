@@ -8,6 +8,10 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
+
+#include "base/bytes.h"
+#include "base/crc32.h"
 
 namespace gantry::bucket {
 namespace {
@@ -23,6 +27,30 @@ std::string digest_of(const EVP_MD* kind, std::string_view bytes) {
   return {digest.data(), digest.data() + size};
 }
 
+std::string digest_base64(std::string_view digest) {
+  std::array<unsigned char, 2 * EVP_MAX_MD_SIZE> text{};
+  const int size = EVP_EncodeBlock(text.data(), bytes_of(digest), static_cast<int>(digest.size()));
+  return {text.data(), text.data() + size};
+}
+
+// What `&name;` stands for, in UTF-8. Empty: it is no entity.
+std::string entity_text(std::string_view name) {
+  for (const auto& [known, text] :
+       {std::pair("amp", "&"), std::pair("lt", "<"), std::pair("gt", ">"), std::pair("quot", "\""),
+        std::pair("apos", "'")}) {
+    if (name == known) return text;
+  }
+  if (!name.starts_with('#')) return {};
+  const auto point =
+      name.starts_with("#x") ? whole_number(name.substr(2), 16) : whole_number(name.substr(1));
+  if (!point || *point > 0x10FFFF) return {};
+  if (*point < 0x80) return {static_cast<char>(*point)};
+  int more = *point < 0x800 ? 1 : *point < 0x10000 ? 2 : 3;
+  std::string text{static_cast<char>(0xFF80 >> more | *point >> (6 * more))};
+  while (more-- > 0) text += static_cast<char>(0x80 | (*point >> (6 * more) & 0x3F));
+  return text;
+}
+
 }  // namespace
 
 std::string percent_encoded(std::string_view text, bool keeps_slashes) {
@@ -36,26 +64,43 @@ std::string percent_encoded(std::string_view text, bool keeps_slashes) {
   return encoded;
 }
 
+std::string percent_decoded(std::string_view text) {
+  std::string decoded;
+  while (!text.empty()) {
+    const std::int64_t byte =
+        text[0] == '%' && text.size() > 2 ? whole_number(text.substr(1, 2), 16).value_or(-1) : -1;
+    decoded += byte >= 0 ? static_cast<char>(byte) : text[0] == '+' ? ' ' : text[0];
+    text.remove_prefix(byte >= 0 ? 3 : 1);
+  }
+  return decoded;
+}
+
+std::string lower_case(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return text;
+}
+
+std::optional<std::int64_t> whole_number(std::string_view text, int base) {
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
+  if (error != std::errc() || end != text.data() + text.size() || number < 0) return std::nullopt;
+  return number;
+}
+
 std::string xml_text(std::string_view xml, std::string_view name) {
-  using Entity = std::pair<std::string_view, char>;
-  static constexpr auto kEntities = std::to_array<Entity>({{"&amp;", '&'},
-                                                           {"&lt;", '<'},
-                                                           {"&gt;", '>'},
-                                                           {"&quot;", '"'},
-                                                           {"&#34;", '"'},
-                                                           {"&apos;", '\''},
-                                                           {"&#39;", '\''}});
+  constexpr std::size_t kEntityBytesMax = 12;
   const std::string tag = fmt::format("<{}>", name);
   const std::size_t at = xml.find(tag);
   if (at == std::string_view::npos) return {};
   xml.remove_prefix(at + tag.size());
+  if (!xml.contains('<')) return {};
   xml = xml.substr(0, xml.find('<'));
   std::string text;
   while (!xml.empty()) {
-    const auto entity =
-        std::ranges::find_if(kEntities, [&](const Entity& e) { return xml.starts_with(e.first); });
-    text += entity == kEntities.end() ? xml.front() : entity->second;
-    xml.remove_prefix(entity == kEntities.end() ? 1 : entity->first.size());
+    const std::size_t end = xml[0] == '&' ? xml.substr(0, kEntityBytesMax).find(';') : xml.npos;
+    const std::string entity = end == xml.npos ? "" : entity_text(xml.substr(1, end - 1));
+    text += entity.empty() ? xml.substr(0, 1) : entity;
+    xml.remove_prefix(entity.empty() ? 1 : end + 1);
   }
   return text;
 }
@@ -76,11 +121,14 @@ std::string hmac_sha256(std::string_view key, std::string_view bytes) {
   return {digest.data(), digest.data() + size};
 }
 
+std::string crc32_base64(std::string_view bytes) {
+  std::string digest(sizeof(std::uint32_t), '\0');
+  store_be<std::uint32_t>(digest.data(), crc32(bytes));
+  return digest_base64(digest);
+}
+
 std::string md5_base64(std::string_view bytes) {
-  const std::string digest = digest_of(EVP_md5(), bytes);
-  std::array<unsigned char, 32> text{};
-  const int size = EVP_EncodeBlock(text.data(), bytes_of(digest), static_cast<int>(digest.size()));
-  return {text.data(), text.data() + size};
+  return digest_base64(digest_of(EVP_md5(), bytes));
 }
 
 }  // namespace gantry::bucket

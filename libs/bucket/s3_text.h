@@ -2,18 +2,27 @@
 // Private to libs/bucket: the encodings and digests of AWS's APIs. Pure functions.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace gantry::bucket {
 
 std::string percent_encoded(std::string_view text, bool keeps_slashes = false);
-// The text of the first element of that name, with entities replaced. Empty: there is none.
+// As in a form, '+' is a blank.
+std::string percent_decoded(std::string_view text);
+std::string lower_case(std::string text);
+// nullopt unless the whole text is a number that is not negative.
+std::optional<std::int64_t> whole_number(std::string_view text, int base = 10);
+// The text of the first complete element of that name, with entities replaced. Empty: there is
+// none.
 std::string xml_text(std::string_view xml, std::string_view name);
 
 std::string hex(std::string_view bytes);
 std::string sha256_hex(std::string_view bytes);
 std::string hmac_sha256(std::string_view key, std::string_view bytes);
+std::string crc32_base64(std::string_view bytes);
 std::string md5_base64(std::string_view bytes);
 
 }  // namespace gantry::bucket

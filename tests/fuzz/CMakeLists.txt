@@ -38,6 +38,7 @@ gantry_fuzzer(NAME record_fuzz SRCS record_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME recovery_fuzz SRCS recovery_fuzz.cc DEPS replog protocol io)
 gantry_fuzzer(NAME pop_fuzz SRCS pop_fuzz.cc DEPS protocol)
 gantry_fuzzer(NAME segment_fuzz SRCS segment_fuzz.cc DEPS protocol tier)
+gantry_fuzzer(NAME s3_reply_fuzz SRCS s3_reply_fuzz.cc DEPS bucket)
 gantry_fuzzer(NAME state_fuzz SRCS state_fuzz.cc DEPS state)
 gantry_fuzzer(NAME sql_fuzz SRCS sql_fuzz.cc DEPS filter)
 gantry_fuzzer(NAME access_fuzz SRCS access_fuzz.cc ../../cli/acl/plain_acl.cc ../../cli/acl/plain_acl_file.cc

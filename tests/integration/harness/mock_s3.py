@@ -43,6 +43,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def issue_keys(self):
         mock = self.server.mock
         form = urllib.parse.parse_qs(self.body().decode())
+        if mock.identity_failures:
+            self.refuse(*mock.identity_failures.pop())
+            return
         mock.identities.append(form["WebIdentityToken"][0] if form else self.headers["Authorization"])
         key, expiry = f"temporary{len(mock.identities)}", int(time.time()) + mock.key_seconds
         mock.keys[key] = expiry
@@ -58,7 +61,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if len(found) > LISTING_PAGE:
             xml += f"<IsTruncated>true</IsTruncated><NextContinuationToken>{escape(found[LISTING_PAGE - 1][0])}<"
             xml += "/NextContinuationToken>"
-        self.respond(200, xml.encode())
+        self.respond(200, f"<ListBucketResult>{xml}</ListBucketResult>".encode())
 
     def serve(self):
         mock, url = self.server.mock, urllib.parse.urlsplit(self.path)
@@ -97,22 +100,32 @@ class Handler(http.server.BaseHTTPRequestHandler):
     do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = serve  # noqa: N815
 
 
+class Server(http.server.ThreadingHTTPServer):
+    request_queue_size = 128
+
+
+def key_and_certificate(context):
+    key, certificate = context.work / "s3.key", context.work / "s3.crt"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                    "-subj", "/CN=s3", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate],
+                   check=True, capture_output=True)
+    return key, certificate
+
+
 class MockS3:
     """Has the bucket `mq`. `fault(handler)` may respond instead, and then returns True."""
 
     def __init__(self, context, tls=False):
         self.objects, self.puts, self.requests, self.identities = {}, [], [], []
         self.keys, self.key_seconds = {"key": float("inf")}, 3600
+        self.identity_failures = []  # statuses and codes of the credential services
         self.fault = lambda _: False
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Handler)
+        self.server = Server(("127.0.0.1", free_port()), Handler)
         self.server.mock = self
         self.url = f"http{'s' if tls else ''}://127.0.0.1:{self.server.server_port}"
         self.variables = {"AWS_ENDPOINT_URL": self.url, "AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "made-up"}
         if tls:
-            key, certificate = context.work / "s3.key", context.work / "s3.crt"
-            subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                            "-subj", "/CN=s3", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate],
-                           check=True, capture_output=True)
+            key, certificate = key_and_certificate(context)
             layer = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             layer.load_cert_chain(certificate, key)
             self.server.socket = layer.wrap_socket(self.server.socket, server_side=True)
