@@ -435,7 +435,7 @@ class BrokerApp::Impl {
   void stop(const Interrupted& interrupted = {});
   Result<config::Reread> reread(config::BrokerConfig read);
   int optional_threads() const {
-    return count_socket_threads(config_) + (config_.tier_place.empty() ? 0 : Tiering::kThreads);
+    return count_socket_threads(config_) + (config_.tier_place.empty() ? 0 : Tiering::threads());
   }
   std::uint16_t remoting_port() const { return serving_ ? serving_->remoting_port() : 0; }
   std::uint16_t grpc_port() const { return serving_ ? serving_->grpc_port() : 0; }

@@ -15,7 +15,7 @@ namespace {
 
 // A round's blocks have to stay in the reader's cache until the pass has seen them. Others read
 // too, so a block may be gone again: then it is fetched once more.
-constexpr std::size_t kRoundBytesMax = 2U << 20;
+constexpr std::size_t kRoundBytesMax = 2U << 20, kRoundPiecesMax = 8;
 constexpr int kFetchesMax = 5, kPieceFetchesMax = 20;
 
 }  // namespace
@@ -98,8 +98,7 @@ bool LogLookup::need(const tier::Piece& piece) {
       (use_ == HistoryUse::kIfAvailable && !history_->cache().is_worth_waiting_for(piece))) {
     return false;
   }
-  if (pieces_.size() < tier::FetchCache::kThreads)
-    pieces_.try_emplace({piece.object, piece.extent.at}, piece);
+  if (pieces_.size() < kRoundPiecesMax) pieces_.try_emplace(tier::key_of(piece), piece);
   return true;
 }
 

@@ -91,9 +91,8 @@ class LogLookup {
   Wait deferral_;
   int deferrals_left_ = 20;
   std::map<Question, tier::MessagePlace> offloaded_;
-  using PieceKey = std::pair<std::string, std::int64_t>;
-  std::map<PieceKey, tier::Piece> pieces_;  // that are missing
-  std::map<PieceKey, int> pieces_fetched_;
+  std::map<tier::PieceKey, tier::Piece> pieces_;  // that are missing
+  std::map<tier::PieceKey, int> pieces_fetched_;
   std::map<LogPosition, std::optional<std::int64_t>> times_;
   std::map<LogPosition, std::optional<LogPosition>> links_;
   std::map<LogPosition, Result<std::string>> records_;

@@ -1,38 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decoded pieces of segments, fetched by threads of their own. Requests for the same piece share
-// one download. Log shard only; never waits for the bucket.
+// one download, and neighbouring pieces share one request to the bucket. Log shard only; never
+// waits for the bucket.
 #pragma once
 
-#include <deque>
+#include <array>
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "base/clock.h"
 #include "base/lifetime.h"
 #include "bucket/bucket.h"
 #include "runtime/loop.h"
-#include "tier/segment_format.h"
+#include "tier/piece_store.h"
+#include "tier/read_windows.h"
+#include "tier/segment_reader.h"
 
 namespace gantry::tier {
 
 class FetchCache {
  public:
-  static constexpr std::size_t kThreads = 8;
   static constexpr std::chrono::milliseconds kWaitMax{5000};
   using Done = std::move_only_function<void(const Result<void>&)>;
+
+  // How many requests a cache of this size makes at a time.
+  static std::size_t threads_for(std::size_t bytes_max);
 
   // The bucket's requests must be cancelled before this object is destroyed.
   FetchCache(runtime::Loop& loop, const Clock& clock, bucket::Bucket& bucket,
              std::size_t bytes_max);
   ~FetchCache();
 
-  std::shared_ptr<const Content> find(const Piece& piece);  // null: fetch() it
+  // Null: fetch() it.
+  std::shared_ptr<const Content> find(const Piece& piece) { return store_.use(piece); }
 
-  // `done` runs later, within kWaitMax. A piece that has just failed fails again at once.
+  // `done` runs later. It fails with kBusy if other downloads have kept this one from starting for
+  // kWaitMax, and within the same time if the bucket fails. A piece that has just failed fails
+  // again at once.
   void fetch(const Piece& piece, Done done);
-  // Fetches a block that will be read soon, unless that would displace blocks that are in use.
-  void read_ahead(const Piece& piece, std::size_t plain_bytes);
+  // Fetches a piece that will be read soon. False: that would displace blocks that are needed, or
+  // the bucket fails.
+  bool read_ahead(const Piece& piece);
+  bool is_fetching(const Piece& piece) const { return downloads_.contains(key_of(piece)); }
+  ReadWindows& windows() { return windows_; }
   // The block has been read to its end, so it is evicted first.
   void release(const Piece& piece);
   // False while the bucket or this piece is failing. Then it is tried in the background.
@@ -40,54 +52,55 @@ class FetchCache {
 
   // Of the last fetch, if it has failed in the last minutes; otherwise empty.
   const std::string& last_error() const { return last_error_; }
-  void forget_error() { last_error_.clear(); }
+  void forget_error() {
+    last_error_.clear();
+    is_bucket_failing_ = false;
+  }
 
  private:
-  using Key = std::pair<std::string, std::int64_t>;
-  struct Cached {
-    Key key;
-    std::shared_ptr<const Content> content;
-    std::size_t bytes = 0;
-    std::int64_t used_us = 0;  // 0: released
-  };
-  // Blocks cannot displace the index pages that lead to them.
-  struct Shelf {
-    std::list<Cached> by_use;  // the most recent first
-    std::size_t bytes = 0, bytes_max = 0;
-  };
+  // Downloads start in this order. One page unblocks many readers.
+  enum Priority : std::uint8_t { kPage, kBlock, kAhead };
   struct Download {
     Piece piece;
-    std::size_t ahead_bytes = 0;
+    Priority priority = kAhead;
+    std::list<Download*>::iterator place{};  // in `queued_`, until it starts
     std::int64_t asked_us = 0;
+    std::optional<std::int64_t> started_us{};
+    bool is_alone = false;  // it shares no request
     std::vector<Done> waiters{};
-    bool has_started = false;
   };
   struct Failure {
     Error error;
     std::int64_t until_us = 0;
   };
 
-  static Key key_of(const Piece& piece) { return {piece.object, piece.extent.at}; }
-  Shelf& shelf_of(const Piece& piece) {
-    return piece.kind == Piece::Kind::kRecords ? blocks_ : pages_;
-  }
-  const Error* recent_failure(const Key& key) const;
-  Download& request(const Piece& piece);
+  const Error* recent_failure(const PieceKey& key) const;
+  Download& request(const Piece& piece, bool is_ahead);
+  void enqueue(Download& download);
+  void start_soon();
   void start_downloads();
-  void finish(const Key& key, Result<Content> content);
-  void insert(const Piece& piece, Content content);
-  void note_failure(const Key& key, const Error& error);
+  bool has_room_for(const Piece& piece) const;
+  // Marks the download and its waiting neighbours as started.
+  std::vector<Piece> take_with_neighbours(Download& first);
+  void finish_request(const std::vector<Piece>& pieces, Result<Contents> contents);
+  void finish(const PieceKey& key, Result<Content> content);
+  void note_failure(const PieceKey& key, const Error& error);
   void expire();
 
   runtime::Loop& loop_;
   const Clock& clock_;
   bucket::Bucket& bucket_;
-  Shelf pages_, blocks_;
-  std::map<Key, std::list<Cached>::iterator> cached_;
-  std::map<Key, Download> downloads_;
-  std::deque<Key> queued_;
-  std::map<Key, Failure> failures_;
-  std::size_t ahead_bytes_ = 0;  // of downloads
+  const std::size_t threads_max_;
+  PieceStore store_;
+  ReadWindows windows_;
+  std::map<PieceKey, Download> downloads_;
+  std::array<std::list<Download*>, kAhead + 1> queued_;
+  std::map<PieceKey, Failure> failures_;
+  std::size_t asked_bytes_ = 0,
+              started_bytes_ = 0;  // of the records of all downloads; of started ones
+  // Of the running requests. The limit adapts, so that they do not time out on a slow link.
+  std::int64_t transfer_bytes_ = 0, transfer_bytes_max_;
+  bool is_start_posted_ = false;
   std::string last_error_;
   std::int64_t last_error_us_ = 0;
   bool is_bucket_failing_ = false;

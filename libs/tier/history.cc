@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/crc32.h"
+
 namespace gantry::tier {
 namespace {
 
-constexpr std::size_t kBlocksAhead = 8;
+constexpr std::size_t kBlocksAheadMax = 64, kSegmentsAheadMax = 32, kHints = 4096;
 
 using QueueKey = std::pair<std::string_view, std::int64_t>;
 QueueKey key_of_fence(const Fence& fence) { return {fence.topic, fence.key}; }
@@ -73,9 +75,18 @@ Found<std::vector<History::QueuePointer>> History::queues_of(const state::Segmen
 Found<History::Located> History::locate(std::string_view topic, std::int32_t queue_id,
                                         QueueOffset offset) {
   Located found;
+  hints_.resize(kHints);
+  LogPosition& hint = hints_[(crc32(topic) + static_cast<std::uint32_t>(queue_id)) % kHints];
+  // A replay goes on in the same segment or the next. Trying these first spares it the index pages
+  // of distant segments.
+  int guesses = 2;
   for (std::span<const state::Segment> rest = segments_of(topic); !rest.empty();) {
-    const std::size_t middle = rest.size() / 2;
+    const auto guess = static_cast<std::size_t>(
+        std::ranges::lower_bound(rest, hint, {}, &state::Segment::from) - rest.begin());
+    const bool is_guess = guesses-- > 0 && guess < rest.size();
+    const std::size_t middle = is_guess ? guess : rest.size() / 2;
     auto queue = queue_in(rest[middle], topic, queue_id);
+    if (!queue && is_guess) continue;
     if (!queue) return std::unexpected(std::move(queue).error());
     if (*queue == nullptr || (*queue)->end <= offset) {
       rest = rest.subspan(middle + 1);
@@ -88,6 +99,7 @@ Found<History::Located> History::locate(std::string_view topic, std::int32_t que
     if (!blocks.empty() && blocks.front().first.offset <= offset) break;
     rest = rest.first(middle);
   }
+  if (found.segment != nullptr) hint = found.segment->from;
   return found;
 }
 
@@ -109,16 +121,39 @@ Found<History::Next> History::next(std::string_view topic, std::int32_t queue_id
   const auto entry = std::ranges::partition_point(
       entries, [&](const Records::Entry& e) { return e.place.offset < offset; });
   if (entry == entries.end()) return Next{block.last.offset + 1, {}};
-  // A reader that has come this far into a block is probably replaying the queue.
-  if (entry != entries.begin() || &block != &at->queue->blocks.front()) {
-    for (const Block& ahead : wanted | std::views::drop(1) | std::views::take(kBlocksAhead)) {
-      cache_.read_ahead(block_piece(*at->segment, ahead),
-                        static_cast<std::size_t>(ahead.record_bytes));
-    }
-  }
   return Next{entry->place.offset,
               {*records, static_cast<std::size_t>(entry - entries.begin())},
               std::move(piece)};
+}
+
+std::size_t History::read_ahead(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
+                                std::int64_t tag_bits, ReadWindow window) {
+  const auto at = locate(topic, queue_id, offset);
+  if (!at) cache_.read_ahead(at.error());
+  if (!at || at->segment == nullptr) return 0;
+  window.blocks = std::min(window.blocks, kBlocksAheadMax);
+  ReadWindow covered;
+  QueuePointer queue = at->queue;
+  for (const state::Segment& segment : state_.tier().segments_from(at->segment->from) |
+                                           std::views::take(static_cast<std::ptrdiff_t>(
+                                               std::min(2 * window.blocks, kSegmentsAheadMax)))) {
+    // Until its directory arrives, a segment is assumed to be like the one before.
+    const auto listed = queue_in(segment, topic, queue_id);
+    if (!listed && !cache_.read_ahead(listed.error())) break;
+    if (listed) queue = *listed;
+    if (queue == nullptr) continue;
+    for (const Block& block : &segment == at->segment ? at->blocks : std::span(queue->blocks)) {
+      if ((block.tag_bits & tag_bits) == 0) continue;
+      const Piece piece = block_piece(segment, block);
+      if (covered.blocks == window.blocks || covered.bytes + piece.record_bytes > window.bytes ||
+          (listed && !cache_.read_ahead(piece))) {
+        return covered.bytes;
+      }
+      ++covered.blocks;
+      covered.bytes += piece.record_bytes;
+    }
+  }
+  return covered.bytes;
 }
 
 // The block's last message fits.

@@ -42,6 +42,11 @@ class History {
   };
   Found<Next> next(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                    std::int64_t tag_bits);
+  // Fetches the blocks that next() will need from `offset` on, and the index pages that lead to
+  // them. Returns the size of these blocks: 0 if an index page has to arrive first, or there is no
+  // room.
+  std::size_t read_ahead(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
+                         std::int64_t tag_bits, ReadWindow window);
 
   // The first message at or behind `offset`.
   Found<std::optional<MessagePlace>> message_from(std::string_view topic, std::int32_t queue_id,
@@ -80,6 +85,8 @@ class History {
 
   const state::StateMachine& state_;
   FetchCache& cache_;
+  // By a hash of the queue, where the segment begins in which locate() has last ended.
+  std::vector<LogPosition> hints_;
 };
 
 }  // namespace gantry::tier

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cassert>
 #include <ranges>
+#include <tuple>
 #include <utility>
 
 #include "index/key_index_hash.h"
@@ -13,9 +14,9 @@
 namespace gantry::tier {
 namespace {
 
-constexpr std::size_t kBlockRecordBytes = 512 << 10, kPartBytes = 16 << 20;
-// After a block that has shrunk by less than a quarter: its bodies are compressed or encrypted.
-constexpr int kLightBlocks = 15;
+constexpr std::size_t kBlockRecordBytes = 512 << 10, kPartBytes = 5 << 20;
+// The length of a topic's first shortcut and of those that follow it, in blocks.
+constexpr std::int64_t kFirstShortcut = 8, kLaterShortcut = 64;
 constexpr std::size_t kPairsPerPage = 4096, kDirectoryEntriesPerPage = 512;
 
 std::vector<Fence> write_pairs(std::deque<Pair>& pairs, std::string& index) {
@@ -35,12 +36,11 @@ std::vector<Fence> write_pairs(std::deque<Pair>& pairs, std::string& index) {
 }  // namespace
 
 SegmentBuilder::SegmentBuilder(bucket::Bucket& bucket, std::string upload, std::size_t memory_bytes)
-    : bucket_(bucket), memory_bytes_(memory_bytes) {
+    : puts_(bucket), memory_bytes_(memory_bytes) {
   segment_.upload = std::move(upload);
-  part_.reserve(part_bytes() + 2 * kBlockRecordBytes);
 }
 
-std::size_t SegmentBuilder::part_bytes() const { return std::min(kPartBytes, memory_bytes_ / 4); }
+std::size_t SegmentBuilder::part_bytes() const { return std::min(kPartBytes, memory_bytes_ / 32); }
 
 SegmentBuilder::Queue& SegmentBuilder::queue(std::string_view topic, std::int64_t queue_id) {
   const auto [at, is_new] = queues_.try_emplace({std::string(topic), queue_id});
@@ -83,21 +83,39 @@ Result<void> SegmentBuilder::add(Queue& queue, const protocol::RecordView& recor
   };
   add_key(uniq_key);
   for (const auto key : std::views::split(keys, ' ')) add_key({key.begin(), key.end()});
-  return buffered_bytes_ > memory_bytes_ / 2 ? seal_largest() : Result<void>();
+  return buffered_bytes_ > buffered_bytes_max() ? seal_largest() : Result<void>();
+}
+
+// Bodies that are compressed or encrypted leave only the records' headers to shrink.
+Extent SegmentBuilder::append_block(const Queue& queue) {
+  if (part_.empty()) {
+    part_ = puts_.buffer(part_bytes() + 2 * kBlockRecordBytes);
+    part_.append(kObjectHeader);
+  }
+  const std::int64_t bytes = std::ssize(queue.buffer);
+  Shortcut& shortcut = shortcuts_[queue.stored.topic];
+  if (bytes <= shortcut.bytes) {
+    shortcut.bytes -= bytes;
+    return append_piece(part_, queue.buffer, shortcut.compression);
+  }
+  const Extent extent = append_piece(part_, queue.buffer);
+  const std::int64_t saved = bytes - extent.bytes;
+  const std::int64_t blocks =
+      shortcut.compression == Compression::kNormal ? kFirstShortcut : kLaterShortcut;
+  shortcut = {};
+  if (saved < bytes / 4)
+    shortcut = {saved < bytes / 6 ? Compression::kNone : Compression::kLight, blocks * bytes};
+  return extent;
 }
 
 Result<void> SegmentBuilder::seal(Queue& queue) {
   if (queue.buffer.empty()) return {};
+  // A large record would make the part outgrow its buffer.
+  if (part_.size() + queue.buffer.size() > part_bytes() + kBlockRecordBytes) GANTRY_TRY(put_part());
   Block block = std::exchange(queue.open, {});
   block.part = segment_.parts;
-  block.extent = append_piece(part_, queue.buffer,
-                              queue.light_blocks > 0 ? Compression::kLight : Compression::kNormal);
+  block.extent = append_block(queue);
   block.record_bytes = std::ssize(queue.buffer);
-  if (queue.light_blocks > 0) {
-    --queue.light_blocks;
-  } else if (block.extent.bytes > block.record_bytes - block.record_bytes / 4) {
-    queue.light_blocks = kLightBlocks;
-  }
   queue.stored.blocks.push_back(block);
   buffered_bytes_ -= queue.buffer.capacity();
   queue.buffer.clear();
@@ -108,9 +126,18 @@ Result<void> SegmentBuilder::seal(Queue& queue) {
 Result<void> SegmentBuilder::seal_largest() {
   std::vector<Queue*> by_size;
   for (auto& [name, queue] : queues_) by_size.push_back(&queue);
-  std::ranges::sort(by_size, std::greater(), [](const Queue* q) { return q->buffer.size(); });
+  std::ranges::stable_sort(by_size, std::greater(),
+                           [](const Queue* q) { return q->buffer.size(); });
+  std::size_t count = 0;
+  for (std::size_t freed = 0;
+       count < by_size.size() && buffered_bytes_ > freed + buffered_bytes_max() / 4 * 3; ++count) {
+    freed += by_size[count]->buffer.capacity();
+  }
+  by_size.resize(count);
+  // A topic's queues are replayed together, so one download should cover several of them.
+  std::ranges::sort(by_size, {},
+                    [](const Queue* q) { return std::tie(q->stored.topic, q->stored.queue_id); });
   for (Queue* const queue : by_size) {
-    if (buffered_bytes_ <= memory_bytes_ / 4) break;
     GANTRY_TRY(seal(*queue));
     queue->buffer.shrink_to_fit();
   }
@@ -118,12 +145,9 @@ Result<void> SegmentBuilder::seal_largest() {
 }
 
 Result<void> SegmentBuilder::put_part() {
-  if (part_.size() == kObjectHeader.size()) return {};
-  GANTRY_TRY(bucket_.put(part_object(segment_.upload, segment_.parts), part_));
-  ++segment_.parts;
+  if (part_.empty()) return {};
   segment_.stored_bytes += std::ssize(part_);
-  part_.resize(kObjectHeader.size());
-  return {};
+  return puts_.put(part_object(segment_.upload, segment_.parts++), std::exchange(part_, {}));
 }
 
 std::vector<Fence> SegmentBuilder::write_directory(std::string& index) {
@@ -164,8 +188,9 @@ Result<state::Segment> SegmentBuilder::finish(LogPosition from, LogPosition to) 
   root.positions = write_pairs(positions_, index);
   root.keys = write_pairs(keys_, index);
   const Extent extent = append_piece(index, encode(root));
-  GANTRY_TRY(bucket_.put(index_object(segment_.upload), index));
   segment_.stored_bytes += std::ssize(index);
+  GANTRY_TRY(puts_.put(index_object(segment_.upload), std::move(index)));
+  GANTRY_TRY(puts_.finish());
   segment_.root_at = extent.at;
   segment_.root_bytes = extent.bytes;
   segment_.root_crc = extent.crc;

@@ -7,6 +7,7 @@
 
 #include "bucket/bucket.h"
 #include "protocol/record.h"
+#include "tier/parallel_puts.h"
 #include "tier/segment_format.h"
 
 namespace gantry::tier {
@@ -18,10 +19,9 @@ class SegmentBuilder {
     std::string buffer;  // the records of `open`
     Block open;
     std::size_t ordinal = 0;  // in the order of their creation
-    int light_blocks = 0;     // so many more get Compression::kLight
   };
 
-  // `memory_bytes`: half for buffered records, and half for the indexes.
+  // `memory_bytes`: half for the indexes, and about half for buffered records and parts.
   SegmentBuilder(bucket::Bucket& bucket, std::string upload, std::size_t memory_bytes);
 
   // Creates it if needed. Each queue that has history must have its `stored.end` set.
@@ -34,18 +34,27 @@ class SegmentBuilder {
   Result<state::Segment> finish(LogPosition from, LogPosition to);
 
  private:
+  // After a block that has hardly shrunk, so many bytes of its topic get a cheaper compression.
+  struct Shortcut {
+    Compression compression = Compression::kNormal;
+    std::int64_t bytes = 0;
+  };
+
   std::size_t part_bytes() const;
+  std::size_t buffered_bytes_max() const { return memory_bytes_ / 8 * 3; }
+  Extent append_block(const Queue& queue);
   Result<void> seal(Queue& queue);  // its buffer keeps its memory
   Result<void> seal_largest();
   Result<void> put_part();
   std::vector<Fence> write_directory(std::string& index);
 
-  bucket::Bucket& bucket_;
+  ParallelPuts puts_;
   const std::size_t memory_bytes_;
   state::Segment segment_;
   std::map<std::pair<std::string, std::int64_t>, Queue> queues_;
   std::size_t buffered_bytes_ = 0;
-  std::string part_{kObjectHeader};
+  std::map<std::string, Shortcut> shortcuts_;  // by topic
+  std::string part_;
   std::deque<Pair> positions_, keys_;
 };
 

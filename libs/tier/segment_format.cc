@@ -185,6 +185,37 @@ std::optional<std::string> decompressed(std::string_view stored) {
   return plain;
 }
 
+void append_compressed(std::string& object, std::string_view plain, Compression compression) {
+  thread_local const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
+                                                                                  &ZSTD_freeCCtx);
+  const std::size_t at = object.size();
+  const std::size_t bound = ZSTD_compressBound(plain.size());
+  std::size_t size = 0;
+  object.resize_and_overwrite(at + bound, [&](char* out, std::size_t /*capacity*/) {
+    size = ZSTD_compressCCtx(context.get(), out + at, bound, plain.data(), plain.size(),
+                             std::to_underlying(compression));
+    return at + std::min(size, bound);
+  });
+  object.resize(at + size);  // throws for zstd's error values, which only mean a lack of memory
+}
+
+// A zstd frame of raw blocks (RFC 8878, section 3.1.1). The library has no level that only copies.
+void append_raw_frame(std::string& object, std::string_view plain) {
+  constexpr std::size_t kSingleSegmentWithSize = 0xA0;
+  const auto append_le = [&](std::size_t value, int bytes) {
+    for (; bytes > 0; --bytes, value >>= 8U) object.push_back(static_cast<char>(value));
+  };
+  append_le(ZSTD_MAGICNUMBER, 4);
+  append_le(kSingleSegmentWithSize, 1);
+  append_le(plain.size(), 4);
+  do {
+    const std::string_view block = plain.substr(0, ZSTD_BLOCKSIZE_MAX);
+    plain.remove_prefix(block.size());
+    append_le(block.size() << 3U | (plain.empty() ? 1U : 0U), 3);
+    object.append(block);
+  } while (!plain.empty());
+}
+
 }  // namespace
 
 std::string index_object(const std::string& upload) { return upload + "/index"; }
@@ -202,7 +233,8 @@ Piece page_piece(const state::Segment& segment, const Fence& fence, Piece::Kind 
 }
 
 Piece block_piece(const state::Segment& segment, const Block& block) {
-  return {part_object(segment.upload, block.part), block.extent, Piece::Kind::kRecords};
+  return {part_object(segment.upload, block.part), block.extent, Piece::Kind::kRecords,
+          std::min(static_cast<std::size_t>(block.record_bytes), kPlainBytesMax)};
 }
 
 std::int64_t tag_bit(std::int64_t tags_code) {
@@ -215,17 +247,9 @@ std::string encode(const DirectoryPage& page) { return encoded(page); }
 std::string encode(const PairPage& page) { return encoded(page); }
 
 Extent append_piece(std::string& object, std::string_view plain, Compression compression) {
-  thread_local const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
-                                                                                  &ZSTD_freeCCtx);
   const std::size_t at = object.size();
-  const std::size_t bound = ZSTD_compressBound(plain.size());
-  std::size_t size = 0;
-  object.resize_and_overwrite(at + bound, [&](char* out, std::size_t /*capacity*/) {
-    size = ZSTD_compressCCtx(context.get(), out + at, bound, plain.data(), plain.size(),
-                             std::to_underlying(compression));
-    return at + std::min(size, bound);
-  });
-  object.resize(at + size);  // throws for zstd's error values, which only mean a lack of memory
+  compression == Compression::kNone ? append_raw_frame(object, plain)
+                                    : append_compressed(object, plain, compression);
   const std::string_view stored = std::string_view(object).substr(at);
   return {static_cast<std::int64_t>(at), std::ssize(stored), crc32(stored)};
 }

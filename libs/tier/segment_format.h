@@ -94,6 +94,7 @@ struct Piece {
   std::string object;
   Extent extent;
   Kind kind = Kind::kRoot;
+  std::size_t record_bytes = 0;  // of a block
 };
 
 std::string index_object(const std::string& upload);
@@ -107,8 +108,8 @@ std::int64_t tag_bit(std::int64_t tags_code);
 std::string encode(const Root& root);
 std::string encode(const DirectoryPage& page);
 std::string encode(const PairPage& page);
-// zstd's levels. kLight finds repeated headers, but does no entropy coding.
-enum class Compression : std::int8_t { kNormal = 1, kLight = -4 };
+// zstd's levels. kLight finds repeated headers, but does no entropy coding. kNone only frames.
+enum class Compression : std::int8_t { kNormal = 1, kLight = -4, kNone = 0 };
 // Compresses records or an encoded page to the end of `object`.
 Extent append_piece(std::string& object, std::string_view plain,
                     Compression compression = Compression::kNormal);

@@ -90,6 +90,21 @@ Result<Content> read_piece(bucket::Bucket& bucket, const Piece& piece) {
   return decode_piece(piece, *stored);
 }
 
+Result<Contents> read_pieces(bucket::Bucket& bucket, std::span<const Piece> pieces) {
+  const std::int64_t begin = pieces.front().extent.at;
+  std::int64_t end = begin;
+  for (const Piece& piece : pieces) end = std::max(end, piece.extent.at + piece.extent.bytes);
+  const auto stored = download(bucket, pieces.front().object, begin, end - begin);
+  if (!stored) return std::unexpected(stored.error());
+  Contents contents;
+  for (const Piece& piece : pieces) {
+    contents.push_back(decode_piece(
+        piece, std::string_view(*stored).substr(static_cast<std::size_t>(piece.extent.at - begin),
+                                                static_cast<std::size_t>(piece.extent.bytes))));
+  }
+  return contents;
+}
+
 Result<SegmentUsage> measure_segment(bucket::Bucket& bucket, const state::Segment& segment,
                                      const RetainedTopics& retained) {
   const auto queues = read_directory(bucket, segment);

@@ -3,6 +3,7 @@
 // block. Any thread.
 #pragma once
 
+#include <span>
 #include <stop_token>
 
 #include "base/string_hash.h"
@@ -13,6 +14,9 @@ namespace gantry::tier {
 
 // A missing object is kCorrupt, and never kNotFound: the catalog says that it exists.
 Result<Content> read_piece(bucket::Bucket& bucket, const Piece& piece);
+// The same with one request for several pieces of an object, which are sorted by their offsets.
+using Contents = std::vector<Result<Content>>;
+Result<Contents> read_pieces(bucket::Bucket& bucket, std::span<const Piece> pieces);
 
 // By topic, the position from which its messages are retained. Other topics have been deleted. It
 // applies only to segments that were in the catalog when it was made.

@@ -22,13 +22,14 @@
 #include "runtime/process_limits.h"
 #include "state/name_rules.h"
 #include "storage/record_facts.h"
+#include "tier/history.h"
 
 namespace gantry::broker {
 namespace {
 
 constexpr int kReadsPerQueue = 4;  // of entries that the filter may leave out
 constexpr std::size_t kReturnsBeforeBody = 16;
-constexpr std::size_t kLitesAtOnce = 64;
+constexpr std::size_t kLitesAtOnce = 64, kQueuesAheadMax = 1024;
 
 LiteConsumer consumer_of(const PopRequest& request) {
   return {request.group, request.lite_consumer};
@@ -84,13 +85,20 @@ struct PopReader::Pass {
   const Source* served = nullptr;    // the first one with messages, or else the last one read
   std::optional<Missing> failing{};  // the last queue needs this from a bucket that fails
   bool missed = false;               // the last queue needs something that is not in memory
+  const Source* last = nullptr;      // that was read
+  const Source* replayed = nullptr;  // the last one whose new messages are in the bucket
+  bool keeps_turn = false;           // `replayed` has not finished its block
+  bool has_unforeseen_miss = false;  // of a piece that was not read ahead
+  std::size_t finished_blocks = 0;
   FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
   std::int64_t bytes_left() const {
     return bytes_max - static_cast<std::int64_t>(batch.records.size());
   }
-  bool full() const { return messages_left() == 0 || bytes_left() <= 0; }
+  bool full() const {
+    return messages_left() == 0 || bytes_left() <= 0 || (keeps_turn && batch.messages > 0);
+  }
   // What is found before what is missing goes out first.
   void miss(const Missing& missing, tier::FetchCache& cache) {
     // While the bucket fails, the other queues are served.
@@ -100,6 +108,7 @@ struct PopReader::Pass {
       return;
     }
     missed = true;
+    has_unforeseen_miss = piece != nullptr && !cache.is_fetching(*piece);
     if (batch.messages == 0) outcome.missing = missing;
   }
 };
@@ -141,7 +150,7 @@ void PopReader::advance(PopRequest& request, const Outcome& outcome) {
       rotation.has_displaced_new = true;
     }
   }
-  request.resumes_at = outcome.missing ? std::optional(outcome.resumes_at) : std::nullopt;
+  request.resumes_at = outcome.missing ? outcome.resumes_at : std::nullopt;
 }
 
 PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilter& filter,
@@ -196,25 +205,85 @@ void PopReader::read_topic(Pass& pass) {
   const PopRotation initial{
       .next = static_cast<std::uint32_t>(hashed_key(rotations_.generation(), 0) % all.size())};
   PopRotation& rotation = pass.outcome.rotation;
-  rotation = pass.outcome.resumes_at =
-      request.resumes_at.value_or(rotations_.value_or(key, initial));
+  rotation = request.resumes_at.value_or(rotations_.value_or(key, initial));
+  pass.outcome.resumes_at = rotation;
   if (topic != nullptr && rotation.is_among(priority_percent(request, *topic))) {
     read_by_priority(sources.first(retries), sources.subspan(retries), pass);
+    if (pass.replayed != nullptr) read_ahead({pass.replayed, 1}, 0, key, pass);
   } else {
-    const std::size_t first = std::min<std::size_t>(rotation.next, sources.size());
-    const Wanted wanted =
-        rotation.prefers_new && !request.in_order ? Wanted::kNewFirst : Wanted::kRedeliveriesFirst;
-    read_sources(sources.subspan(first), wanted, pass);
-    read_sources(sources.first(first), wanted, pass);
+    read_in_turn(sources, pass);
     if (pass.served == nullptr) return;
-    const auto served = static_cast<std::uint32_t>(pass.served - sources.data());
-    pass.outcome.resumes_at = {
-        .next = served, .pops = rotation.pops, .prefers_new = rotation.prefers_new};
-    rotation.move_past(served, pass.has_displaced_new);
+    if (pass.replayed != nullptr) read_ahead(sources, rotation.next, key, pass);
   }
-  rotation.count_pop();
+  if (pass.outcome.resumes_at) rotation.count_pop();  // otherwise it is counted after its fetch
   if (pass.batch.messages > 0 || pass.missed || pass.budget.is_spent())
     pass.outcome.rotation_key = key;
+}
+
+// The turn of an offloaded queue lasts for a block. With shorter turns, a group would need a block
+// of every queue in memory, or download each block many times.
+void PopReader::read_in_turn(std::span<const Source> sources, Pass& pass) {
+  PopRotation& rotation = pass.outcome.rotation;
+  const std::size_t first = std::min<std::size_t>(rotation.next, sources.size());
+  const Wanted wanted = rotation.prefers_new && !pass.request.in_order ? Wanted::kNewFirst
+                                                                       : Wanted::kRedeliveriesFirst;
+  read_sources(sources.subspan(first), wanted, pass);
+  read_sources(sources.first(first), wanted, pass);
+  if (pass.served == nullptr) return;
+  const bool ends_in_replay = pass.replayed == pass.last;
+  const auto served =
+      static_cast<std::uint32_t>((ends_in_replay ? pass.replayed : pass.served) - sources.data());
+  pass.outcome.resumes_at =
+      PopRotation{.next = served, .pops = rotation.pops, .prefers_new = rotation.prefers_new};
+  rotation.move_past(served, pass.has_displaced_new);
+  if (!ends_in_replay || !pass.keeps_turn) return;
+  rotation.next = served;
+  if (pass.outcome.missing && !pass.request.only_asks) pass.outcome.resumes_at.reset();
+}
+
+// Fetches the blocks of the coming turns. It does so in batches, because the blocks of neighbouring
+// queues can share a request.
+void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, std::uint64_t reader,
+                           Pass& pass) {
+  if (pass.request.only_asks) return;
+  tier::History& history = *context_.history;
+  tier::ReadWindow window = history.cache().windows().note_read(reader, pass.finished_blocks > 0);
+  std::uint8_t& until = pass.outcome.rotation.blocks_until_read_ahead;
+  until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_blocks));
+  if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_blocks == 0)) return;
+
+  std::vector<std::pair<const Source*, QueueOffset>> coming;
+  for (std::size_t i = 0;
+       i < std::min(sources.size(), kQueuesAheadMax) && coming.size() < window.blocks; ++i) {
+    const Source& source = sources[(first + i) % sources.size()];
+    const auto stored = queue_bounds(context_, source.topic, source.queue_id);
+    if (!stored || stored->min >= stored->local_min) continue;
+    const PoppedQueue queue{
+        source.kind, {pass.request.group, source.topic, source.queue_id}, {}, {}};
+    const auto taken = std::ranges::find(pass.batch.queues, queue.of, &PoppedQueue::of);
+    const auto known =
+        taken == pass.batch.queues.end() ? queues_.view(queue.of).from : taken->take.to;
+    const tier::Found<QueueOffset> from = known ? *known : begin_of(pass.request, queue);
+    if (from && *from < stored->local_min)
+      coming.emplace_back(&source, std::max(*from, stored->min));
+    if (!from && from.error().record_bytes <= window.bytes &&
+        history.cache().read_ahead(from.error())) {
+      window.bytes -= from.error().record_bytes;
+    }
+  }
+  std::size_t covered = 0;
+  for (const auto& [source, offset] : coming) {
+    const auto fetch = [&, &at = *source, from = offset](tier::ReadWindow part) {
+      return history.read_ahead(at.topic, at.queue_id, from, pass.filter.tag_bits(), part);
+    };
+    std::size_t bytes =
+        fetch({window.bytes / (coming.size() - covered), window.blocks / coming.size()});
+    if (bytes == 0) bytes = fetch({window.bytes, 1});  // a block is larger than an equal share
+    if (bytes == 0) break;
+    window.bytes -= bytes;
+    ++covered;
+  }
+  until = static_cast<std::uint8_t>(std::min<std::size_t>(covered / 4, UINT8_MAX));
 }
 
 // The most urgent messages are in the highest queue, or with priorityOrderAsc=false in queue 0.
@@ -260,6 +329,7 @@ std::size_t PopReader::read_sources(std::span<const Source> sources, Wanted want
       break;
     }
     if (pass.batch.messages == 0) pass.served = &sources[done];
+    pass.last = &sources[done];
     read_queue(sources[done], wanted, pass);
     if (!pass.missed) ++done;
   }
@@ -401,6 +471,10 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
   const tier::Found<QueueOffset> from = view.from ? *view.from : begin_of(pass.request, queue);
   if (!from) {
     pass.miss(from.error(), context_.history->cache());
+    if (pass.missed) {
+      pass.replayed = pass.last;
+      pass.keeps_turn = true;
+    }
     return false;
   }
   QueueOffset at = std::clamp(*from, stored->min, stored->max);
@@ -420,9 +494,14 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
       break;
     }
     pass.batch.is_cold = pass.batch.is_cold || read.lagging;
+    if (read.missing) pass.miss(*read.missing, context_.history->cache());
+    if (read.is_offloaded && (!read.missing || pass.missed)) {
+      pass.replayed = pass.last;
+      pass.keeps_turn = reads == 0 && !read.has_finished_block && queue.take.again.empty();
+      if (read.has_finished_block) ++pass.finished_blocks;
+    }
     if (read.missing) {
       at = read.next_begin;
-      pass.miss(*read.missing, context_.history->cache());
       break;
     }
     if (read.status == PullStatus::kOffsetFoundNull) break;

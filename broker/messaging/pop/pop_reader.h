@@ -36,7 +36,8 @@ class PopReader {
     std::optional<Error> no_room;
     // For advance(): the group's rotation after this read, and where to resume after a fetch.
     std::uint64_t rotation_key = 0;
-    PopRotation rotation, resumes_at;
+    PopRotation rotation;
+    std::optional<PopRotation> resumes_at;  // none: wherever the rotation is then
   };
   // Queues without messages are in the batch, too, if the group has got further in them.
   Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
@@ -55,6 +56,9 @@ class PopReader {
   struct Pass;
   enum class Wanted : std::uint8_t { kRedeliveriesFirst, kNewFirst, kOnlyNew, kOnlyRedeliveries };
   void read_topic(Pass& pass);
+  void read_in_turn(std::span<const Source> sources, Pass& pass);
+  void read_ahead(std::span<const Source> sources, std::size_t first, std::uint64_t reader,
+                  Pass& pass);
   void read_by_priority(std::span<Source> retries, std::span<Source> own, Pass& pass);
   void read_lites(Pass& pass);
   // Returns how many sources are done with.

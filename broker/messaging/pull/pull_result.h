@@ -33,7 +33,9 @@ struct PullResult {
   std::string_view records;  // concatenated; valid until the next read
   SharedBytes block;         // holds exactly the records, if they are worth sharing
   std::uint32_t messages = 0;
-  bool lagging = false;              // reads from what is not in memory any more
+  bool lagging = false;       // reads from what is not in memory any more
+  bool is_offloaded = false;  // reads blocks of the bucket
+  bool has_finished_block = false;
   std::int64_t oldest_store_ms = 0;  // of the first message
 
   // Fetch this, then read again from `next_begin`: the messages before it are not wanted. Nothing

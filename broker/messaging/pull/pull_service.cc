@@ -12,6 +12,7 @@
 #include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/quota/quotas.h"
 #include "protocol/group_topics.h"
+#include "tier/history.h"
 
 namespace gantry::broker {
 namespace {
@@ -44,6 +45,16 @@ ResponseCode response_code(PullStatus status, QueueOffset requested) {
       return ResponseCode::kPullNotFound;
   }
   return ResponseCode::kSystemError;
+}
+
+void read_ahead_of(MessagingContext& context, const HeldPull& pull, const PullResult& result) {
+  const PullRequest& request = pull.request;
+  const tier::ReadWindow window = context.history->cache().windows().note_read(
+      hashed_key(request.group, request.topic, request.queue_id), result.has_finished_block);
+  if (result.has_finished_block || result.missing) {
+    context.history->read_ahead(request.topic, request.queue_id, result.next_begin,
+                                pull.filter.tag_bits(), window);
+  }
 }
 
 }  // namespace
@@ -194,6 +205,7 @@ void PullService::execute(HeldPull pull, Pass pass) {
     if (const auto* const line = allowance->line_for(result.lagging))
       return wait_for_quota(std::move(pull), *line, result);
   }
+  if (result.is_offloaded) read_ahead_of(context_, pull, result);
   if (result.missing) {
     if (result.next_begin > pull.read_from) pull.futile_fetches = 0;
     const bool is_offloaded = std::holds_alternative<tier::Piece>(*result.missing);

@@ -159,7 +159,7 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
   constexpr std::size_t kLookNs = 5000;
   records_.clear();
   result.status = PullStatus::kNoMatchedMessage;
-  result.lagging = true;
+  result.lagging = result.is_offloaded = true;
   for (bool is_full = false; !is_full && result.next_begin < end;) {
     const auto next = context_.history->next(topic, queue_id, result.next_begin, filter.tag_bits());
     if (!next) {
@@ -169,6 +169,7 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
     result.next_begin = std::min(next->offset, end);
     budget.spend_ns(kLookNs);
     tier::StoredRecord stored = next->record;
+    if (!stored.block) result.has_finished_block = true;  // by skipping it
     is_full = !stored.block && budget.is_spent();
     for (; stored.block && !is_full && stored.index < stored.block->entries.size();
          ++stored.index) {
@@ -190,6 +191,7 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
     }
     if (stored.block && stored.index == stored.block->entries.size()) {
       context_.history->cache().release(next->piece);
+      result.has_finished_block = true;
     }
   }
   result.records = records_;

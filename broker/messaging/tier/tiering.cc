@@ -10,6 +10,7 @@
 #include "broker/common/memory_shares.h"
 #include "logging/log.h"
 #include "runtime/process_limits.h"
+#include "tier/parallel_puts.h"
 
 namespace gantry::broker {
 namespace {
@@ -34,6 +35,13 @@ bucket::Pause pause_unless(const std::stop_token& stop) {
 }
 
 }  // namespace
+
+// libcurl resolves a name on a further thread.
+int Tiering::threads() {
+  const std::size_t cache_bytes = history_cache_bytes(runtime::process_limits().memory_bytes);
+  return 2 * static_cast<int>(tier::FetchCache::threads_for(cache_bytes) +
+                              tier::ParallelPuts::kThreads + 2);
+}
 
 Tiering::Tiering(MessagingContext& context)
     : context_(context),

@@ -17,8 +17,7 @@ namespace gantry::broker {
 
 class Tiering {
  public:
-  // libcurl resolves a name on a further thread.
-  static constexpr int kThreads = 2 * (tier::FetchCache::kThreads + 2);
+  static int threads();
 
   explicit Tiering(MessagingContext& context);
   ~Tiering() { stop(); }

@@ -1,2 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_test(NAME tier_test LABEL unit SRCS catalog_test.cc segment_test.cc DEPS tier)
+gantry_test(NAME tier_transfer_test LABEL unit SRCS transfer_test.cc DEPS sim tier)
