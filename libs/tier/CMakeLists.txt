@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_library(NAME tier
-  SRCS fetch_cache.cc history.cc log_upload.cc message_search.cc ownership.cc segment_builder.cc
-       segment_format.cc segment_reader.cc
-       erased_segments.cc heartbeat.cc segment_copy.cc staged_bucket.cc
+  SRCS erased_segments.cc fetch_cache.cc heartbeat.cc history.cc log_upload.cc message_search.cc ownership.cc
+       parallel_puts.cc piece_store.cc segment_builder.cc segment_copy.cc segment_format.cc segment_reader.cc
+       staged_bucket.cc
   DEPS base bucket errors index logging protocol raft replog runtime state)

@@ -24,6 +24,7 @@ class StagedBucket final : public bucket::Bucket {
   Result<std::vector<bucket::Object>> list(const std::string& folder) override {
     return bucket_->list(folder);
   }
+  bool is_remote() const override { return bucket_->is_remote(); }
 
  private:
   Bucket& staged_;
