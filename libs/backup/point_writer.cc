@@ -95,23 +95,27 @@ Result<Piece> PointWriter::put(std::int64_t position, std::string_view bytes) {
 }
 
 Result<void> PointWriter::scan(
-    const replog::LogFiles& file, LogPosition from, LogPosition to, replog::EpochTable& epochs,
+    const File& file, LogPosition from, const Source& source,
     const std::function<Result<void>(const protocol::RecordView&)>& take) {
-  replog::ScanOptions options;
-  options.from = from;
-  options.to = options.durable = to;
-  options.record_bytes_max = file_bytes_;
-  const auto scanned = replog::scan_log(file, options, epochs, take);
-  if (!scanned) return std::unexpected(scanned.error());
-  if (scanned->damaged.empty() && scanned->end >= to) return {};
-  damage_ = scanned->damaged.empty() ? replog::DamagedRange{scanned->end, to, {}}
-                                     : scanned->damaged.front();
-  return make_error(
-      ErrorCode::kCorrupt, Cause::kDamagedLog,
-      fmt::format("the log is corrupt between {} and {}", damage_->from.v, damage_->to.v));
+  Result<void> outcome;
+  const auto on_record = [&](const protocol::RecordView& record) {
+    if (outcome && take) outcome = take(record);
+    return outcome.has_value();
+  };
+  file.records.scan(from, on_record, [&](const replog::DamagedRange& range) {
+    const auto covers = [&](const auto& lost) {
+      return lost.from <= range.from && range.to <= lost.to;
+    };
+    if (std::ranges::any_of(source.accepted_losses, covers)) return;
+    damage_ = range;
+    outcome =
+        make_error(ErrorCode::kCorrupt, Cause::kDamagedLog,
+                   fmt::format("the log is corrupt between {} and {}", range.from.v, range.to.v));
+  });
+  return outcome;
 }
 
-Result<void> PointWriter::extract_pending(const replog::LogFiles& file, Source& source) {
+Result<void> PointWriter::extract_pending(const File& file, const Source& source) {
   const auto take = [&](const protocol::RecordView& record) -> Result<void> {
     if (!source.pending.waits(record) && !source.pending.is_in_dedup_window(record)) return {};
     if (std::ssize(unsealed_.append(record.bytes)) < kBackupPieceBytes) return {};
@@ -121,10 +125,9 @@ Result<void> PointWriter::extract_pending(const replog::LogFiles& file, Source& 
     return {};
   };
   auto before = std::pair(pending_, unsealed_);
-  auto scanned = scan(file, std::max(file.begin(), source.range.pending_from), file.end(),
-                      source.epochs, take);
+  auto scanned = scan(file, std::max(file.bytes->begin(), source.range.pending_from), source, take);
   if (scanned) {
-    extracted_end_ = file.end();
+    extracted_end_ = file.bytes->end();
   } else {
     std::tie(pending_, unsealed_) = std::move(before);
   }
@@ -133,9 +136,8 @@ Result<void> PointWriter::extract_pending(const replog::LogFiles& file, Source& 
 
 // A new piece absorbs its predecessors unless they are much larger. A complete 4 MiB of the file is
 // therefore one object, the rest is a few, and each byte is uploaded only a few times.
-Result<void> PointWriter::copy_log(const replog::LogFiles& file, Source& source) {
-  const LogPosition from = copied_end(file.begin()), to = std::min(file.end(), source.range.end);
-  GANTRY_TRY(scan(file, from, to, source.epochs, {}));
+Result<void> PointWriter::copy_log(const replog::LogFiles& file, LogPosition end) {
+  const LogPosition from = copied_end(file.begin()), to = std::min(file.end(), end);
   std::vector<Piece> pieces = log_[file.begin()];
   for (std::int64_t at = from.v; at < to.v; at = pieces.back().end()) {
     const std::int64_t chunk = at - (at - file.begin().v) % kBackupPieceBytes;
@@ -163,10 +165,14 @@ Result<void> PointWriter::read_files(Source& source) {
   std::erase_if(pending_,
                 [&](const Piece& piece) { return piece.position < source.range.pending_from.v; });
   stored_.erase(stored_.begin(), stored_.lower_bound(Piece{source.range.pending_from.v}.name()));
-  for (auto& [start, file] : std::exchange(source.files, {})) {
-    GANTRY_TRY(start < source.range.begin ? extract_pending(*file, source)
-                                          : copy_log(*file, source));
-    file.reset();
+  for (auto files = std::exchange(source.files, {}); !files.empty(); files.erase(files.begin())) {
+    const auto& [start, file] = *files.begin();
+    if (start < source.range.begin) {
+      GANTRY_TRY(extract_pending(file, source));
+      continue;
+    }
+    GANTRY_TRY(scan(file, copied_end(start), source, {}));
+    GANTRY_TRY(copy_log(*file.bytes, source.range.end));
   }
   return {};
 }
@@ -196,6 +202,8 @@ Result<void> PointWriter::finish(const Source& source, Manifest manifest, std::s
     GANTRY_TRY(store(source.range.end, ends->encode(), earlier.queue_ends));
   }
   manifest.file_bytes = file_bytes_;
+  manifest.is_damaged = std::ranges::any_of(
+      source.accepted_losses, [&](const auto& lost) { return lost.to > source.range.begin; });
   for (const auto& [start, pieces] : log_)
     manifest.log.insert(manifest.log.end(), pieces.begin(), pieces.end());
   GANTRY_TRY(store(source.range.end, snapshot, manifest.state));

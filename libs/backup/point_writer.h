@@ -8,7 +8,7 @@
 
 #include "backup/pending_records.h"
 #include "backup/recovery_points.h"
-#include "replog/recovery_scan.h"
+#include "replog/committed_log.h"
 
 namespace gantry::backup {
 
@@ -21,11 +21,15 @@ class PointWriter {
   struct Range {
     LogPosition pending_from, begin, end;
   };
+  struct File {
+    std::unique_ptr<const replog::LogFiles> bytes;
+    replog::CommittedLog records;
+  };
   struct Source {
     Range range;
     PendingRecords pending;
-    replog::EpochTable epochs;
-    std::map<LogPosition, std::unique_ptr<const replog::LogFiles>> files{};  // one each
+    std::vector<replog::DamagedRange> accepted_losses;
+    std::map<LogPosition, File> files{};
   };
 
   // Reads the newest point of an earlier term.
@@ -54,11 +58,10 @@ class PointWriter {
 
  private:
   Result<Piece> put(std::int64_t position, std::string_view bytes);
-  Result<void> scan(const replog::LogFiles& file, LogPosition from, LogPosition to,
-                    replog::EpochTable& epochs,
+  Result<void> scan(const File& file, LogPosition from, const Source& source,
                     const std::function<Result<void>(const protocol::RecordView&)>& take);
-  Result<void> extract_pending(const replog::LogFiles& file, Source& source);
-  Result<void> copy_log(const replog::LogFiles& file, Source& source);
+  Result<void> extract_pending(const File& file, const Source& source);
+  Result<void> copy_log(const replog::LogFiles& file, LogPosition end);
   LogPosition copied_end(LogPosition file) const;
 
   const std::unique_ptr<Archive> archive_;

@@ -9,6 +9,7 @@
 #include "tier/erased_segments.h"
 #include "tier/ownership.h"
 #include "tier/segment_copy.h"
+#include "tier/segment_reader.h"
 #include "tier/staged_bucket.h"
 
 namespace gantry::backup {
@@ -63,8 +64,8 @@ Result<void> copy_segments(const SegmentRestore& job, Archive& to, std::int64_t 
     done_bytes += segment.stored_bytes;
     state::Segment copy = segment;
     copy.upload = fmt::format("{}/segments/0-{}", job.lineages.all.back(), segment.from.v);
-    const auto copied =
-        tier::copy_segment(tier::reader_of(*job.options.pool), segment, to, copy.upload);
+    const auto copied = tier::copy_segment(
+        std::bind_front(tier::download, std::ref(*job.options.pool)), segment, to, copy.upload);
     if (copied) {
       GANTRY_TRY(replace_segment(job, log, segment.upload, copy));
     } else if (cause_of(copied.error()) != Cause::kDamagedSegment) {

@@ -52,21 +52,6 @@ Result<ExtentsByPart> extents_by_part(const state::Segment& segment, std::string
 
 }  // namespace
 
-ReadRange reader_of(bucket::Bucket& bucket) {
-  return [&bucket](const std::string& object, std::int64_t at,
-                   std::int64_t bytes) -> Result<std::string> {
-    auto stored = bucket.get_range(object, at, bytes);
-    if (stored) return stored;
-    const Error& error = stored.error();
-    if (error.code != ErrorCode::kNotFound && error.code != ErrorCode::kCorrupt) {
-      return make_error(error.code, Cause::kBucketFails, error.message);
-    }
-    return make_error(
-        ErrorCode::kCorrupt, Cause::kDamagedSegment,
-        fmt::format("the object {} is missing or incomplete: {}", object, error.message));
-  };
-}
-
 Result<void> copy_segment(const ReadRange& read, const state::Segment& segment, bucket::Bucket& to,
                           const std::string& upload) {
   const auto index = read(index_object(segment.upload), 0, segment.root_at + segment.root_bytes);

@@ -13,8 +13,6 @@ namespace gantry::tier {
 
 using ReadRange = std::function<Result<std::string>(const std::string& object, std::int64_t at,
                                                     std::int64_t bytes)>;
-// A missing object is Cause::kDamagedSegment.
-ReadRange reader_of(bucket::Bucket& bucket);
 
 // Into the folder `upload` of `to`. The index is written last.
 Result<void> copy_segment(const ReadRange& read, const state::Segment& segment, bucket::Bucket& to,

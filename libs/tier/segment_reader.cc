@@ -14,19 +14,6 @@ namespace {
 // Neighbouring blocks are downloaded together, up to this size.
 constexpr std::int64_t kDownloadBytes = 4 << 20;
 
-Result<std::string> download(bucket::Bucket& bucket, const std::string& object, std::int64_t at,
-                             std::int64_t bytes) {
-  auto stored = bucket.get_range(object, at, bytes);
-  if (stored) return stored;
-  const Error& error = stored.error();
-  if (error.code != ErrorCode::kNotFound && error.code != ErrorCode::kCorrupt) {
-    return make_error(error.code, Cause::kBucketFails, error.message);
-  }
-  return make_error(
-      ErrorCode::kCorrupt, Cause::kDamagedSegment,
-      fmt::format("the object {} is missing or incomplete: {}", object, error.message));
-}
-
 Result<std::vector<QueueBlocks>> read_directory(bucket::Bucket& bucket,
                                                 const state::Segment& segment) {
   const auto root = read_piece(bucket, root_piece(segment));
@@ -83,6 +70,19 @@ LogPosition retained_from(const RetainedTopics& retained, const QueueBlocks& que
 }
 
 }  // namespace
+
+Result<std::string> download(bucket::Bucket& bucket, const std::string& object, std::int64_t at,
+                             std::int64_t bytes) {
+  auto stored = bucket.get_range(object, at, bytes);
+  if (stored) return stored;
+  const Error& error = stored.error();
+  if (error.code != ErrorCode::kNotFound && error.code != ErrorCode::kCorrupt) {
+    return make_error(error.code, Cause::kBucketFails, error.message);
+  }
+  return make_error(
+      ErrorCode::kCorrupt, Cause::kDamagedSegment,
+      fmt::format("the object {} is missing or incomplete: {}", object, error.message));
+}
 
 Result<Content> read_piece(bucket::Bucket& bucket, const Piece& piece) {
   const auto stored = download(bucket, piece.object, piece.extent.at, piece.extent.bytes);

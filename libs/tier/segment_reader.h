@@ -13,6 +13,9 @@
 namespace gantry::tier {
 
 // A missing object is kCorrupt, and never kNotFound: the catalog says that it exists.
+Result<std::string> download(bucket::Bucket& bucket, const std::string& object, std::int64_t at,
+                             std::int64_t bytes);
+// The same, decoded.
 Result<Content> read_piece(bucket::Bucket& bucket, const Piece& piece);
 // The same with one request for several pieces of an object, which are sorted by their offsets.
 using Contents = std::vector<Result<Content>>;

@@ -10,7 +10,7 @@
 #include "errors/cause.h"
 #include "protocol/backup_headers.h"
 #include "replog/log_files.h"
-#include "tier/segment_copy.h"
+#include "tier/segment_reader.h"
 
 namespace gantry::broker {
 namespace {
@@ -111,7 +111,7 @@ void BackupSource::read_segment(const std::string& object, std::int64_t at, std:
     return done(erased);
   }
   read([&bucket = context_.tiering->bucket_for_readers(), object, at,
-        bytes] { return tier::reader_of(bucket)(object, at, bytes); },
+        bytes] { return tier::download(bucket, object, at, bytes); },
        [is_live, erased, done = std::move(done)](Result<std::string> part) mutable {
          if (!part && part.error().code == ErrorCode::kUnavailable)
            part.error().code = ErrorCode::kBusy;  // it is retried

@@ -79,8 +79,13 @@ RecoverySchedule::Writer::Range RecoverySchedule::range() {
 RecoverySchedule::Writer::Source RecoverySchedule::source_of(
     const Writer::Range& range, std::span<const LogPosition> files) const {
   const replog::Log& log = context_.storage.log();
-  Writer::Source source{range, {context_.storage.state(), dedup_begin()}, log.epochs()};
-  for (const LogPosition file : files) source.files[file] = log.files().share(file, file + 1);
+  Writer::Source source{range,
+                        {context_.storage.state(), dedup_begin()},
+                        context_.storage.log_repair().accepted_losses()};
+  for (const LogPosition file : files) {
+    source.files.emplace(file,
+                         Writer::File{log.files().share(file, file + 1), {log, file, file + 1}});
+  }
   return source;
 }
 
