@@ -187,6 +187,7 @@ gantry_library(NAME broker_app
     messaging/tier/collection_plan.cc
     messaging/tier/local_damage.cc
     messaging/tier/offloader.cc
+    messaging/tier/offloader_cleaning.cc
     messaging/tier/pending_begin.cc
     messaging/tier/prefix_keeper.cc
     messaging/tier/recovery_schedule.cc

@@ -14,22 +14,19 @@
 #include "replog/hard_state.h"
 #include "replog/log_repair.h"
 #include "runtime/process_limits.h"
-#include "tier/erased_segments.h"
 
 namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("tier");
-constexpr std::int64_t kJobRetryUs = 5'000'000, kReclaimPeriodUs = 60'000'000;
-constexpr std::size_t kDeletionsAtOnce = 16, kStartsPerCommand = 2000;
-
-std::string reserve_folder(const std::string& lineage) { return lineage + "/reserve/"; }
-
-std::size_t builder_bytes() {
-  return segment_builder_bytes(runtime::process_limits().memory_bytes);
-}
+constexpr std::int64_t kJobRetryUs = 5'000'000;
+constexpr std::size_t kStartsPerCommand = 2000;
 
 }  // namespace
+
+std::size_t Offloader::builder_bytes() {
+  return segment_builder_bytes(runtime::process_limits().memory_bytes);
+}
 
 void Offloader::begin_term(std::stop_token term_end) {
   term_end_ = std::move(term_end);
@@ -55,25 +52,6 @@ std::int64_t Offloader::pending_bytes() const {
   const LogPosition from = upload_start(context_.storage);
   return catalog().is_enabled() ? std::max<std::int64_t>(0, safe - safe.v % log.file_bytes() - from)
                                 : 0;
-}
-
-template <class Work, class Then>
-void Offloader::run(Work work, Then then) {
-  if (!worker_) worker_ = context_.loop.make_worker("tier-upload");
-  worker_->post([this, &loop = context_.loop, claim = claim(), stop = term_end_,
-                 work = std::move(work), then = std::move(then),
-                 owner = lifetime_.watch()]() mutable {
-    const Result<bool> owns = tier::claim_prefix(bucket_, claim);
-    auto result = owns ? work(*owns, stop) : std::unexpected(owns.error());
-    loop.post(owner.guard(
-        [this, stop, owns, result = std::move(result), then = std::move(then)]() mutable {
-          if (stop.stop_requested()) return finish({});
-          note_space(owns.has_value(), result ? nullptr : &result.error());
-          if (!result) return finish(std::unexpected(std::move(result).error()));
-          failures_[job_] = {};
-          then(*std::move(result));
-        }));
-  });
 }
 
 void Offloader::note_space(bool is_reachable, const Error* error) {
@@ -250,160 +228,6 @@ void Offloader::upload() {
                   }));
                   return segment;
                 });
-}
-
-// The former owners' recovery points and segments stay for tierDeleteAfter after the takeover.
-bool Offloader::may_delete_inherited(const state::TierSettings& settings) const {
-  const auto& since_ms = with_.prefix.rights().inherited_since_ms;
-  return since_ms && with_.recovery.is_established() &&
-         context_.clock.wall_ms() - *since_ms >= 1000 * settings.delete_after_s;
-}
-
-bool Offloader::erase_former_points(const state::TierSettings& settings) {
-  if (has_erased_former_points_ || !may_delete_inherited(settings)) return false;
-  run(
-      [this, lineages = claim().lineages](bool owns, const std::stop_token&) -> Result<bool> {
-        if (!owns)
-          return make_error(ErrorCode::kConflict, Cause::kForeignBucket,
-                            "tierPlace has another owner now");
-        for (const std::string& lineage : std::span(lineages).first(lineages.size() - 1)) {
-          const std::string folder = fmt::format("{}/{}/", lineage, backup::kRecoveryFolder);
-          GANTRY_TRY(bucket_.remove_folder(folder + "points/"));
-          GANTRY_TRY(bucket_.remove_folder(folder));
-          GANTRY_TRY(bucket_.remove_folder(reserve_folder(lineage)));
-        }
-        return true;
-      },
-      [this](bool) {
-        has_erased_former_points_ = true;
-        finish({});
-      });
-  return true;
-}
-
-// The delay covers readers in flight, lagging followers, and late writes of a former leader. A full
-// bucket takes no new recovery point, so there the garbage does not wait for one.
-bool Offloader::delete_garbage(const state::TierSettings& settings) {
-  const std::int64_t freed_before_ms =
-      context_.storage.store_time().passed_ms() - 1000 * settings.delete_after_s;
-  const LogPosition in_points_from = with_.recovery.oldest_end(),
-                    durable = context_.storage.log().durable();
-  const LogPosition freed_before = space_.is_full() ? durable : std::min(in_points_from, durable);
-  const bool deletes_inherited = has_erased_former_points_ && may_delete_inherited(settings);
-  const std::string own = claim().lineages.back();
-  std::vector<state::TierGarbage> due;
-  for (const state::TierGarbage& garbage : catalog().garbage()) {
-    if (garbage.freed_ms > freed_before_ms || garbage.freed_at > freed_before ||
-        due.size() == kDeletionsAtOnce)
-      break;
-    if (deletes_inherited || garbage.upload.starts_with(own + '/')) due.push_back(garbage);
-  }
-  if (due.empty()) return false;
-  run(
-      [this, due, own, marks_from = in_points_from](
-          bool owns, const std::stop_token&) mutable -> Result<std::vector<std::string>> {
-        std::vector<std::string> deleted;
-        for (const state::TierGarbage& garbage : due) {
-          if (!owns && !garbage.upload.starts_with(own + '/')) continue;
-          GANTRY_TRY(bucket_.remove_folder(garbage.upload + '/'));
-          deleted.push_back(garbage.upload);
-          // Without the marker, a restore reports the segment as missing. Deletions must go on.
-          if (garbage.freed_at > marks_from && !tier::mark_erased(bucket_, own, garbage)) {
-            marks_from = LogPosition(INT64_MAX);
-          }
-        }
-        return deleted;
-      },
-      [this, first_freed_at = due.front().freed_at](std::vector<std::string> deleted) {
-        // Rewrites that did not fit are tried again when the space of earlier ones is free.
-        if (first_freed_at <= last_replaced_at_)
-          next_reclaim_us_ = failures_[kCollect].retry_us = 0;
-        commit({Change::Kind::kForget, std::move(deleted)});
-      });
-  return true;
-}
-
-// Space for rewriting one segment when the bucket is full. It is at most a quarter of the segments.
-bool Offloader::fill_reserve() {
-  const std::int64_t file_bytes = context_.storage.log().file_bytes();
-  const std::int64_t piece_bytes = std::min<std::int64_t>(4 << 20, file_bytes);
-  if (space_.is_reclaiming() || reserve_pieces_ * piece_bytes >= file_bytes) return false;
-  std::int64_t stored_bytes = 0;
-  for (const state::Segment& segment : catalog().segments()) stored_bytes += segment.stored_bytes;
-  if ((reserve_pieces_ + 1) * piece_bytes > stored_bytes / 4) return false;
-  run(
-      [this, piece_bytes,
-       name = reserve_folder(claim().lineages.back()) + std::to_string(reserve_pieces_)](
-          bool, const std::stop_token&) -> Result<bool> {
-        auto exists = bucket_.has(name);
-        if (exists && !*exists)
-          GANTRY_TRY(bucket_.put(name, std::string(static_cast<std::size_t>(piece_bytes), '\0')));
-        return exists;
-      },
-      [this](bool) {
-        ++reserve_pieces_;
-        finish({});
-      });
-  return true;
-}
-
-bool Offloader::collect_segment(const state::TierSettings& settings) {
-  const std::int64_t erase_within_ms = 1000 * settings.erase_within_s;
-  if (space_.is_reclaiming() && context_.clock.steady_us() >= next_reclaim_us_) {
-    next_reclaim_us_ = context_.clock.steady_us() + kReclaimPeriodUs;
-    space_.allow_rewrites();
-    is_collection_due_ = true;
-  }
-  if (std::exchange(is_collection_due_, false)) {
-    plan_.update(context_.storage.state(), context_.storage.store_time().passed_ms() -
-                                               (space_.is_reclaiming() ? 0 : erase_within_ms));
-  }
-  const state::Segment* const next = plan_.take(catalog());
-  if (next == nullptr) {
-    if (plan_.has_failures()) return false;
-    damage_.clear();
-    space_.note_all_reclaimed();
-    return false;
-  }
-  collecting_ = next->from;
-  run(
-      [this, segment = *next, retained = plan_.retained()](bool, const std::stop_token&) {
-        return tier::measure_segment(bucket_, segment, *retained);
-      },
-      [this, segment = *next, erase_within_ms](const tier::SegmentUsage& usage) {
-        decide_on(segment, usage, erase_within_ms);
-      });
-  return true;
-}
-
-void Offloader::decide_on(const state::Segment& segment, const tier::SegmentUsage& usage,
-                          std::int64_t erase_within_ms) {
-  if (!usage.has_dead_messages) return finish({});
-  const Change replace{Change::Kind::kReplace, {segment.upload}};
-  if (usage.live_bytes == 0) return commit(replace);
-  const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-  const std::int64_t dirty_ms = now_ms - segment.dirty_since_ms.value_or(now_ms);
-  if (usage.dead_bytes <= usage.live_bytes / (space_.is_reclaiming() ? 8 : 1) &&
-      dirty_ms < erase_within_ms) {
-    return segment.dirty_since_ms ? finish({})
-                                  : commit({Change::Kind::kMarkDirty, {segment.upload}});
-  }
-  if (!space_.may_rewrite()) {
-    plan_.retry_later(segment.from);
-    return finish({});
-  }
-  if (space_.is_full()) reserve_pieces_ = 0;
-  write_segment(
-      replace,
-      [this, segment, retained = plan_.retained(),
-       reserve = space_.is_full() ? reserve_folder(claim().lineages.back()) : ""](
-          const std::string& upload, const std::stop_token& stop) -> Result<state::Segment> {
-        if (!reserve.empty()) GANTRY_TRY(bucket_.remove_folder(reserve));
-        auto rewritten =
-            tier::rewrite_segment(bucket_, segment, *retained, upload, builder_bytes(), stop);
-        if (rewritten && rewritten->parts > 0) GANTRY_TRY(tier::mark_rewrite(bucket_, *rewritten));
-        return rewritten;
-      });
 }
 
 }  // namespace gantry::broker

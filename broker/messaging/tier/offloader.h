@@ -58,6 +58,7 @@ class Offloader {
                                                                const std::stop_token& stop)>;
 
   const state::TierTable& catalog() const { return context_.storage.state().tier(); }
+  static std::size_t builder_bytes();
   tier::Claim claim() const { return claim_of(context_.storage); }
   bool start_job();
   // `start` returns false if there is nothing to do.
@@ -101,5 +102,24 @@ class Offloader {
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;  // from the first job on
 };
+
+template <class Work, class Then>
+void Offloader::run(Work work, Then then) {
+  if (!worker_) worker_ = context_.loop.make_worker("tier-upload");
+  worker_->post([this, &loop = context_.loop, claim = claim(), stop = term_end_,
+                 work = std::move(work), then = std::move(then),
+                 owner = lifetime_.watch()]() mutable {
+    const Result<bool> owns = tier::claim_prefix(bucket_, claim);
+    auto result = owns ? work(*owns, stop) : std::unexpected(owns.error());
+    loop.post(owner.guard(
+        [this, stop, owns, result = std::move(result), then = std::move(then)]() mutable {
+          if (stop.stop_requested()) return finish({});
+          note_space(owns.has_value(), result ? nullptr : &result.error());
+          if (!result) return finish(std::unexpected(std::move(result).error()));
+          failures_[job_] = {};
+          then(*std::move(result));
+        }));
+  });
+}
 
 }  // namespace gantry::broker
