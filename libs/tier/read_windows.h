@@ -17,13 +17,15 @@ class ReadWindows {
  public:
   explicit ReadWindows(std::size_t bytes) : bytes_(bytes) {}
 
+  std::size_t share() const { return bytes_ / std::max<std::size_t>(readers_.size(), 1); }
+
   // `reader`: a hash of the group and of what it reads.
   ReadWindow note_read(std::uint64_t reader, bool has_finished_block) {
     if (readers_.size() == kReadersMax && !readers_.contains(reader)) return {};
     Reader& known = readers_[reader];
     known.is_recent = true;
     if (has_finished_block) known.blocks = std::clamp<std::size_t>(2 * known.blocks, 4, kBlocksMax);
-    return {std::min(kBytesMax, bytes_ / readers_.size()), known.blocks};
+    return {std::min(kBytesMax, share()), known.blocks};
   }
 
   // Forgets the readers that have read nothing for a period.

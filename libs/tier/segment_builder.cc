@@ -126,8 +126,7 @@ Result<void> SegmentBuilder::seal(Queue& queue) {
 Result<void> SegmentBuilder::seal_largest() {
   std::vector<Queue*> by_size;
   for (auto& [name, queue] : queues_) by_size.push_back(&queue);
-  std::ranges::stable_sort(by_size, std::greater(),
-                           [](const Queue* q) { return q->buffer.size(); });
+  std::ranges::sort(by_size, std::greater(), [](const Queue* q) { return q->buffer.size(); });
   std::size_t count = 0;
   for (std::size_t freed = 0;
        count < by_size.size() && buffered_bytes_ > freed + buffered_bytes_max() / 4 * 3; ++count) {

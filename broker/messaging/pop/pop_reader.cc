@@ -87,9 +87,10 @@ struct PopReader::Pass {
   bool missed = false;               // the last queue needs something that is not in memory
   const Source* last = nullptr;      // that was read
   const Source* replayed = nullptr;  // the last one whose new messages are in the bucket
-  bool keeps_turn = false;           // `replayed` has not finished its block
+  bool keeps_turn = false;           // `replayed` is read first by the next pop
   bool has_unforeseen_miss = false;  // of a piece that was not read ahead
-  std::size_t finished_blocks = 0;
+  std::size_t finished_turns = 0;    // of offloaded queues
+  std::size_t queues = 0;            // that take turns
   FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
@@ -98,6 +99,15 @@ struct PopReader::Pass {
   }
   bool full() const {
     return messages_left() == 0 || bytes_left() <= 0 || (keeps_turn && batch.messages > 0);
+  }
+  // If the cache cannot hold a block of every queue, a turn lasts for a whole block. Otherwise each
+  // block would be downloaded many times.
+  void note_replay(const PullResult& read, bool is_first_read, tier::FetchCache& cache) {
+    if (!read.is_offloaded || (read.missing && !missed)) return;
+    const bool is_crowded = queues * read.offloaded_block_bytes > cache.windows().share();
+    replayed = last;
+    keeps_turn = is_first_read && !read.has_finished_block && (missed || is_crowded);
+    if (!keeps_turn) ++finished_turns;
   }
   // What is found before what is missing goes out first.
   void miss(const Missing& missing, tier::FetchCache& cache) {
@@ -220,10 +230,9 @@ void PopReader::read_topic(Pass& pass) {
     pass.outcome.rotation_key = key;
 }
 
-// The turn of an offloaded queue lasts for a block. With shorter turns, a group would need a block
-// of every queue in memory, or download each block many times.
 void PopReader::read_in_turn(std::span<const Source> sources, Pass& pass) {
   PopRotation& rotation = pass.outcome.rotation;
+  pass.queues = sources.size();
   const std::size_t first = std::min<std::size_t>(rotation.next, sources.size());
   const Wanted wanted = rotation.prefers_new && !pass.request.in_order ? Wanted::kNewFirst
                                                                        : Wanted::kRedeliveriesFirst;
@@ -247,10 +256,10 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
                            Pass& pass) {
   if (pass.request.only_asks) return;
   tier::History& history = *context_.history;
-  tier::ReadWindow window = history.cache().windows().note_read(reader, pass.finished_blocks > 0);
-  std::uint8_t& until = pass.outcome.rotation.blocks_until_read_ahead;
-  until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_blocks));
-  if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_blocks == 0)) return;
+  tier::ReadWindow window = history.cache().windows().note_read(reader, pass.finished_turns > 0);
+  std::uint8_t& until = pass.outcome.rotation.turns_until_read_ahead;
+  until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_turns));
+  if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_turns == 0)) return;
 
   std::vector<std::pair<const Source*, QueueOffset>> coming;
   for (std::size_t i = 0;
@@ -495,11 +504,7 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
     }
     pass.batch.is_cold = pass.batch.is_cold || read.lagging;
     if (read.missing) pass.miss(*read.missing, context_.history->cache());
-    if (read.is_offloaded && (!read.missing || pass.missed)) {
-      pass.replayed = pass.last;
-      pass.keeps_turn = reads == 0 && !read.has_finished_block && queue.take.again.empty();
-      if (read.has_finished_block) ++pass.finished_blocks;
-    }
+    pass.note_replay(read, reads == 0 && queue.take.again.empty(), context_.history->cache());
     if (read.missing) {
       at = read.next_begin;
       break;

@@ -14,7 +14,7 @@ struct PopRotation {
   // messages come first during the next.
   bool prefers_new = false;
   bool has_displaced_new = false;
-  std::uint8_t blocks_until_read_ahead = 0;
+  std::uint8_t turns_until_read_ahead = 0;
 
   // Spreads `percent` of the pops evenly.
   bool is_among(std::uint32_t percent) const { return pops * percent % 100 < percent; }

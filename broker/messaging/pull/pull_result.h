@@ -36,7 +36,8 @@ struct PullResult {
   bool lagging = false;       // reads from what is not in memory any more
   bool is_offloaded = false;  // reads blocks of the bucket
   bool has_finished_block = false;
-  std::int64_t oldest_store_ms = 0;  // of the first message
+  std::size_t offloaded_block_bytes = 0;  // of the last one
+  std::int64_t oldest_store_ms = 0;       // of the first message
 
   // Fetch this, then read again from `next_begin`: the messages before it are not wanted. Nothing
   // else is set.

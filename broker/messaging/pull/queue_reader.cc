@@ -167,6 +167,7 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
       break;
     }
     result.next_begin = std::min(next->offset, end);
+    result.offloaded_block_bytes = next->piece.record_bytes;
     budget.spend_ns(kLookNs);
     tier::StoredRecord stored = next->record;
     if (!stored.block) result.has_finished_block = true;  // by skipping it
