@@ -101,12 +101,14 @@ struct PopReader::Pass {
     return messages_left() == 0 || bytes_left() <= 0 || (keeps_turn && batch.messages > 0);
   }
   // If the cache cannot hold a block of every queue, a turn lasts for a whole block. Otherwise each
-  // block would be downloaded many times.
+  // block would be downloaded many times. A queue that only fills up a response has not had its
+  // turn.
   void note_replay(const PullResult& read, bool is_first_read, tier::FetchCache& cache) {
     if (!read.is_offloaded || (read.missing && !missed)) return;
     const bool is_crowded = queues * read.offloaded_block_bytes > cache.windows().share();
     replayed = last;
-    keeps_turn = is_first_read && !read.has_finished_block && (missed || is_crowded);
+    keeps_turn =
+        is_first_read && !read.has_finished_block && (missed || is_crowded || last != served);
     if (!keeps_turn) ++finished_turns;
   }
   // What is found before what is missing goes out first.
