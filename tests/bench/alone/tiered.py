@@ -106,7 +106,7 @@ def _upload_rate(server, frames, rounds):
     _send(server, frames, rounds)
     os.sync()
     server.restart_with(variables)
-    while server.metric("gantry_tier_requests_total get") == 0:
+    while server.metric("gantry_tier_requests_total get") < 2:  # the first one only checks the owner
         time.sleep(0.01)
     began, pending = time.monotonic(), server.metric("gantry_tier_pending_bytes")
     while server.metric("gantry_tier_pending_bytes") > 0:
