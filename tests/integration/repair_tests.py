@@ -118,7 +118,7 @@ def uploads(context):
     damage_queues(leader, sent)
     overwrite(log_file(leader), 0, ZEROS)
     overwrite(log_file(leader), 20 * PAGE, 3 * GARBAGE)
-    for follower, page in zip(group.followers(leader), (20, 22)):  # neither has all three pages
+    for follower, page in zip(group.followers(leader), (20, 22), strict=True):  # neither has all three pages
         overwrite(log_file(follower), page * PAGE, ZEROS)
     offload(leader)
     for member in group.members:
