@@ -44,7 +44,7 @@ Node::Node(Cluster& cluster, int number)
   config_.tier_recovery_interval_s = cluster.options.recovery_interval_s;
   // By itself, this member would erase all history at once. A set always has another voter.
   if (number != 1) return;
-  config_.tier_reserved_time_hours = config_.file_reserved_time_hours = 0;
+  config_.tier_reserved_time_hours = 0;
   config_.tier_delete_after_s = config_.tier_recovery_interval_s = 0;
 }
 
@@ -298,7 +298,13 @@ void Node::receive(const raft::Message& message, const std::string& bytes,
   });
 }
 
-void Node::on_committed(LogPosition position) { cluster_.committed_at(*this, position); }
+void Node::on_committed(LogPosition position) {
+  // Not earlier: without tiering, fileReservedTime also limits the age of transactions.
+  if (storage().state().tier().is_enabled()) {
+    config_.file_reserved_time_hours = config_.tier_reserved_time_hours;
+  }
+  cluster_.committed_at(*this, position);
+}
 
 // What was not committed under its lead counts as unknown.
 void Node::on_following() { cluster_.pending_[number_].clear(); }
