@@ -152,8 +152,8 @@ void Retention::finish(LogPosition keep, const Round& round) {
   if (round.is_early && is_disk_nearly_full_) keep = end_of_forced_trim();
   if (const state::TierTable& tier = context_.storage.state().tier(); tier.is_enabled()) {
     keep = std::min(keep, tier.offloaded_end() - tier.offloaded_end().v % log.file_bytes());
-  } else if (round.is_early) {
-    return end_round();
+  } else if (round.is_early || !context_.config.tier_place.empty()) {
+    return end_round();  // with a tierPlace, the files wait until tiering is enabled
   }
   if (keep <= log.begin()) return end_round();
   if (round.is_early && keep <= trimmed_to_) return end_round();  // its files are being deleted
