@@ -12,6 +12,7 @@
 #include "storage/known_group.h"
 #include "storage/log_options.h"
 #include "storage/other_engines.h"
+#include "storage/timer_repair.h"
 
 namespace gantry::storage {
 namespace {
@@ -64,6 +65,7 @@ Result<void> Storage::start(const protocol::RecordHost& store_host,
   member_ = std::make_unique<Member>(parts_, checkpoints_, transport, replica_options(store_host),
                                      std::move(import));
   queue_repair_.start(member_->replica());
+  GANTRY_TRY(check_timer_index(*this, parts_.files, parts_.config));
   GANTRY_TRY(member_->start(recovered_.log));
   started_ = true;
   parts_.files.refill_space_reserve(parts_.config.store_path_root_dir);

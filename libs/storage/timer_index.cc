@@ -33,12 +33,14 @@ TimerIndex::TimerIndex(io::FileSystem& files, std::string directory)
     : queues_(files, std::move(directory), kFileBytes, kOpenFilesMax) {}
 
 Result<void> TimerIndex::load(LogPosition log_begin, LogPosition log_applied, bool writes_lost) {
+  queues_.watch({});
   GANTRY_TRY(queues_.load(log_begin, log_applied, writes_lost));
   find_slots();
   return {};
 }
 
 Result<void> TimerIndex::reload(LogPosition log_begin, LogPosition log_applied, bool writes_lost) {
+  queues_.watch({});
   GANTRY_TRY(queues_.reload(log_begin, log_applied, writes_lost));
   find_slots();
   return {};
@@ -50,6 +52,7 @@ Result<void> TimerIndex::clear() {
 }
 
 void TimerIndex::find_slots() {
+  queues_.watch([] {});  // after a load, reads of corrupt entries fail until the index is rebuilt
   slots_.clear();
   for (const std::string& name : queues_.topics()) {
     std::int64_t slot = 0;

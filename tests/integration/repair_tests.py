@@ -3,11 +3,12 @@
 import os
 import random
 import shutil
+import time
 
 from access_tests import FIRST_USER, MEMBERS
 from authority import Authority
 from doctor_tests import findings
-from harness.broker import Load, check_acked, offsets_and_bodies, pull
+from harness.broker import Load, check_acked, offsets_and_bodies, pull, read_queue, send_ext
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.rolling import earlier_binaries
@@ -165,6 +166,22 @@ def restart(context):
         for topic, acked in sent.items():
             check_consumer(broker, topic, acked)
         end()
+
+
+@test("repair.the-timer-index-is-rebuilt")
+def timers(context):
+    broker = tiered_leader(Group.of_one(context, *tiered_settings(context)))
+    broker.expect_errors = (*ERRORS, "reading the timer index failed")
+    for topic, at in (("middle", PAGE), ("end", COUNT * ENTRY - 1000)):
+        due = f"TIMER_DELIVER_MS\1{int(1000 * time.time()) + 10_000}\2"
+        with broker.connect() as client:
+            assert {client.call(310, send_ext(topic, 0, due), b"%d" % n).code for n in range(COUNT)} == {0}
+        broker.stop()
+        path = max(broker.store.glob("timers/*/0/0*"))
+        written = len(path.read_bytes().rstrip(b"\0"))
+        overwrite(path, max(0, written - COUNT * ENTRY) + at, ZEROS)
+        broker.start()
+        until(f"the timers of {topic}", lambda topic=topic: len(read_queue(broker, topic, 0)) == COUNT)
 
 
 @test("repair.reads-and-catch-up-without-tiering")

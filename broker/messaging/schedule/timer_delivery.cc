@@ -15,6 +15,7 @@
 #include "state/system_topics.h"
 #include "storage/apache_timers.h"
 #include "storage/record_facts.h"
+#include "storage/timer_repair.h"
 
 namespace gantry::broker {
 namespace {
@@ -144,6 +145,8 @@ TimerDelivery::Wait TimerDelivery::wait_for_part() {
   const auto filled = window_.fill(context_.storage.state().timers());
   if (filled) return {kAtOnce};
   kLog.error("reading the timer index failed: {}", filled.error().message);
+  if (storage::rebuild_timer_index(context_.storage, context_.files, context_.config))
+    window_.begin(newest_.out_ms);
   return {kRetryTimersAfter};
 }
 

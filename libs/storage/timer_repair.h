@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Rebuilds a damaged timer index from the queue of the timer topic, which is in turn repaired from
+// the log. Timers are delivered in one order, so an entry that the leader misses is lost on all
+// members. Both calls read the whole queue, and block. Log shard only.
+#pragma once
+
+#include "storage/storage.h"
+
+namespace gantry::storage {
+
+// After an error, the index is unchanged.
+Result<void> rebuild_timer_index(Storage& storage, io::FileSystem& files,
+                                 const config::BrokerConfig& config);
+// At start-up, because a corrupt file can load as a shorter index. It checks with a tierPlace, and
+// after a rebuild, which may have been interrupted.
+Result<void> check_timer_index(Storage& storage, io::FileSystem& files,
+                               const config::BrokerConfig& config);
+
+}  // namespace gantry::storage
