@@ -191,6 +191,7 @@ gantry_library(NAME broker_app
     messaging/tier/pending_begin.cc
     messaging/tier/prefix_keeper.cc
     messaging/tier/recovery_schedule.cc
+    messaging/tier/segment_audit.cc
     messaging/tier/shared_settings.cc
     messaging/tier/staged_upload.cc
     messaging/tier/tiering.cc

@@ -74,6 +74,13 @@ Result<backup::Manifest> back_up_set(Context& context, const BackupOptions& opti
   Progress progress(context.env);
   const auto pool = backup::open_pool(options.place, set, context.env.variable, pause_of(context));
   if (!pool) return std::unexpected(pool.error());
+  if (options.is_local_only && (options.name.empty() || options.keep > 0)) {
+    const auto pooled = (*pool)->list("");
+    if (!pooled) return std::unexpected(pooled.error());
+    if (!pooled->empty())
+      return make_error(ErrorCode::kConflict,
+                        "with --local-only, this backup would displace one that has segments");
+  }
   const auto tier = context.broker(*member).tier_status().value_or(protocol::TierStatus());
   backup::BackUpOptions wanted{set,
                                context.env.clock.wall_ms(),

@@ -80,8 +80,8 @@ void print_restored(Context& context, const RestoreOptions& options,
   }
   if (restored.tier_settings) {
     context.env.out << fmt::format(
-        "The original had tieredStoreFileReservedTime={}h. A lower value expires messages at "
-        "once.\n",
+        "The original had tieredStoreFileReservedTime={}h. Expiry pauses for tierDeleteAfter (at "
+        "most 72 hours); to keep older messages, raise the retention by then.\n",
         restored.tier_settings->retention_hours);
   }
   context.env.out << own_offsets_advice(restored.groups_to_reset);
@@ -138,6 +138,10 @@ Result<void> restore_point(Context& context, const RestoreOptions& options, back
     wanted.owners = chosen->owners;
     done = manifest ? restore_manifest(context, options, **archive, *manifest, std::move(wanted))
                     : std::unexpected(manifest.error());
+    if (!done && done.error().code == ErrorCode::kCorrupt) {
+      context.warn(fmt::format("the recovery point of {} is damaged; --at chooses an earlier one",
+                               format_time(tried_ms)));
+    }
     if (done || done.error().code != ErrorCode::kNotFound) break;
   }
   return done;

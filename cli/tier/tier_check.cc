@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "backup/recovery_points.h"
 #include "tier/segment_copy.h"
 #include "tier/segment_reader.h"
 
@@ -29,6 +30,33 @@ std::string upload_of(const bucket::Object& object) {
   return object.name.substr(0, object.name.rfind('/'));
 }
 
+// The leader may replace the point meanwhile, and notices missing objects by itself.
+Result<void> verify_newest_point(bucket::Bucket& bucket, const std::string& lineage,
+                                 TierCheck& check) {
+  const std::string folder = fmt::format("{}/{}/", lineage, backup::kRecoveryFolder);
+  const auto note = [&](const std::string& name, const Error& error) -> Result<void> {
+    if (error.code == ErrorCode::kUnavailable) return std::unexpected(error);
+    if (error.code != ErrorCode::kNotFound) check.damaged.push_back({name, error.message});
+    return {};
+  };
+  auto points = bucket.list(folder + "points/");
+  if (!points) return std::unexpected(points.error());
+  std::erase_if(*points,
+                [](const bucket::Object& point) { return !point.name.ends_with(".json"); });
+  if (points->empty()) return {};
+  const auto manifest = backup::Manifest::read(bucket, points->back().name);
+  if (!manifest) return note(points->back().name, manifest.error());
+  const Error corrupt{
+      ErrorCode::kCorrupt,
+      "this part of the recovery point is corrupt; the leader writes it again if you remove it"};
+  for (const backup::Piece& piece : manifest->pieces()) {
+    const auto bytes = bucket.get(folder + piece.name());
+    if (bytes && backup::Piece::of(piece.position, *bytes) == piece) continue;
+    GANTRY_TRY(note(folder + piece.name(), bytes ? corrupt : bytes.error()));
+  }
+  return {};
+}
+
 }  // namespace
 
 // The set goes on meanwhile, so the catalog is read before and after the listing.
@@ -42,6 +70,11 @@ Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, boo
   }
   const auto objects = bucket.list("");
   if (!objects) return std::unexpected(objects.error());
+  if (!before->segments.empty() &&
+      std::ranges::count(*objects, "owner", &bucket::Object::name) == 0) {
+    return make_error(ErrorCode::kNotFound, Cause::kForeignBucket,
+                      "this place has no object `owner`: it is the wrong one, or was emptied");
+  }
   tier::UploadSizes found_bytes = tier::sizes_by_upload(*objects);
 
   TierCheck check;
@@ -78,6 +111,7 @@ Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, boo
       check.other_lineages[lineage] += object.bytes;
     }
   }
+  if (reads) GANTRY_TRY(verify_newest_point(bucket, after->lineage, check));
   return check;
 }
 

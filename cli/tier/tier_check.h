@@ -21,7 +21,7 @@ struct TierCheck {
   std::map<std::string, std::int64_t> other_lineages;  // bytes of segments that other sets may use
 };
 
-// `reads`: also downloads and verifies every segment.
+// `reads`: also downloads and verifies every segment, and the newest recovery point.
 Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, bool reads);
 
 }  // namespace gantry::cli

@@ -134,6 +134,8 @@ Outcome run_tier_check(Context& context, const TierOptions& options) {
       context.warn(leader.name + " has no tiered storage");
       continue;
     }
+    if (options.place.empty() && status->place.empty())
+      return bad_usage(leader.address + " has no tierPlace: set it, or give --place");
     const auto bucket =
         bucket::open_bucket(options.place.empty() ? status->place : options.place, leader.name,
                             {.variables = context.env.variable, .pause = pause_of(context)});

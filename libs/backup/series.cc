@@ -160,6 +160,8 @@ Result<std::vector<std::string>> Series::prune(const SeriesEntry& own, std::size
   std::size_t kept = 1;
   for (const SeriesEntry& entry : *all | std::views::reverse) {
     if (entry.completed_ms == 0 || entry.lineage != own.lineage || entry.name == own.name) continue;
+    // Overlapping runs must not delete each other's backups.
+    if (std::tie(entry.completed_ms, entry.name) > std::tie(own.completed_ms, own.name)) continue;
     if (kept++ < keep) continue;
     GANTRY_TRY(remove(entry));
     removed.push_back(entry.name);

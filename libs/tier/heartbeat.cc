@@ -163,6 +163,8 @@ Result<DeletionRights> Heartbeat::beat(bucket::Bucket& bucket, const Claim& clai
   } else {
     rights.remark =
         fmt::format("it is a copy, and the lineage {} owns the prefix", standing->owner);
+    if (!claim.replaced.empty())
+      rights.remark += "; it takes over only from its original, " + claim.replaced.front();
   }
   return rights;
 }

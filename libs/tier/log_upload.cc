@@ -26,7 +26,7 @@ class LogUploader {
     const auto on_record = [&](const protocol::RecordView& record) {
       if (stop.stop_requested())
         outcome = make_error(ErrorCode::kUnavailable, "the upload was cancelled");
-      if (!outcome || builder_.is_full()) return false;
+      if (!outcome || (job_.to ? record.position >= *job_.to : builder_.is_full())) return false;
       outcome = add(record);
       return outcome.has_value();
     };

@@ -30,6 +30,7 @@ struct LogUpload {
   };
   StringMap<Topic> topics{};  // the messages of others are left out
   std::string upload{};
+  std::optional<LogPosition> to{};  // of a segment that it replaces
 };
 
 struct FoundDamage {

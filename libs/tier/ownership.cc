@@ -7,6 +7,7 @@
 
 #include "errors/cause.h"
 #include "protocol/body_codec.h"
+#include "tier/segment_format.h"
 
 namespace gantry::tier {
 namespace {
@@ -67,6 +68,16 @@ Result<Standing> find_standing(bucket::Bucket& bucket, const Claim& claim) {
   }
   if (!owner) GANTRY_TRY(write_owner(bucket, own));
   if (!owner || *owner == own) return Standing{kOwner, own};
+  if (claim.has_segments && !claim.own_upload.empty()) {
+    const auto exists = bucket.has(index_object(claim.own_upload));
+    if (!exists) return std::unexpected(exists.error());
+    if (!*exists) {
+      return make_error(ErrorCode::kConflict, Cause::kForeignBucket,
+                        fmt::format("tierPlace belongs to another broker set of this name, and "
+                                    "lacks this one's segment {}",
+                                    claim.own_upload));
+    }
+  }
   if (std::ranges::count(claim.lineages, *owner) > 0) return Standing{kCopy, *owner};
   const auto takeover = Takeover::read(bucket, *owner);
   if (!takeover) return std::unexpected(takeover.error());

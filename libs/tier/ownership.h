@@ -12,6 +12,7 @@ struct Claim {
   std::vector<std::string> lineages;  // of this set, the oldest first; the last is its own
   bool has_segments = false;
   std::vector<std::string> replaced{};  // earlier lineages, from which it takes the prefix over
+  std::string own_upload{};             // of its newest segment, unless that is inherited
 };
 
 // The lineage that owns the prefix. kNotFound: none does.

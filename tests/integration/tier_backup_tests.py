@@ -70,6 +70,7 @@ def damaged(context):
     broker, sent = filled(site)
     back_up(broker, whole)
     assert back_up(broker, local, "--local-only")["segmentBytes"] == 0
+    assert "would displace" in back_up(broker, whole, "--local-only", status=None)
     site.tool("backup", local, "--verify")
     assert messages(site.restored(source=(local,)).leader()) == sent
 
@@ -105,5 +106,34 @@ def two_servers(context):
     variables = backups.s3.variables | {f"TIER_{name}": value for name, value in new.s3.variables.items()}
     (copy,) = new.group().members
     gantry("127.0.0.1:1", "restore", "s3://mq", "--tier-place", PLACE, "--broker", "broker-a", "--to", copy.store, env=variables)
+    right, copy.inside = copy.inside, broker.inside
+    copy.start()
+    until("the refusal of the original's bucket", lambda: "lacks this one's segment" in status(copy)["error"])
+    copy.stop()
+    copy.inside = right
     copy.start()
     assert messages(copy) == sent
+
+
+@test("tier-backup.messages-past-their-retention-do-not-expire-at-once")
+def past_retention(context):
+    site, place = Site(context), context.work / "backup"
+    broker, sent = filled(site)
+    back_up(broker, place)
+    copy = site.restored("tieredStoreFileReservedTime=0", "fileReservedTime=0", source=(place,)).leader()
+    purge(copy, "clicks")  # its rewrite follows a round of expiry
+    until("the rewrite", lambda: status(copy)["storedBytes"] < 100_000)
+    assert messages(copy)["orders"] == sent["orders"]
+    with copy.connect() as client:
+        assert client.call(25, {}, b"tierDeleteAfter=0").code == 0
+        until("the expiry", lambda: client.call(329, {}).code == 0 and not messages(copy)["orders"])
+
+
+@test("tier-backup.a-run-never-deletes-a-later-one")
+def overlapping(context):
+    place, broker = context.work / "backups", Site(context).started()
+    back_up(broker, place, "--name", "later")
+    entry = json.loads((place / "catalog/later.json").read_text())
+    (place / "catalog/later.json").write_text(json.dumps({**entry, "completedMs": entry["completedMs"] + 600_000}))
+    back_up(broker, place, "--name", "earlier", "--keep", "1")
+    assert sorted(path.stem for path in (place / "catalog").iterdir()) == ["earlier", "later"]

@@ -74,14 +74,16 @@ def newest_lineage(site):
 
 @test("recovery-points.stay-small-and-replace-lost-objects")
 def small(context):
-    site = Site(context)
-    broker = site.started("tierDeleteAfter=0")
+    site, names = Site(context), NameServer(context)
+    broker = site.started("tierDeleteAfter=0", f"namesrvAddr={names.address}")
     with broker.connect() as client:
         for n in range(16):
             send(client, "T", b"%2000d" % n)
             recovery_point(broker)
     assert max(body.count(b"crc") for body in site.objects("/points/").values()) <= 6
     until("old pieces to go", lambda: len(site.objects("/recovery/")) <= 7)
+    site.s3.objects.update({key: body[::-1] for key, body in site.objects(f"/recovery/{0:020}").items()})
+    assert "point is corrupt" in gantry(names.address, "tier", "check", "--read", env=site.s3.variables, status=1).stdout
     for key in site.objects(f"/recovery/{0:020}"):
         del site.s3.objects[key]
     until("the first piece", lambda: site.objects(f"/recovery/{0:020}"))

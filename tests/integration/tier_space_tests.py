@@ -5,13 +5,13 @@ import json
 import os
 
 from doctor_tests import findings
-from harness.broker import pull, read_queue, send_ext
+from harness.broker import check_acked, pull, read_queue, send_ext
 from harness.disk import SmallDisk
 from harness.namesrv import NameServer
 from harness.runner import test
 from harness.tiered_sets import HALF, Site, end_transaction, purge, recovery_point, send, uploads
 from harness.wait import until
-from tier_tests import FILE_BYTES, bodies, fill_files, log_of, offload, status
+from tier_tests import FILE_BYTES, bodies, fill_files, loaded, log_of, offload, status
 
 
 @test("tier-space.an-outage-that-fills-the-disk-discards-nothing")
@@ -141,3 +141,19 @@ def settings(context):
     keeper.start()  # without the raise
     with leader.connect() as client:
         until("the expiry", lambda: client.call(329, {}).code == 0 and not read_queue(leader, "T", 0))
+
+
+@test("tier-space.a-file-whose-segment-has-disappeared-is-uploaded-again")
+def emptied(context):
+    site = Site(context)
+    broker = site.started("tierLocalTime=1h")
+    acked = loaded(broker)
+    uploads(broker)
+    lineage = site.owner()
+    site.s3.objects.clear()
+    with broker.connect() as client:
+        assert client.call(25, {}, b"tierLocalTime=0").code == client.call(329, {}).code == 0
+    until("the report", lambda: "no object `owner`" in status(broker)["error"])
+    site.s3.objects["tier/broker-a/owner"] = lineage.encode()
+    offload(broker)
+    check_acked(broker, "T", acked)

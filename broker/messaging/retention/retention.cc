@@ -7,6 +7,7 @@
 #include <ctime>
 #include <utility>
 
+#include "broker/messaging/tier/tiering.h"
 #include "io/file_system.h"
 #include "logging/log.h"
 
@@ -56,16 +57,17 @@ void Retention::run(bool at_any_hour) {
   const double used_percent = disk_ratio() * 100;
   refuse_messages_if_full(used_percent);
   if (running_) asked_ = asked_ || at_any_hour;
-  if (running_ || !context_.storage.leading()) return;
+  is_early_round_due_ = context_.storage.state().tier().is_enabled();  // also after a running one
+  if (!context_.storage.leading()) return;
   Round round;
   round.reach = retention_reach(c, used_percent, local_hour(context_.clock), at_any_hour);
   round.reserved_ms = c.file_reserved_time_hours * kMsPerHour;
-  is_early_round_due_ = context_.storage.state().tier().is_enabled();
   is_disk_nearly_full_ = round.reach == Reach::kOldest || refuses_messages(c, used_percent);
   if (is_early_round_due_ && is_disk_nearly_full_) {
     round.reach = Reach::kNothing;  // the early round frees all that can be freed
     repeat_timer_ = context_.loop.after(kPeriodIfNearlyFull, [this] { run(false); });
   }
+  if (running_) return;
   round.reach == Reach::kNothing ? begin_early_round() : begin_round(round);
 }
 
@@ -203,7 +205,12 @@ void Retention::ask_users(std::size_t first, LogPosition keep, const Round& roun
   }
   const LogPosition allowed = spare_needed(keep, round);
   if (allowed <= context_.storage.log().begin()) return end_round();
-  trim(allowed);
+  if (!context_.storage.state().tier().is_enabled()) return trim(allowed);
+  const bool needs_space =
+      is_disk_nearly_full_ || is_over_local_bytes(context_.storage.log().begin());
+  context_.tiering->confirm_trim(allowed, needs_space, [this](LogPosition confirmed) {
+    confirmed > context_.storage.log().begin() ? trim(confirmed) : end_round();
+  });
 }
 
 LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const {

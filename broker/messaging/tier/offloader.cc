@@ -120,6 +120,7 @@ bool Offloader::start_job() {
   };
   const auto collects = [&] { return settings && collect_segment(*settings); };
   const auto uploads = [this] {
+    if (replace_missing()) return true;
     if (pending_bytes() == 0 || upload_awaits_repair(context_.storage)) return false;
     upload();
     return true;
@@ -213,11 +214,28 @@ tier::LogUpload Offloader::plan_upload() const {
   return job;
 }
 
-void Offloader::upload() {
+bool Offloader::replace_missing() {
+  const auto from = std::exchange(missing_, std::nullopt);
+  const state::Segment* const segment = from ? catalog().segment_at(*from) : nullptr;
+  if (segment == nullptr || segment->from < context_.storage.log().begin()) return false;
+  kLog.warn("the segment {} has disappeared from the bucket, and is uploaded again",
+            segment->upload);
+  upload(segment);
+  return true;
+}
+
+void Offloader::upload(const state::Segment* replaced) {
   storage::Storage& storage = context_.storage;
   if (upload_start(storage) < storage.log().begin()) return finish(recreate_lost_files(storage));
-  write_segment({.kind = Change::Kind::kAdd, .position = catalog().offloaded_end()},
-                [this, job = plan_upload(), owner = lifetime_.watch()](
+  tier::LogUpload planned = plan_upload();
+  Change change{.kind = Change::Kind::kAdd, .position = catalog().offloaded_end()};
+  if (replaced != nullptr) {
+    change = {Change::Kind::kReplace, {replaced->upload}};
+    planned.from = replaced->from;
+    planned.to = replaced->to;
+  }
+  write_segment(std::move(change),
+                [this, job = std::move(planned), owner = lifetime_.watch()](
                     const std::string& upload, const std::stop_token& stop) mutable {
                   job.upload = upload;
                   const LogPosition seen_at = job.log.end();

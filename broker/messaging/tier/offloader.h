@@ -39,6 +39,8 @@ class Offloader {
   void step();
   // Looks for expired messages in the bucket.
   void collect() { is_collection_due_ = true; }
+  // The segment at this position has disappeared, and its log file is still local.
+  void upload_again(LogPosition from) { missing_ = from; }
 
   // It is freeing space in a full bucket, and needs what is left.
   bool needs_all_space() const { return is_busy_ && space_.is_reclaiming() && job_ != kUpload; }
@@ -66,7 +68,8 @@ class Offloader {
   bool update_catalog();
   void note_space(bool is_reachable, const Error* error);
   bool enable();
-  void upload();
+  bool replace_missing();
+  void upload(const state::Segment* replaced = nullptr);
   tier::LogUpload plan_upload() const;
   bool may_delete_inherited(const state::TierSettings& settings) const;
   bool erase_former_points(const state::TierSettings& settings);
@@ -99,6 +102,7 @@ class Offloader {
   std::int64_t reserve_pieces_ = 0, next_reclaim_us_ = 0;
   CollectionPlan plan_;
   std::optional<LogPosition> collecting_;  // the segment of the running job
+  std::optional<LogPosition> missing_;
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;  // from the first job on
 };

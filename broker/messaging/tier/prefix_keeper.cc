@@ -23,6 +23,9 @@ tier::Claim claim_of(storage::Storage& storage, bool takes_over) {
     if (!is_restore || takes_over) claim.replaced.push_back(claim.lineages.back());
     claim.lineages.push_back(recovery.id);
   }
+  if (claim.has_segments && catalog.segments().back().upload.starts_with(claim.lineages.back())) {
+    claim.own_upload = catalog.segments().back().upload;
+  }
   return claim;
 }
 

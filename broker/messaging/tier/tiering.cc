@@ -42,7 +42,7 @@ bucket::Pause pause_unless(const std::stop_token& stop) {
 int Tiering::threads() {
   const std::size_t cache_bytes = history_cache_bytes(runtime::process_limits().memory_bytes);
   return 2 * static_cast<int>(tier::FetchCache::threads_for(cache_bytes) +
-                              tier::ParallelPuts::kThreads + 4);
+                              tier::ParallelPuts::kThreads + 5);
 }
 
 Tiering::Tiering(MessagingContext& context)
@@ -89,6 +89,7 @@ void Tiering::end_term() {
 void Tiering::stop() {
   end_term();
   staged_.stop();
+  audit_.stop();
   stop_.request_stop();
 }
 
@@ -110,6 +111,19 @@ void Tiering::step() {
   if (!staged_.is_done()) claim.has_segments = false;
   prefix_.step(std::move(claim));
   if (prefix_.rights().own && staged_.is_done() && !offloader_.needs_all_space()) recovery_.step();
+}
+
+void Tiering::confirm_trim(LogPosition end, bool needs_space,
+                           std::move_only_function<void(LogPosition)> done) {
+  if (!staged_.is_done()) return done(LogPosition(0));
+  audit_.check(end, [this, end, needs_space, stop = term_end_.get_token(),
+                     done = std::move(done)](const SegmentAudit::Found& found) mutable {
+    if (stop.stop_requested()) return done(LogPosition(0));
+    if (found.is_missing) offloader_.upload_again(found.complete_end);
+    done(needs_space && !found.is_missing
+             ? end
+             : context_.storage.log().files().file_start(found.complete_end));
+  });
 }
 
 protocol::TierStatus Tiering::status() const {

@@ -10,6 +10,7 @@
 #include "broker/common/refusal.h"
 #include "broker/messaging/tier/offloader.h"
 #include "broker/messaging/tier/recovery_schedule.h"
+#include "broker/messaging/tier/segment_audit.h"
 #include "protocol/tier_status.h"
 #include "tier/history.h"
 
@@ -28,6 +29,10 @@ class Tiering {
   // Cancels all requests to the bucket.
   void stop();
   void collect() { offloader_.collect(); }
+  // Tells how far the log may be trimmed towards `end`. A file whose segment has disappeared stays,
+  // and is uploaded again. While the bucket does not answer, files go only if `needs_space`.
+  void confirm_trim(LogPosition end, bool needs_space,
+                    std::move_only_function<void(LogPosition)> done);
 
   tier::History& history() { return history_; }
   SharedSettings& settings() { return settings_; }
@@ -58,6 +63,7 @@ class Tiering {
   PrefixKeeper prefix_{context_, *reads_};
   RecoverySchedule recovery_{context_, settings_, [this] { return open_recovery_folder(); }};
   Offloader offloader_;
+  SegmentAudit audit_{context_, *reads_};
   std::unique_ptr<runtime::Timer> timer_;  // while this member leads
 };
 

@@ -29,6 +29,19 @@ std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
   return hours;
 }
 
+// The messages of an old backup may be past their retention. The operator gets time to raise it.
+bool was_just_restored(MessagingContext& context) {
+  const state::StateMachine& state = context.storage.state();
+  if (!state.tier().is_enabled() ||
+      context.storage.replica().core().membership().recoveries.empty())
+    return false;
+  const auto settings = context.tiering->settings().effective();
+  if (!settings || context.storage.is_recording_fork()) return true;
+  const auto& forks = state.forks().forks();
+  return !forks.empty() &&
+         context.clock.wall_ms() - forks.back().wall_ms < 1000 * settings->delete_after_s;
+}
+
 }  // namespace
 
 TopicExpiry::TopicExpiry(MessagingContext& context, PopLeftovers& leftovers,
@@ -61,6 +74,7 @@ void TopicExpiry::run() {
 std::optional<std::int64_t> TopicExpiry::retention_ms(const protocol::TopicConfig& topic) const {
   constexpr std::int64_t kHourMs = 3'600'000;
   if (!is_offloaded_topic(topic.topic_name) || !has_topic_retention(context_)) return std::nullopt;
+  if (was_just_restored(context_)) return std::nullopt;
   std::int64_t hours = reserve_time_hours(topic);
   if (hours <= 0) {
     if (!context_.storage.state().tier().is_enabled()) return std::nullopt;
