@@ -121,6 +121,9 @@ std::string losses_of(const RecoveryPlan& plan) {
   if (chosen.recovering) {
     text += "That member may itself have lost acknowledged writes (power failure or corruption).\n";
   }
+  text +=
+      "With tiered storage, the newest recovery point may have more: try `gantry restore --tier` "
+      "first.\n";
   if (!plan.learners.empty()) {
     text += fmt::format("Learners are also removed: {}.\n", plan.learners.size());
   }

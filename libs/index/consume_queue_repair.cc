@@ -32,7 +32,14 @@ Result<void> ConsumeQueue::check_entries(QueueOffset from, std::span<const Queue
 }
 
 void ConsumeQueue::expect_bounds(const OffsetRange& bounds, bool is_min_current) {
-  if (std::min(max_, first_gap_) >= bounds.to && (!is_min_current || min_ == bounds.from)) return;
+  // After a trim, load() has searched for the first entry. Zeros look like trimmed entries to it.
+  const auto follows_valid_entry = [this] {
+    if (files_.empty() || min_.v * kEntryBytes <= files_.front() || min_ > written_) return true;
+    const auto before = read_disk(min_ - 1);
+    return before && (before->blank() || (before->size > 0 && before->position.v > 0));
+  };
+  const bool is_min_right = min_ == bounds.from || (!is_min_current && follows_valid_entry());
+  if (std::min(max_, first_gap_) >= bounds.to && is_min_right) return;
   append(bounds.to - 1, kBlankEntry);
   min_ = bounds.from;
   report_damage({min_, max_});

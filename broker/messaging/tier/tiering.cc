@@ -38,11 +38,12 @@ bucket::Pause pause_unless(const std::stop_token& stop) {
 
 }  // namespace
 
-// libcurl resolves a name on a further thread.
+// libcurl resolves a name on a short-lived thread. A request that gets none is retried.
 int Tiering::threads() {
   const std::size_t cache_bytes = history_cache_bytes(runtime::process_limits().memory_bytes);
-  return 2 * static_cast<int>(tier::FetchCache::threads_for(cache_bytes) +
-                              tier::ParallelPuts::kThreads + 5);
+  constexpr std::size_t kWorkers = 5, kResolvers = 8;
+  return static_cast<int>(tier::FetchCache::threads_for(cache_bytes) +
+                          tier::ParallelPuts::kThreads + kWorkers + kResolvers);
 }
 
 Tiering::Tiering(MessagingContext& context)
