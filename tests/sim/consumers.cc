@@ -243,8 +243,13 @@ void Consumers::pull(int client, const Queue& queue) {
   };
   Node& any = cluster_.node(
       static_cast<int>(cluster_.world.random(static_cast<std::int64_t>(cluster_.nodes().size()))));
-  // In the end no route names a machine that was taken away.
-  if (cluster_.world.one_in(5) && (any.up() || !steady())) {
+  // In the end no route names a machine that was taken away. After a fork, which only the tiered
+  // scenario records, a removed member would keep sending consumers back to its stale offsets.
+  Node* const leader = cluster_.leader();
+  const bool is_removed =
+      cluster_.options.tiered && leader != nullptr &&
+      leader->storage().replica().core().membership().find(any.uuid()) == nullptr;
+  if (cluster_.world.one_in(5) && ((any.up() && !is_removed) || !steady())) {
     ask(cluster_, any, request);
   } else {
     ask_leader(cluster_, request);
