@@ -44,9 +44,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response(status)
         self.send_header("Content-Length", len(body))
         self.end_headers()
-        self.wfile.write(body)
+        self.wfile.write(b"" if self.command == "HEAD" else body)
 
-    do_GET = do_PUT = do_DELETE = serve  # noqa: N815
+    do_GET = do_HEAD = do_PUT = do_DELETE = serve  # noqa: N815
 
 
 class Server(http.server.ThreadingHTTPServer):
