@@ -46,7 +46,7 @@ Result<BackupNames> find_backups(const Context& context, const BackupsToVerify& 
     }
   }
   return found;
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it misses the destructor of std::expected
 
 Result<backup::Verified> verify_one(Context& context, const BackupsToVerify& wanted,
                                     backup::Verifier& verifier, const std::string& set,

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "backup/recovery_points.h"
+#include "errors/cause.h"
 #include "tier/segment_copy.h"
 #include "tier/segment_reader.h"
 
