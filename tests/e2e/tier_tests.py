@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A release with tiered storage loses all its volumes under load, and is restored from the bucket."""
+"""A release with tiered storage loses all its volumes under load, and is restored from the bucket, and then from a backup."""
 
 import json
 import subprocess
@@ -51,6 +51,15 @@ def destroy():
     here("delete", "pvc", "--all")
 
 
+def restore_with(values):
+    install(values)
+    here("wait", "jobs", "-l", "app.kubernetes.io/component=restore", "--for=condition=Complete", "--timeout=3m")
+    install(values)
+    wait_until_ready()
+    got = [int(body) for body in kubectl(*SHELL, "gantry consume history --from earliest --body").split()]
+    expect(sorted(got) == list(range(1, COUNT + 1)), f"{len(set(got))} of {COUNT} messages are there")
+
+
 @test("tier.a-release-without-volumes-is-restored-from-the-bucket")
 def restore():
     kubectl("create", "namespace", NAMESPACE)
@@ -72,18 +81,18 @@ def restore():
                 finally:
                     producer.kill()
 
-            restored = {"restore": {"tier": True}, "tier": {"takeOver": True}}
-            install(restored)
-            here("wait", "jobs", "-l", "app.kubernetes.io/component=restore", "--for=condition=Complete", "--timeout=3m")
-            install(restored)
-            wait_until_ready()
-            got = [int(body) for body in kubectl(*SHELL, "gantry consume history --from earliest --body").split()]
-            expect(sorted(got) == list(range(1, COUNT + 1)), f"{len(set(got))} of {COUNT} messages are there")
+            copies = {"s3": {"url": "s3://backups/copies", "secret": "bucket", "caSecret": "bucket-ca"}}
+            restore_with({"restore": {"tier": True}, "tier": {"takeOver": True}, "backup": copies})
             expect("more" in kubectl(*SHELL, "gantry consume busy --from earliest --body"), "the load's messages are lost")
-            kubectl(*SHELL, "echo new | gantry produce history")
+            kubectl(*SHELL, "echo new | gantry produce busy")
             access = " ".join(f"{key}={value}" for key, value in {**variables, "AWS_CA_BUNDLE": "/dev/shm/ca.crt"}.items())
             checked = kubectl(*SHELL, f"echo '{authority}' > /dev/shm/ca.crt; {access} gantry tier check --read")
             expect(" 0 damaged" in checked, checked)
+
+            here("create", "job", "whole", "--from=cronjob/mq-gantry-backup")
+            here("wait", "job/whole", "--for=condition=Complete", "--timeout=3m")
+            destroy()
+            restore_with({"restore": copies, "tier": {"s3": {"url": "s3://backups/empty"}}})
     finally:
         destroy()
         release.delete_namespace(NAMESPACE)
