@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "logging/log.h"
+#include "replog/file_size.h"
 #include "replog/log.h"
 
 namespace gantry::replog {
