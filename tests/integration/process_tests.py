@@ -103,4 +103,4 @@ def threads(context):
     assert len(names) <= int(found[1]), f"{len(names)} threads: {names}"
     of_sockets = sorted(name for name in names if name.startswith("sockets-"))
     assert of_sockets == ["sockets-0", "sockets-1"], names
-    assert found[1] == "27", "they count"
+    assert found[1] == "28", "they count"
