@@ -249,12 +249,20 @@ class Scenario {
     }
   }
 
-  // With several damaged members, a set waits for consent if no log has a member's truncated
+  bool has_intact_majority(const raft::Membership& membership) {
+    const auto is_intact = [&](const auto& node) {
+      return node->up() && !node->recovering() &&
+             membership.is_voter(node->storage().log().member_uuid());
+    };
+    return std::cmp_greater_equal(std::ranges::count_if(cluster_.nodes(), is_intact),
+                                  membership.quorum());
+  }
+
+  // Without an intact majority, a set waits for consent if no log has a member's truncated
   // records (docs/operations/disks.md). The operator gives it. Acknowledged messages must still
   // survive.
   bool accept_truncated_tails() {
-    const auto damaged = std::ranges::count_if(cluster_.nodes(), &Node::recovering);
-    if (cluster_.leader() != nullptr || damaged < 2) return false;
+    if (cluster_.leader() != nullptr) return false;
     LogPosition longest;
     for (const auto& node : cluster_.nodes()) {
       if (node->up()) longest = std::max(longest, node->storage().log().end());
@@ -262,6 +270,7 @@ class Scenario {
     bool has_accepted = false;
     for (const auto& node : cluster_.nodes()) {
       if (!node->up() || !node->storage().log().truncated_tail().exceeds(longest)) continue;
+      if (has_intact_majority(node->storage().replica().core().membership())) continue;
       node->storage().log().truncated_tail().discard();
       count("consent to a truncated tail");
       has_accepted = true;
