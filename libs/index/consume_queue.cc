@@ -210,13 +210,15 @@ Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool wr
 
 void ConsumeQueue::append(QueueOffset offset, const QueueEntry& entry) {
   if (offset < max_) return;
+  const bool was_empty = min_ >= max_;
   if (offset > max_) first_gap_ = std::min(first_gap_, max_);
   if (files_.empty() && tail_.empty() && offset.v > 0) {
     // The first message of a queue whose beginning is gone (retention, or another member's log).
     const std::int64_t file_start = offset.v - offset.v % entries_per_file();
     max_ = written_ = tail_start_ = QueueOffset(file_start);
-    min_ = offset;
   }
+  // Also if a power cut has left a file of blanks: readers look for earlier messages in the bucket.
+  if (was_empty) min_ = offset;
   if (tail_.empty()) tail_start_ = max_;
   while (max_ < offset) {
     tail_.resize(tail_.size() + kEntry);

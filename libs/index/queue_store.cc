@@ -336,6 +336,8 @@ Result<QueueStore::SyncWork> QueueStore::begin_sync() {
   work.trash = std::exchange(trash_, {});
   if (const std::pair at(log_begin_, appended_);
       syncs_bounds_ && std::exchange(bounds_synced_at_, at) != at) {
+    // A replay does not repeat the deletion of a topic, so its directory must not come back.
+    work.directories.push_back(directory_);
     work.bounds_path = synced_bounds_path();
     work.bounds = encode_bounds();
   }

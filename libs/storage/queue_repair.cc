@@ -131,7 +131,6 @@ void QueueRepair::start(replog::Replica& replica) {
     if (!std::exchange(is_running_, true))
       parts_.loop.post(lifetime_.guard([this] { begin_job(); }));
   }));
-  if (parts_.config.tier_place.empty()) return;
   parts_.queues.check_bounds([&](std::string_view topic, LogPosition position) {
     const auto begin = parts_.state.topics().begin(topic);
     return begin && *begin <= position;
@@ -156,7 +155,7 @@ void QueueRepair::begin_job() {
   std::string lines;
   for (const auto& [name, target] : job->targets)
     lines += fmt::format("{} {}\n", name.first, name.second);
-  if (!parts_.config.tier_place.empty()) save_unfinished(parts_, lines);
+  save_unfinished(parts_, lines);
   is_running_ = !job->targets.empty();
   is_running_ ? read_next(job) : error_.clear();
 }

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Corruption on one member loses no message. Corruption on all members stops uploads until an operator accepts it."""
+
 import contextlib
 import functools
 import os
@@ -71,7 +72,7 @@ def send(leader, topic, count=COUNT, size=20):
     load.run(count)
     load.drain()
     path, last = queue_file(leader, topic), max(offset for _, offset in load.acked)
-    until("the queue's file", lambda: path.exists() and any(path.read_bytes()[last * ENTRY:][:ENTRY]))
+    until("the queue's file", lambda: path.exists() and any(path.read_bytes()[last * ENTRY :][:ENTRY]))
     return load.acked
 
 
@@ -96,6 +97,7 @@ def make_leader(group, member):
         if group.leader() is not member:
             group.ask_leader("POST", f"/v1/raft/transfer?target={group.uuid(member)}")
         return group.leader() is member
+
     until("the hand-over", leads)
 
 
@@ -118,8 +120,18 @@ def damage_queues(member, sent):
 def uploads(context):
     names, authority = NameServer(context), Authority(context.work / "ca.pem")
     tls = members_tls(authority.issue(context.work / "member.pem", SET), authority.path)
-    group = Group(context, *tiered_settings(context), f"namesrvAddr={names.address}", *tls, "raftTlsMode=enforcing",
-                  secret_setting(context), "authenticationEnabled=true", FIRST_USER, "anonymousAllowed=true", MEMBERS)
+    group = Group(
+        context,
+        *tiered_settings(context),
+        f"namesrvAddr={names.address}",
+        *tls,
+        "raftTlsMode=enforcing",
+        secret_setting(context),
+        "authenticationEnabled=true",
+        FIRST_USER,
+        "anonymousAllowed=true",
+        MEMBERS,
+    )
     leader = tiered_leader(group)
     sent = {topic: send(leader, topic) for topic in QUEUE_FAULTS}
     group.converge()
@@ -279,7 +291,18 @@ def deduplication(context):
 
 @test("repair.queues-keep-their-bounds-over-a-restart")
 def restart(context):
-    broker = tiered_leader(Group.of_one(context, *tiered_settings(context)))
+    check_queue_bounds(tiered_leader(Group.of_one(context, *tiered_settings(context))))
+
+
+@test("repair.queues-keep-their-bounds-without-tiering")
+def restart_without_tiering(context):
+    broker = context.broker(*(each for each in tiered_settings(context) if not each.startswith("tier")))
+    broker.expect_errors = ERRORS
+    broker.start()
+    check_queue_bounds(broker)
+
+
+def check_queue_bounds(broker):
     sent = {topic: send(broker, topic) for topic in QUEUE_FAULTS}
     broker.stop()
     for end in (broker.kill, broker.stop):
@@ -365,8 +388,9 @@ def single(context):
 def lose_the_only_copy(context, is_offloaded):
     """Returns a broker whose first message of each kind is corrupt and due, and a function that undoes the damage."""
     names = NameServer(context)
-    group = Group.of_one(context, *tiered_settings(context), f"namesrvAddr={names.address}", "tierLocalTime=1h",
-                         "messageDelayLevel=15s")
+    group = Group.of_one(
+        context, *tiered_settings(context), f"namesrvAddr={names.address}", "tierLocalTime=1h", "messageDelayLevel=15s"
+    )
     broker = tiered_leader(group)
     broker.expect_errors = (*ERRORS, "cannot be read and is", "is unreadable")
     kinds = {"plain": "", "timer": "TIMER_DELAY_SEC\x0115\2", "delayed": "DELAY\x011\2", "half": HALF}
@@ -384,7 +408,7 @@ def lose_the_only_copy(context, is_offloaded):
     broker.stop()
     broker.start()  # a start verifies the log only after the last checkpoint
     broker.stop()
-    good = log_file(broker).read_bytes()[:4 * PAGE]
+    good = log_file(broker).read_bytes()[: 4 * PAGE]
     overwrite(log_file(broker), 0, good.replace(b"the only copy", b"a corrupt one"))
     broker.start()
     group.leader()

@@ -366,6 +366,33 @@ TEST(QueueStore, WhatIsSyncedOutlivesAPowerCut) {
   for (std::uint32_t seed = 0; seed < kPowerCuts; ++seed) expect_all_after_a_power_cut(disk, seed);
 }
 
+TEST(QueueStore, ADeletedTopicDoesNotReturnAfterAPowerCut) {
+  testing::PowerCutFileSystem disk;
+  ASSERT_TRUE(io::create_directories_durably(disk, "/store"));
+  QueueStore store(disk, "/store/cq", kFileBytes);
+  ASSERT_TRUE(store.load(LogPosition(0), LogPosition(0)));
+  store.check_bounds([](std::string_view, LogPosition) { return true; });
+  store.append("Deleted", 0, QueueOffset(0), entry(0), LogPosition(1));
+  append_entries(store, 1, 2);
+  ASSERT_TRUE(store.begin_sync()->run(disk));
+  ASSERT_TRUE(store.remove_topic("Deleted"));
+  append_entries(store, 2, 3);
+  ASSERT_TRUE(store.begin_sync()->run(disk));
+  for (std::uint32_t seed = 0; seed < kPowerCuts; ++seed)
+    EXPECT_EQ(disk.after_power_cut(seed)->exists("/store/cq/Deleted"), false) << seed;
+}
+
+TEST(ConsumeQueue, AFileOfBlanksDoesNotLowerTheFirstOffset) {
+  testing::MemoryFileSystem fs;
+  ConsumeQueue written(fs, "/cq/T/0", kFileBytes);
+  written.append(QueueOffset(7), entry(5000));
+  ASSERT_TRUE(written.write_back());
+  ConsumeQueue replayed(fs, "/cq/T/0", kFileBytes);
+  ASSERT_TRUE(replayed.load(LogPosition(4000), LogPosition(4000), true));
+  replayed.append(QueueOffset(7), entry(5000));
+  EXPECT_EQ(replayed.min(), QueueOffset(7));
+}
+
 // The first entry of a member that joined late stands behind blanks, which are written at once.
 TEST(QueueStore, AnEntryBehindManyBlanksIsSyncedToo) {
   constexpr std::int64_t kOffset = 5000;
