@@ -6,6 +6,7 @@ import shutil
 import time
 
 import recover_tests
+import request_codes as codes
 from backup_tests import back_up, restore
 from harness.broker import create_topic
 from harness.group import Group
@@ -56,8 +57,13 @@ def consumed(broker, consumers, tag):
 
 
 def broadcast(broker, topic):
-    data = {"groupName": "caches", "consumeType": "CONSUME_PASSIVELY", "messageModel": "BROADCASTING",
-            "consumeFromWhere": "CONSUME_FROM_LAST_OFFSET", "subscriptionDataSet": [{"topic": topic, "subString": "*"}]}
+    data = {
+        "groupName": "caches",
+        "consumeType": "CONSUME_PASSIVELY",
+        "messageModel": "BROADCASTING",
+        "consumeFromWhere": "CONSUME_FROM_LAST_OFFSET",
+        "subscriptionDataSet": [{"topic": topic, "subString": "*"}],
+    }
     done(Client(broker).call(34, {}, json.dumps({"clientID": "c@2", "producerDataSet": [], "consumerDataSet": [data]}).encode()))
 
 
@@ -169,6 +175,57 @@ def recreated(context):
     create_topic(Client(broker).connection, "T", 1)
     sent = send(broker, "T", "new", 15)
     assert consumer.read(broker)[-15:] == sent
+
+
+def recreate(broker, topic):
+    client = Client(broker)
+    done(client.call(codes.DELETE_TOPIC_IN_BROKER, {"topic": topic}))
+    create_topic(client.connection, topic, 1)
+
+
+@test("forks.a-purge-does-not-end-the-guard")
+def purged(context):
+    (broker, client), consumer = started(context, *SETTINGS, topics=("T",)), Consumer("billing", "T")
+    consumed(broker, [consumer], "old")
+    recreate(broker, "T")
+    send(broker, "T", "purged", 3)
+    done(client.call(codes.PURGE_TOPIC, {"topic": "T"}))
+    sent = send(broker, "T", "new", 15)
+    client.commit("billing", "T", consumer.offset)
+    assert consumer.read(broker) == sent
+
+
+@test("forks.a-group-starts-a-recreated-topic-at-its-beginning")
+def from_the_beginning(context):
+    broker, _ = started(context, *SETTINGS, "accessMessageInMemoryMaxRatio=0", topics=("T",))
+    consumer = Consumer("billing", "T")
+    consumed(broker, [consumer], "old")
+    recreate(broker, "T")
+    send(broker, "T", "new", 5)
+    client = Client(broker)
+    client.heartbeat("billing", "T")
+    assert consumer.stored(client) == 0
+
+
+@test("forks.followers-neither-serve-stale-offsets-nor-get-guarded-groups")
+def followers(context):
+    group, consumer = (
+        Group(context, *SETTINGS, "slaveReadEnable=true", "accessMessageInMemoryMaxRatio=0"),
+        Consumer("billing", "T"),
+    )
+    group.start()
+    leader = group.leader()
+    client = Client(leader, "T")
+    client.heartbeat("billing", "T")
+    consumed(leader, [consumer], "old")
+    assert client.pull("T", 0, consumerGroup="billing", maxMsgNums="1").ext["suggestWhichBrokerId"] != "0"
+    recreate(leader, "T")
+    sent = send(leader, "T", "new", 15)
+    group.converge()
+    moved = Client(group.followers(leader)[0]).pull("T", consumer.offset, consumerGroup="billing")
+    assert (moved.code, moved.ext["nextBeginOffset"]) == (21, "0"), moved
+    assert consumer.read(leader, client) == sent
+    assert client.pull("T", 0, consumerGroup="billing", maxMsgNums="1").ext["suggestWhichBrokerId"] == "0"
 
 
 @test("forks.other-clients-do-not-vouch-for-a-stale-offset")

@@ -32,10 +32,12 @@ tier::Found<std::optional<QueueOffset>> begin_of_new_group(MessagingContext& con
                                                            std::string_view group,
                                                            std::string_view topic,
                                                            std::int32_t queue_id) {
+  const QueueBounds bounds = queue_bounds(context, topic, queue_id).value_or(QueueBounds());
+  // The group is older than the recreated topic, so none of its messages precedes the group.
+  if (context.storage.state().forks().deleted_under(group, topic) != nullptr) return bounds.min;
   const auto start = start_of(topic, context.storage.proposals().find_subscriptions(group),
                               context.clients->consumers(group));
   if (!start) return std::nullopt;
-  const QueueBounds bounds = queue_bounds(context, topic, queue_id).value_or(QueueBounds());
   if (bounds.min < bounds.local_min && *start < context.storage.log().begin()) {
     const auto offloaded = context.history->first_past(
         topic, queue_id, [&](LogPosition position, std::int64_t) { return position >= *start; });

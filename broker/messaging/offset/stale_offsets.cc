@@ -17,6 +17,15 @@ constexpr std::int64_t kReconnectUs = 90'000'000;
 
 GroupQueue pulled_queue(const PullRequest& pull) { return {pull.group, pull.topic, pull.queue_id}; }
 
+// A push consumer sends no commit with its pulls to a follower.
+bool commits_offsets(const state::StateMachine& state, const PullRequest& pull) {
+  const state::GroupSubscriptions* const known = state.subscriptions().find(pull.group);
+  if (known == nullptr) return pull.has(PullRequest::kFlagCommitOffset);
+  return known->message_model == protocol::MessageModel::kClustering &&
+         (known->consume_type == protocol::ConsumeType::kPassively ||
+          pull.has(PullRequest::kFlagCommitOffset));
+}
+
 }  // namespace
 
 // A later fork or deletion changes all keys, so that earlier entries do not count.
@@ -47,6 +56,10 @@ StaleOffsets::Served& StaleOffsets::served(std::uint64_t key) {
 std::optional<QueueOffset> StaleOffsets::next_fork(const GroupQueue& queue,
                                                    QueueOffset from) const {
   const state::StateMachine& state = context_.storage.state();
+  // A group that starts at the oldest retained message has not passed anything.
+  const QueueBounds bounds =
+      queue_bounds(context_, queue.topic, queue.queue_id).value_or(QueueBounds());
+  if (from <= bounds.min) from = QueueOffset(0);
   if (from.v == 0 && state.forks().deleted_under(queue.group, queue.topic) != nullptr) return from;
   for (const state::Fork& fork : state.forks().forks()) {
     QueueOffset end = fork.end_of(queue.topic, queue.queue_id);
@@ -58,7 +71,7 @@ std::optional<QueueOffset> StaleOffsets::next_fork(const GroupQueue& queue,
     if (from <= end) return end;
   }
   if (!context_.storage.is_recording_fork()) return std::nullopt;
-  return queue_bounds(context_, queue.topic, queue.queue_id).value_or(QueueBounds()).max;
+  return bounds.max;
 }
 
 std::optional<StaleOffsets::Guard> StaleOffsets::find_guard(const GroupQueue& queue,
@@ -110,9 +123,9 @@ std::optional<QueueOffset> StaleOffsets::redirect(const PullRequest& pull) {
     return queue_bounds(context_, pull.topic, pull.queue_id).value_or(QueueBounds()).min;
   const auto guard = guard_of(queue, pull.session);
   if (!guard || guard->may_seek || is_valid(*guard, pull.offset)) return std::nullopt;
-  // Without a stored offset, only an offset beyond the end is certainly stale.
-  if (!guard->stored && (pull.offset <= guard->queue_end || !context_.storage.leading()))
-    return std::nullopt;
+  if (guard->stored || commits_offsets(context_.storage.state(), pull)) return guard->restart;
+  // For a consumer that may keep its own offsets, only one beyond the end is certainly stale.
+  if (pull.offset <= guard->queue_end || !context_.storage.leading()) return std::nullopt;
   return guard->restart;
 }
 

@@ -30,7 +30,10 @@ class StaleOffsets {
     return admit(queue, offset, session, true);
   }
   // Only this member knows what it has served, so the consumer must not be sent to another one.
-  bool is_guarded(const GroupQueue& queue) { return guard_of(queue, 0).has_value(); }
+  // That still holds after the group has passed the fork, because followers learn of it later.
+  bool is_guarded(const GroupQueue& queue) {
+    return has_forks() && (served_.contains(key_of(queue)) || find_guard(queue, 0));
+  }
 
   void note_served(const PullRequest& pull, QueueOffset next);
   // A consumer of a group without an offset was told where to begin; nullopt: it chooses.
