@@ -7,8 +7,9 @@ namespace gantry::broker {
 
 CheckVerdict check_verdict(const state::OpenTransaction& open, std::int64_t now_ms,
                            const CheckLimits& limits) {
-  // By the producer's clock. One that is ahead makes ages below 0: such a message is asked about at
-  // once, unless it has a time of its own.
+  // By the producer's clock, which may be ahead. A check that comes too early can roll back a
+  // running transaction, so it is only made at once if that clock is ahead by more than the
+  // timeout.
   const std::int64_t age_ms = saturating_sub(now_ms, open.born_ms);
   if (open.checks >= limits.checks_max) return CheckVerdict::kGiveUp;
   if (age_ms > limits.reserved_ms)
@@ -16,7 +17,8 @@ CheckVerdict check_verdict(const state::OpenTransaction& open, std::int64_t now_
   if (open.immunity_ms >= 0) {
     return age_ms <= open.immunity_ms ? CheckVerdict::kLeave : CheckVerdict::kAsk;
   }
-  return age_ms >= 0 && age_ms <= limits.timeout_ms ? CheckVerdict::kLeave : CheckVerdict::kAsk;
+  return age_ms >= -limits.timeout_ms && age_ms <= limits.timeout_ms ? CheckVerdict::kLeave
+                                                                     : CheckVerdict::kAsk;
 }
 
 }  // namespace gantry::broker

@@ -22,7 +22,9 @@ TEST(CheckRule, AsksOncePerRoundFromTheTimeoutOnUntilTheMaximum) {
   EXPECT_EQ(after(0), CheckVerdict::kLeave);
   EXPECT_EQ(after(6000), CheckVerdict::kLeave);
   EXPECT_EQ(after(6001), CheckVerdict::kAsk);
-  EXPECT_EQ(after(-1), CheckVerdict::kAsk) << "the producer's clock is ahead";
+  EXPECT_EQ(after(-1), CheckVerdict::kLeave) << "the producer's clock is ahead";
+  EXPECT_EQ(after(-6000), CheckVerdict::kLeave);
+  EXPECT_EQ(after(-6001), CheckVerdict::kAsk) << "the producer's clock is wrong";
   EXPECT_EQ(after(limits.reserved_ms), CheckVerdict::kAsk);
   EXPECT_EQ(after(limits.reserved_ms + 1), CheckVerdict::kGiveUp);
   open.checks = 14;
