@@ -4,6 +4,7 @@ their `yield`, then the operation's shared step runs, and then the rest of each 
 
 import json
 import re
+from functools import partial
 from pathlib import Path
 
 import request_codes as codes
@@ -14,6 +15,7 @@ from harness.wait import until
 from rpc.admin import Admin
 from rpc.client import SERVICE, time_of
 from wire import remoting
+from wire.framework import heartbeat_body
 
 ROOT = Path(__file__).resolve().parents[3]
 _TEXT = (ROOT / "docs/operations/queues.md").read_text().partition("## Operations")[2]
@@ -231,6 +233,30 @@ def run_cells(context, operation):
 
 for _operation in sorted({*OPERATIONS, *(row[0] for row in ROWS)}):
     test(f"queues.{_operation.lower().replace(' ', '-')}")(lambda context, operation=_operation: run_cells(context, operation))
+
+
+@test("queues.a-light-message-queue-has-a-send-quota")
+def send_quota(context):
+    stage = Stage(context)
+    for protocol in ("remoting", "gRPC"):
+        queue = Queue(stage, "light message queue", protocol)
+        stage.root.must(codes.SET_QUOTA, {"kind": "topic", "name": queue.name, "limits": {"sendBytes": 1}})
+        queue.send("x" * 20_000, protocol=protocol)  # overdraws the account for hours
+        assert queue.name in outcome(partial(queue.send, "refused", protocol=protocol))
+        assert len(queue.pop("remoting")) == 1
+
+
+@test("queues.a-broadcast-reset-names-the-logical-queues-of-a-static-topic")
+def broadcast_reset(context):
+    queue = Queue(Stage(context), "static topic", "remoting")
+    queue.send(*ABC)
+    with remoting.Connection(queue.stage.broker.address, user=ADMIN) as consumer:
+        accepted(consumer.call(codes.HEART_BEAT, body=heartbeat_body("c", queue.group, [queue.name], "BROADCASTING")))
+        queue.ask(codes.INVOKE_BROKER_TO_RESET_OFFSET, queueId=-1, timestamp=-1, isForce="true")
+        told = next(frame for frame in iter(consumer.read_frame, None) if frame.code == codes.RESET_CONSUMER_CLIENT_OFFSET)
+    assert f'{{"brokerName":"__syslo____global__","queueId":{queue.id},"topic":"{queue.name}"}}:3' in told.body.decode(), (
+        told.body
+    )
 
 
 @test("queues.handlers-use-only-the-resolver")

@@ -136,7 +136,8 @@ class Client:
             command(name, target.work, options.languages) + arguments, cwd=target.work, stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE, stderr=open(self.log, "ab"), text=True, errors="replace",
             start_new_session=True, env=dict(os.environ, PYTHONDONTWRITEBYTECODE="1",
-                                         PYTHONPATH=str(install.HERE), GANTRY_CACHE=str(install.CACHE)))
+                                         PYTHONPATH=f"{install.HERE}:{install.HERE.parent}/support",
+                                         GANTRY_CACHE=str(install.CACHE)))
         self.lines = queue.Queue()
         threading.Thread(target=self._read, daemon=True).start()
 

@@ -8,7 +8,7 @@ import zlib
 
 from rpc.client import Client, message, ok, protocol, status, time_of
 from rpc.client_tests import differs, topic_of
-from wire.framework import check, equal, send, test, wait_records
+from wire.framework import check, equal, send, test, unique, wait_records
 
 
 def connect(context, **options):
@@ -199,3 +199,11 @@ def batch(context):
     client.send(topic, message_group="g")
     equal([(entry.message_id, entry.offset) for entry in ok(client.call("SendMessage", messages=messages)).entries],
           [(one["system_properties"]["message_id"], 1 + i) for i, one in enumerate(messages)], "entries")
+
+
+@test("call.send-to-a-light-message-queue")
+def light_queue(context):
+    topic, queue = topic_of(context, "NORMAL"), "%LMQ%" + unique("door")
+    ok(connect(context).call("SendMessage", messages=[message(topic, b"open", {"INNER_MULTI_DISPATCH": queue})]))
+    with context.to_broker() as broker:
+        equal([record["body"] for record in wait_records(broker, queue, 1)], [b"open"], "bodies")

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Light message queues (LMQ), as Apache's MQTT gateway writes and reads them."""
 
+import json
 import time
 
+import request_codes as codes
 from wire import remoting
-from wire.framework import check, equal, pull, pull_ext, send, test, unique, wait, wait_records
+from wire.framework import check, equal, heartbeat_body, pull, pull_ext, send, test, unique, wait, wait_records
 
 
 def queue_name():
@@ -128,3 +130,43 @@ def pop(context):
             equal(broker.call(200051, {**reader, "extraInfo": receipt, "offset": offset}).code, 0, "acknowledge")
         wait(lambda: broker.call(14, reader).ext.get("offset") == "2", "the group's offset")
         equal(broker.call(200050, request).body, b"", "the next pop")
+
+
+def filled_queue(context, broker):
+    topic, queue = context.topic("lmq", queues=1), queue_name()
+    for body in (b"a", b"b", b"c"):
+        publish(broker, topic, body, queue)
+    wait(lambda: end_of(broker, queue) == 3, "all messages")
+    return topic, queue
+
+
+@test("lmq.progress")
+def progress(context):
+    with context.to_broker() as broker:
+        reader = {"consumerGroup": context.group(), "topic": filled_queue(context, broker)[1]}
+        equal(broker.call(codes.UPDATE_CONSUMER_OFFSET, {**reader, "queueId": "0", "commitOffset": "1"}).code, 0, "commit")
+        table = remoting.lenient_json(broker.call(codes.GET_CONSUME_STATS, reader).body)["offsetTable"]
+        equal([(each["brokerOffset"], each["consumerOffset"]) for each in table.values()], [(3, 1)], "end and offset")
+
+
+@test("lmq.delete")
+def delete(context):
+    with context.to_broker() as broker:
+        topic, queue = filled_queue(context, broker)
+        equal(broker.call(codes.DELETE_TOPIC_IN_BROKER, {"topic": queue}).code, 0, "delete")
+        wait(lambda: not pull(broker, queue).body, "an empty queue")
+        equal(len(wait_records(broker, topic, 3)), 3, "messages of the parent topic")
+
+
+@test("lmq.switch-to-pop")
+def switch_to_pop(context):
+    with context.to_broker() as broker:
+        group, (_, queue) = context.group(), filled_queue(context, broker)
+
+        def ask(code, **fields):
+            return broker.call(code, body=json.dumps({"topic": queue, "consumerGroup": group, **fields}).encode())
+
+        equal(ask(codes.SET_MESSAGE_REQUEST_MODE, mode="POP", popShareQueueNum=8).code, 0, "the switch")
+        broker.call(codes.HEART_BEAT, body=heartbeat_body("device@1", group, [queue]))
+        assigned = ask(codes.QUERY_ASSIGNMENT, clientId="device@1", strategyName="AVG", messageModel="CLUSTERING").body
+        equal([each["mode"] for each in json.loads(assigned)["messageQueueAssignments"]], ["POP"], "modes")
