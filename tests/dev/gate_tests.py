@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """./dev test contains a test for each rule of docs/architecture.md."""
+
 import fnmatch
 import re
 import subprocess
@@ -40,3 +41,16 @@ def patterns():
     tests = integration_tests()
     stale = [pattern for pattern in tiers.PATTERNS if not fnmatch.filter(tests, pattern)]
     expect(not stale, f"no test matches {stale}")
+
+
+@test("gate.each-promise-names-its-check-and-tests")
+def promises():
+    table = (ROOT / "docs/guarantees.md").read_text().partition("| promise | check | tests |")[2]
+    rows = re.findall(r"^\| (.*) \|(.*)\| (.*) \|$", table, re.M)
+    simulator = "".join(path.read_text() for path in (ROOT / "tests/sim/features").rglob("*.cc"))
+    tests = integration_tests()
+    expect(rows, "the page has no table of promises")
+    for promise, check, cell in rows:
+        expect(not check.strip() or f'"{check.strip()}"' in simulator, f"the simulator has no check{check}")
+        for name in cell.split(", "):
+            expect(is_quick(name.strip("`"), tests), f"there is no test {name} for: {promise}")
