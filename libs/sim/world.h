@@ -4,10 +4,11 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
-#include <memory>
 #include <queue>
 #include <random>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -29,8 +30,10 @@ class World {
   std::int64_t now_us() const { return now_us_; }
   // Runs `event` after `delay_us`; events of one moment run in the order they were given.
   void at(std::int64_t delay_us, Event event) {
-    events_.push({now_us_ + std::max<std::int64_t>(delay_us, 0), next_++,
-                  std::make_shared<Event>(std::move(event))});
+    if (free_.empty()) free_.push_back(&slots_.emplace_back());
+    *free_.back() = std::move(event);
+    events_.push({now_us_ + std::max<std::int64_t>(delay_us, 0), next_++, free_.back()});
+    free_.pop_back();
   }
   // Runs events until `until_us`; false when there are none left before.
   void run_until(std::int64_t until_us) {
@@ -42,8 +45,10 @@ class World {
     const Entry entry = events_.top();
     events_.pop();
     now_us_ = std::max(now_us_, entry.at_us);
+    Event event = std::exchange(*entry.event, nullptr);
+    free_.push_back(entry.event);
     spend();
-    (*entry.event)();
+    event();
     return true;
   }
   // Time passes while nothing runs, as on suspended machines. Overdue events keep their order.
@@ -69,7 +74,7 @@ class World {
   struct Entry {
     std::int64_t at_us;
     std::uint64_t order;
-    std::shared_ptr<Event> event;
+    Event* event;  // in slots_
     bool operator<(const Entry& other) const {
       return at_us != other.at_us ? at_us > other.at_us : order > other.order;
     }
@@ -79,6 +84,8 @@ class World {
   std::int64_t now_us_ = 0;
   std::uint64_t next_ = 0, steps_ = 0;
   std::priority_queue<Entry> events_;
+  std::vector<Event*> free_;
+  std::deque<Event> slots_;
 };
 
 // A machine's clock: its wall time may be off and jump.

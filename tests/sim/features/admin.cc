@@ -138,7 +138,7 @@ void Admin::delete_quotas() {
 void Admin::take_random_step() {
   const Feature step = dice_.pick({kPurges, kTopicChanges, kTopicDeletions, kGroupChanges,
                                    kGroupDeletions, kResets, kRestore, kRecovery, kQuotas});
-  const Group& group = dice_.among(workload_.groups);
+  Group& group = dice_.among(workload_.groups);
   sleep_ms(dice_.below(4 * kSecond));
   if (((step == kRestore || step == kRecovery) && ledger_.forks >= 2) || !use(step)) return;
   switch (step) {
@@ -175,6 +175,7 @@ void Admin::change_topic(Topic& topic) {
 }
 
 void Admin::remove_messages(bool deletes) {
+  const std::int64_t began_ms = now_ms();
   const Group& chosen = dice_.among(workload_.groups);
   const std::string& name = ledger_.vanishing = chosen.source;
   note_event((deletes ? "deletion of " : "purge of ") + name);
@@ -189,23 +190,31 @@ void Admin::remove_messages(bool deletes) {
   insist(request(deletes ? RequestCode::kDeleteTopicInBroker : RequestCode::kPurgeTopic)
              .with("topic", name));
   if (deletes && chosen.topic != nullptr) {
+    // The broker protects only the offsets of groups that it knows (ADR 0045).
+    const auto restart_unprotected = [&] {
+      for (Group& group : workload_.groups) {
+        if (group.topic == chosen.topic &&
+            (group.style == kBroadcast || began_ms < group.unknown_until_ms))
+          ++group.offset_epoch;
+      }
+    };
+    restart_unprotected();
     sleep_ms(dice_.below(2 * kSecond));
     put_topic(*chosen.topic);
-    for (Group& group : workload_.groups) {
-      if (group.topic == chosen.topic) ++group.offset_epoch;
-    }
+    restart_unprotected();
   }
   note_event(name + " is back in use");
   ledger_.vanishing.clear();
 }
 
 // Whatever the group has not consumed by then is given up with it.
-void Admin::recreate_group(const Group& group) {
+void Admin::recreate_group(Group& group) {
   note_event("deletion of " + group.name);
   ledger_.vanishing = group.name;
   for (Message& message : ledger_.messages) message.excused.insert(group.name);
   insist(group_deletion(group));
   put_group(group);
+  group.unknown_until_ms = now_ms() + kMinute;
   note_event(group.name + " is back in use");
   ledger_.vanishing.clear();
 }

@@ -31,7 +31,7 @@ class Admin {
   void rewind(const Group& group);
   void change_topic(Topic& topic);
   void remove_messages(bool deletes);
-  void recreate_group(const Group& group);
+  void recreate_group(Group& group);
 
   Cluster& cluster_;
   Workload& workload_;

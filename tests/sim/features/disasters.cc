@@ -28,7 +28,7 @@ void note_fork(Workload& workload, Ledger& ledger, std::int64_t since_ms) {
     message.excuse("it is newer than the surviving log");
     if (message.forbidden == "it is recalled") message.forbidden.clear();
   }
-  for (Group& group : workload.groups) ++group.offset_epoch;
+  for (Group& group : workload.groups) group.offset_epoch += group.style == kBroadcast ? 1 : 0;
 }
 
 // A restore writes to the real file system.

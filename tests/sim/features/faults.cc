@@ -67,7 +67,7 @@ void Faults::inject(Feature fault, std::int64_t for_ms) {
     case kNameserverKills:
       return dice_.among(cluster_.name_servers).reset();
     case kCorruption:
-      return member.corrupt_log(replicated_);
+      return dice_.one_in(3) ? member.corrupt_queue("sim-plain") : member.corrupt_log(replicated_);
     case kBucketOutages:
       cluster_.bucket.fail_one_in = dice_.pick({1, 1, 3});
       return;

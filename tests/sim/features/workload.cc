@@ -14,6 +14,8 @@ Filter draw_filter(Dice& dice) {
   if (choice == 2 && use(kSql))
     return {"SQL92", "n > 2 OR TAGS = 'B'", [](char tag, int n) { return n > 2 || tag == 'B'; }};
   if (choice == 3 && use(kSql)) return {"SQL92", "NOT (n = 1)", [](char, int n) { return n > 1; }};
+  if (choice == 4 && use(kSql))
+    return {"SQL92", "NOT (n CONTAINS '2')", [](char, int n) { return n != 2; }};
   return {"TAG", "*", [](char, int) { return true; }};
 }
 

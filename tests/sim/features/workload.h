@@ -40,7 +40,8 @@ struct Group {
   Filter filter{};
   int batch = 32;
   int work_ms = 0;       // for each message
-  int offset_epoch = 0;  // rises when an operator resets a broadcast consumer by hand
+  int offset_epoch = 0;  // rises when an operator restarts a pull consumer without its offsets
+  std::int64_t unknown_until_ms = 0;  // after its deletion, until a heartbeat has arrived
 
   bool is_ordered() const { return topic != nullptr && topic->is_ordered(); }
   bool is_lite() const { return topic != nullptr && topic->kind == Topic::Kind::kLite; }

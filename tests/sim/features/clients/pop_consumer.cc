@@ -185,7 +185,8 @@ void handle(const Workload& workload, const Group& group, const std::vector<Leas
   };
   for (const Lease& lease : leases) {
     Message& message = *lease.message;
-    if (group.style == kGrpcPush && group.work_ms > 0 && !workload.is_hurried && dice.one_in(100))
+    if (group.style == kGrpcPush && group.work_ms > 0 && !workload.is_hurried && dice.one_in(100) &&
+        !message.deliveries[&group].is_consumed)
       sleep_ms(70 * kSecond);
     bool is_consumed = process(workload, group, message, dice);
     while (!is_consumed && group.is_ordered() && group.style == kGrpcPush)

@@ -16,11 +16,13 @@ class Producer {
  public:
   Producer(Workload& workload, Ledger& ledger, const Topic& topic, std::size_t number)
       : workload_(workload), ledger_(ledger), topic_(topic), number_(number) {
-    const Checker checker = [&ledger](std::string_view body) -> std::optional<bool> {
+    const Checker checker = [this, &ledger](std::string_view body) -> std::optional<bool> {
       Message& message = ledger.find(body);
       ledger.note_write(message);
       message.note("is checked");
-      return decisions.contains(message.id) ? std::optional(decisions[message.id]) : std::nullopt;
+      if (decisions.contains(message.id)) return decisions[message.id];
+      // Some applications take a missing row for a rollback, and rely on transactionTimeOut.
+      return number_ == 0 ? std::optional(false) : std::nullopt;
     };
     protocol_ = is_grpc_ ? grpc_sends(workload, id_, topic, checker)
                          : remoting_sends(workload, id_, checker);
@@ -105,7 +107,7 @@ class Producer {
   }
 
   void decide(Message& message, const SendResult& result) {
-    sleep_ms(dice_.pick({0, 10, 500}));
+    sleep_ms(dice_.pick({0, 10, 500, 2500}));
     const bool commits = decisions[message.id] = result.is_acknowledged && !dice_.one_in(3);
     if (!message.deliveries.empty())
       message.violates("exactly the right ones", "arrived before its commit");

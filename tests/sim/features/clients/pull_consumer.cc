@@ -56,7 +56,9 @@ class PullConsumer {
   void follow(const std::string& topic, int queue) {
     Cursor at{topic, queue};
     for (int epoch = 0; !workload_.is_over;) {
-      if (std::exchange(epoch, group_.offset_epoch) != epoch && broadcasts_) at.offset = 0;
+      if (has(kSlowConsumers) && !workload_.is_hurried && absences_.one_in(100))
+        sleep_ms(20 * kSecond);  // a suspended process
+      if (std::exchange(epoch, group_.offset_epoch) != epoch) at.offset = -1;
       if (dice_.one_in(200) && !broadcasts_) at.offset = -1;  // a rebalance
       if (!lock(at) || !find_offset(at) || !pull(at)) sleep_ms(3 * kSecond);
     }
@@ -89,8 +91,9 @@ class PullConsumer {
     const int flags = kSuspends | (at_master && !broadcasts_ && at.offset > 0 ? kCommits : 0) |
                       (posts_filter_ || !is_source ? kSubscribes : 0);
     const int forks = ledger_.forks, epoch = group_.offset_epoch;
+    const std::string address = at_master ? session_.master : session_.members[at.broker_id];
     const Command response =
-        session_.call_at(at_master ? session_.master : session_.members[at.broker_id],
+        session_.call_at(address,
                          about(RequestCode::kPullMessage, at)
                              .with("queueOffset", at.offset)
                              .with("commitOffset", at.offset)
@@ -103,11 +106,11 @@ class PullConsumer {
                          30 * kSecond);
     trace([&] {
       return fmt::format("{} pulls {}:{} at {} from {}: next {}, {}", group_.name, at.topic,
-                         at.queue, at.offset, session_.master, field(response, "nextBeginOffset"),
+                         at.queue, at.offset, address, field(response, "nextBeginOffset"),
                          outcome_of(response));
     });
     if (!response.find("nextBeginOffset")) return false;
-    if (broadcasts_ && epoch != group_.offset_epoch) return true;  // it was restarted meanwhile
+    if (epoch != group_.offset_epoch) return true;  // it was restarted meanwhile
     for (const protocol::RecordView& record : records_in(response)) {
       Message& message = ledger_.find(record);
       Ledger::receive(
@@ -119,7 +122,7 @@ class PullConsumer {
     }
     at.offset = std::stoll(field(response, "nextBeginOffset"));
     at.broker_id = std::stoll(field(response, "suggestWhichBrokerId"));
-    if (broadcasts_ || workload_.is_over) return true;
+    if (broadcasts_ || workload_.is_over || epoch != group_.offset_epoch) return true;
     if (response.code != 0)
       session_.send_oneway(
           about(RequestCode::kUpdateConsumerOffset, at).with("commitOffset", at.offset));
@@ -146,7 +149,7 @@ class PullConsumer {
   Ledger& ledger_;
   const Group& group_;
   RemotingSession session_{group_.name + "-puller", "app"};
-  Dice dice_ = dice_for(session_.id);
+  Dice dice_ = dice_for(session_.id), absences_ = dice_for("absences of " + session_.id);
   const bool broadcasts_ = group_.style == kBroadcast, posts_filter_ = dice_.one_in(2);
   const bool sends_back_ = has(kRetries) && !broadcasts_ && !group_.is_ordered();
 };

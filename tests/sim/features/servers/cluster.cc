@@ -134,6 +134,22 @@ void Member::corrupt_log(std::int64_t end) {
                   static_cast<std::size_t>(in_file), garbage);
 }
 
+void Member::corrupt_queue(const std::string& topic) {
+  constexpr std::int64_t kEntry = index::ConsumeQueue::kEntryBytes;
+  index::ConsumeQueue* const queue = process_->storage->queues().find(topic, 0);
+  if (queue == nullptr || queue->min() == queue->max()) return;
+  const QueueOffset first = std::max(queue->min(), queue->max() - 1 - world().random(10));
+  const std::int64_t at = first.v * kEntry % process_->config.mapped_file_size_consume_queue;
+  const std::string path = fmt::format("/store/consumequeue/{}/0/{}", topic,
+                                       replog::position_file_name(first.v * kEntry - at));
+  const std::int64_t size =
+      std::min((queue->max() - first) * kEntry, std::ssize(disk->bytes(path).value_or("")) - at);
+  if (size <= 0) return;
+  disk->overwrite(path, static_cast<std::size_t>(at),
+                  std::string(static_cast<std::size_t>(size), world().one_in(2) ? '?' : '\0'));
+  queue->free_written();
+}
+
 std::int64_t Member::committed() const { return process_->storage->log().committed().v; }
 
 Cluster::Cluster() : bucket(world()) {

@@ -27,6 +27,8 @@ class Member {
   void replace_disk();
   // Overwrites some committed bytes before `end`.
   void corrupt_log(std::int64_t end);
+  // Overwrites some entries of a consume queue.
+  void corrupt_queue(const std::string& topic);
   // Of a running member.
   std::int64_t committed() const;
 
