@@ -21,6 +21,7 @@ python3 tools/check-style || bad=1
 python3 tools/check-names || bad=1
 python3 tools/check-examples || bad=1
 python3 tools/check-scripts || bad=1
+tests/sim/mistakes/run --check || bad=1
 tests/dev/run --lint || bad=1
 
 # Where this branch left the base (GANTRY_LINT_BASE, else origin/main or main); on the base itself,

@@ -6,7 +6,7 @@
 # The cheapest first. These use only build/release, and run the same tests every time.
 quick_suites=(dev compat corpora unit sim java processes)
 # e2e mostly waits, so the other build trees are compiled beside it.
-full_suites=(dev compat corpora unit timed sim seeds integration clients docker smoke e2e managed sanitized fuzz races upgrade lint)
+full_suites=(dev compat corpora unit timed sim seeds mistakes integration clients docker smoke e2e managed sanitized fuzz races upgrade lint)
 other_suites=(shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
@@ -43,6 +43,7 @@ suite_timed() {
     GTEST_FILTER='*_WallTime' run_ctest release -j 1 -R '^(shard_test|kube_test|sidecar_test)$'
 }
 suite_seeds() { build release raft_sim feature_sim && run_ctest release -L fresh --verbose; }
+suite_mistakes() { build release raft_sim feature_sim && tests/sim/mistakes/run; }
 suite_integration() { build release products && tests/integration/run; }
 suite_shipped() { build shipped products && GANTRY_BIN_DIR=$PWD/build/shipped/bin tests/integration/run; }
 suite_interop() { build release products && tests/interop/run --target gantry; }

@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Faults that the release d3bab4d had. Random seeds of the feature simulator must find them (docs/simulation.md)."""
+
+from functools import partial
+
+import planting
+
+Mistake = partial(planting.Mistake, finder="features")
+
+MISTAKES = [
+    Mistake(
+        "a running consumer skips messages after a restore",
+        "broker/messaging/offset/stale_offsets.cc",
+        "«»Guard guard{queue, session};",
+        "if (!state.forks().forks().empty() || context_.storage.is_recording_fork()) return std::nullopt;",
+    ),
+    Mistake(
+        "an emptied light queue starts again at 0",
+        "broker/messaging/lite/lite_places.cc",
+        "first = «protocol::has_light_prefix(queue)»",
+        "false",
+    ),
+    Mistake(
+        "retention drops unacknowledged messages of light queues",
+        "broker/messaging/lite/lite_leases.cc",
+        "if («lite == nullptr» || (!topic.empty()",
+        "lite == nullptr || !name",
+    ),
+    Mistake(
+        "a lease is renewed although its response was lost",
+        "broker/frontend/grpc/leases.cc",
+        "«»if (answered.is_cancelled()) return keep(batch, 0);",
+        "batch->has_arrived = true;",
+    ),
+    Mistake(
+        "POP groups share one rotation",
+        "broker/messaging/pop/pop_reader.cc",
+        "hashed_key(request.group, request.topic, request.queue_id, request.skips_cold)",
+        "1U",
+    ),
+    Mistake(
+        "a request that times out loses its place in a quota's line",
+        "broker/messaging/quota/read_quota.cc",
+        "«»return places_.use(own, places_.use(of_queue, next_place_++));",
+        "return next_place_++;",
+    ),
+    Mistake(
+        "an abandoned forwarded send is stored late",
+        "broker/frontend/forwarding/fence.cc",
+        "token.term == term && token.epoch == highest",
+        "true",
+    ),
+    Mistake(
+        "a retried half message is checked at once",
+        "broker/messaging/transaction/transaction_ender.cc",
+        "awaits_retry(LogPosition half) const { «»const",
+        "return false;",
+    ),
+    Mistake(
+        "a trace context defeats deduplication",
+        "broker/messaging/send/deduplicator.cc",
+        "protocol::is_trace_context(name)",
+        "false",
+    ),
+    Mistake(
+        "a refused batch stores its first messages",
+        "broker/messaging/send/message_sender.cc",
+        "may_fail_midway(send, topic, *items) && «!dry_run_»",
+        "false",
+    ),
+    Mistake(
+        "lag counts messages that a filter excludes",
+        "broker/messaging/lag/lag_service.cc",
+        "matches_everything(filter.expression)",
+        "true",
+    ),
+    Mistake(
+        "a broadcasting group shows lag",
+        "broker/messaging/lag/lag_service.cc",
+        "if («broadcasts(group)») return queues;",
+        "false",
+    ),
+    Mistake(
+        "a recall cancels a timer of another topic",
+        "broker/messaging/schedule/timer_delivery.cc",
+        "«»if (recalled_.empty()) return false;",
+        "for (const auto& each : recalled_) if (each.second == unique_key) return true;",
+    ),
+    Mistake(
+        "system topics show delayed messages of a denied topic",
+        "broker/frontend/auth/message_access.cc",
+        ": «is_staging_topic(topic)»;",
+        "false",
+    ),
+    Mistake(
+        "retry topics show messages of a denied topic",
+        "broker/frontend/auth/message_access.cc",
+        "if («!is_topic_of_group(topic)») return true;",
+        "true",
+    ),
+    Mistake(
+        "NOT CONTAINS drops messages without the property",
+        "libs/filter/sql_evaluation.cc",
+        "is<SqlFailure>(value) ? value : «SqlValue(false)»; const bool has_part",
+        "SqlValue()",
+    ),
+    Mistake(
+        "a light queue shows messages of a deleted topic",
+        "broker/messaging/lite/lite_reader.cc",
+        "is_of_deleted_topic(context_, *record)",
+        "false",
+    ),
+    Mistake(
+        "an upload skips corrupt records", "libs/tier/log_upload.cc", "std::ranges::any_of(job_.accepted_losses, covers)", "true"
+    ),
+    Mistake(
+        "an upload skips messages that a corrupt queue lacks",
+        "libs/tier/log_upload.cc",
+        "!is_message(view, cursor, record)",
+        "true",
+    ),
+    Mistake(
+        "a full disk discards pending messages despite tiering",
+        "broker/messaging/retention/retention.cc",
+        "is_early_round_due_ && is_disk_nearly_full_",
+        "false",
+        planting.Edit("libs/replog/log.cc", "disk_full_ && «kind != AppendKind::kRelocated»", "true"),
+    ),
+    Mistake(
+        "the leader's own retention erases the set's history",
+        "broker/messaging/tier/shared_settings.cc",
+        "settings.raise_to(*theirs);",
+        "",
+    ),
+    Mistake("a backup lacks its segments", "libs/backup/back_up.cc", "state->has_segments && options_.pool != nullptr", "false"),
+    Mistake(
+        "light queues outlive their messages",
+        "libs/state/history_state.cc",
+        "forget_progress(lites_.trim_light_queues(source, starts));",
+        "",
+    ),
+]
