@@ -51,7 +51,11 @@ std::string surplus_in(const testing::PowerCutFileSystem& disk, const std::strin
 
 // Empty: nothing is left.
 std::string leftover(Cluster& cluster) {
-  constexpr std::size_t kIdleBucketBytes = 192 << 10, kIdleStateBytes = 8 << 10;
+  constexpr std::size_t kIdleStateBytes = 8 << 10, kFileBytes = 128 << 10;
+  // The reserve has the size of a log file, and a recovery point has the file that is not full yet.
+  const std::size_t idle_bucket_bytes =
+      kFileBytes + static_cast<std::size_t>(cluster.members.front().committed()) % kFileBytes +
+      4 * kIdleStateBytes;
   client::Connections connections({.security = security_of("admin")});
   for (const Member& member : cluster.members) {
     if (const std::string found = surplus_in(*member.disk, "/store"); !found.empty())
@@ -73,7 +77,7 @@ std::string leftover(Cluster& cluster) {
       return fmt::format("the bucket still has {:?} at {} of {}", content.substr(at, 48), at, name);
     bytes += content.size();
   }
-  return bytes > kIdleBucketBytes ? fmt::format("the bucket has {} bytes", bytes) : "";
+  return bytes > idle_bucket_bytes ? fmt::format("the bucket has {} bytes", bytes) : "";
 }
 
 // Only whole log files are deleted.

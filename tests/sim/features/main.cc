@@ -15,7 +15,7 @@ namespace {
 
 struct Options {
   std::uint64_t seeds = 100, first = 1, fresh = 0;
-  std::string list, features;
+  std::string list, features, needed;
   bool until_failure = false, logs = false, coverage = false, keeps_features = false;
 };
 
@@ -28,14 +28,15 @@ Features parse_features(const std::string& text) {
       throw std::runtime_error(fmt::format("'{}' is none of {}", name, names_of(~Features())));
     if (name != "none") features[static_cast<std::size_t>(found - kFeatureNames.begin())] = true;
   }
-  return consistent(features);
+  return features;
 }
 
 std::vector<RunOptions> chosen_runs(const Options& options) {
   std::vector<RunOptions> runs;
   const auto add = [&](std::uint64_t seed, const std::string& features) {
-    runs.push_back(
-        {seed, features.empty() ? draw_features(seed) : parse_features(features), options.logs});
+    runs.push_back({seed,
+                    features.empty() ? draw_features(seed) : consistent(parse_features(features)),
+                    options.logs});
   };
   for (std::uint64_t i = 0; i < options.seeds; ++i) add(options.first + i, options.features);
   std::ifstream file(options.list);
@@ -46,6 +47,8 @@ std::vector<RunOptions> chosen_runs(const Options& options) {
   for (std::uint32_t i = 0, seed = 0; i < options.fresh && getrandom(&seed, sizeof seed, 0) > 0;
        ++i)
     add(seed, options.features);
+  const Features needed = parse_features(options.needed);
+  std::erase_if(runs, [&](const RunOptions& run) { return (needed & ~run.features).any(); });
   return runs;
 }
 
@@ -126,6 +129,7 @@ int main(int argc, char** argv) try {
       ->check(CLI::ExistingFile);
   app.add_option("--with", options.features,
                  "These features and faults, instead of the seed's own");
+  app.add_option("--needs", options.needed, "Skip the seeds that lack one of these features");
   app.add_flag("--until-failure", options.until_failure, "Stop after the first failure");
   app.add_flag("--no-shrink", options.keeps_features, "Do not reduce the first failure");
   app.add_flag("--coverage", options.coverage,

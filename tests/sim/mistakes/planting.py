@@ -15,10 +15,12 @@ class Edit(NamedTuple):
 
 
 class Mistake:
-    """Further edits remove other checks that would hide the mistake."""
+    """Further edits remove other checks that would hide the mistake. Seeds without the features in `needs` cannot reach
+    it, and are skipped to save time."""
 
-    def __init__(self, name, file, right, wrong, *more, finder="raft"):
+    def __init__(self, name, file, right, wrong, *more, finder="raft", needs=""):
         self.name, self.finder = name, finder
+        self.options = [f"--needs={needs}"] if needs else []
         self.edits = [Edit(file, right, wrong), *more]
         self.switch = "GANTRY_MISTAKE_" + re.sub(r"\W+", "_", name).upper()
 
