@@ -57,8 +57,11 @@ class Consume {
     while (outcome && !finished()) {
       auto event = loop_.next(context_.env.stop, std::min(next_commit, next_route));
       if (context_.env.stop.stop_requested()) break;
+      const std::int64_t printed_before = printed_;
       if (event) outcome = handle(*event);
-      if (steady_clock::now() >= next_commit) {
+      // Brokers protect a group against a recreated topic only once it has an offset.
+      const bool is_first_batch = options_.follow && printed_before == 0 && printed_ > 0;
+      if (is_first_batch || steady_clock::now() >= next_commit) {
         if (auto done = commit(); !done) report(done.error().message);
         next_commit = steady_clock::now() + kCommitPeriod;
       }

@@ -15,6 +15,7 @@
 #include "cli/common/text.h"
 #include "cli/common/topic_data.h"
 #include "cli/common/wait.h"
+#include "protocol/light_queue.h"
 
 namespace gantry::cli {
 namespace {
@@ -145,6 +146,12 @@ std::expected<std::vector<std::string>, Failure> store_settings(Context& context
       for (const std::string& name : changed)
         context.warn("the topic was already changed on " + name);
       return fail(done.error());
+    }
+    // Like Apache RocketMQ, a broker lets programs create a light message queue with any shape.
+    const std::string& topic = set.after.topic_name;
+    if (topic.starts_with(protocol::kLightPrefix) && set.changes() &&
+        context.broker(set.leader.address).topic_config(topic).value_or(set.after) == set.before) {
+      return fail(ExitCode::kFailed, Cause::kBadSettings, topic + " has no settings of its own");
     }
     changed.push_back(set.leader.name);
   }

@@ -10,6 +10,7 @@
 #include "cli/common/text.h"
 #include "http/http_client.h"
 #include "protocol/light_queue.h"
+#include "protocol/queue_names.h"
 #include "tls/layers.h"
 
 namespace gantry::cli {
@@ -141,7 +142,7 @@ std::expected<protocol::TopicRouteData, Failure> Context::route(std::string_view
                                  .write_queue_nums = config->write_queue_nums,
                                  .perm = config->perm});
   }
-  if (found.queue_datas.empty()) return topic_not_found(topic);
+  if (found.queue_datas.empty()) return topic_not_found(protocol::subjects_of(topic).topic);
   return found;
 }
 

@@ -60,16 +60,12 @@ void check_tiering(const BrokerFacts& broker, const protocol::TierStatus& tier, 
   }
 }
 
-void check_tier_settings(const std::vector<BrokerFacts>& brokers, const std::string& set,
-                         Findings& out) {
+void check_member_settings(const std::vector<BrokerFacts>& brokers, const std::string& set,
+                           Findings& out) {
   const auto is_member = [&](const BrokerFacts& b) {
     return b.node.name == set && !b.settings.empty();
   };
-  if (std::ranges::none_of(brokers, [&](const BrokerFacts& b) { return is_member(b) && b.tier; }))
-    return;
-  for (const char* const key :
-       {"tierPlace", "tieredStoreFileReservedTime", "fileReservedTime", "tierDeleteAfter",
-        "tierEraseWithin", "tierRecoveryInterval", "tierTakeOver"}) {
+  const auto compare = [&](const char* key, const char* rule, std::string_view consequence) {
     std::set<std::string_view> values;
     std::vector<std::string> members;
     for (const BrokerFacts& broker : brokers) {
@@ -78,11 +74,21 @@ void check_tier_settings(const std::vector<BrokerFacts>& brokers, const std::str
       members.push_back(
           fmt::format("'{}' on {}", value_of(broker.settings, key), broker.node.address));
     }
-    if (values.size() == 1) continue;
-    out.push_back({kWarning, "tier-settings-differ", "broker set " + set,
+    if (values.size() <= 1) return;
+    out.push_back({kWarning, rule, "broker set " + set,
                    fmt::format("The members disagree on {}: {}.", key, fmt::join(members, ", ")),
-                   "Give every member the same value. No member's lower value deletes anything."});
-  }
+                   fmt::format("Give every member the same value. {}", consequence)});
+  };
+  for (const char* const key :
+       {"enableLmq", "enableMultiDispatch", "enablePropertyFilter", "messageDelayLevel",
+        "authenticationEnabled", "authorizationEnabled"})
+    compare(key, "settings-differ", "Otherwise a failover changes what clients get.");
+  if (std::ranges::none_of(brokers, [&](const BrokerFacts& b) { return is_member(b) && b.tier; }))
+    return;
+  for (const char* const key :
+       {"tierPlace", "tieredStoreFileReservedTime", "fileReservedTime", "tierDeleteAfter",
+        "tierEraseWithin", "tierRecoveryInterval", "tierTakeOver"})
+    compare(key, "tier-settings-differ", "No member's lower value deletes anything.");
 }
 
 void check_corruption(const BrokerFacts& broker, Findings& out) {
@@ -194,7 +200,7 @@ void check_sets(const std::vector<BrokerFacts>& brokers, Findings& out) {
                      "Start the missing members: gantry cluster status --broker " + name});
       continue;
     }
-    check_tier_settings(brokers, name, out);
+    check_member_settings(brokers, name, out);
     check_settings(*leader, subject, out);
     if (const auto& set = leader->set) check_members(*set, subject, out);
   }

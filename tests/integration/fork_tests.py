@@ -174,7 +174,7 @@ def recreated(context):
     broker.start()
     create_topic(Client(broker).connection, "T", 1)
     sent = send(broker, "T", "new", 15)
-    assert consumer.read(broker)[-15:] == sent
+    assert consumer.read(broker) == sent
 
 
 def recreate(broker, topic):

@@ -71,7 +71,7 @@ def restart(context):
         assert client.call(215, {"topic": "Begin"}).code == 0
         broker.create_topic("Begin", 1)
         assert client.call(310, send_ext("Begin", 0), b"while it is away").code == 0
-    assert begin() == "1", "so is a group that was away while its topic was deleted"
+    assert begin() == "0", "a group that is older than its recreated topic may only have lost its connection"
 
 
 @test("new-group.misses-nothing-since-its-grpc-client-came")

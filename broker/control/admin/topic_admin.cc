@@ -192,9 +192,13 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arriva
   std::vector<std::string> created;
   for (TopicChange& change : changes) {
     const std::string name = change.config.topic_name;
+    if (const auto queue = resolve_queue(context, name); queue && queue->is_linked()) {
+      const bool is_restricted = (queue->config.perm & ~change.config.perm) != 0;
+      if (!is_restricted && change.attributes.empty()) continue;  // it exists already
+      return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadSettings,
+                          fmt::format("{} has no settings of its own", name)});
+    }
     if (auto refusal = refuse_name(context, name)) return done(std::move(refusal));
-    if (const auto queue = resolve_queue(context, name); queue && queue->is_linked())
-      continue;  // it exists already
     auto topic = complete(context, std::move(change), arrival);
     if (!topic) {
       return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings,

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "access/acl_info.h"
+#include "protocol/queue_names.h"
 
 namespace gantry::broker {
 namespace {
@@ -131,6 +132,14 @@ void put_rules(BrokerContext& context, const protocol::AclInfo& acl, WhenDone do
     return done(no_such_user(user, fmt::format("The subject of User:{} is not exist.", user)));
   auto rules = access::rules_of(acl);
   if (!rules) return done(not_permitted(std::move(rules).error().message));
+  for (const access::Rule& rule : *rules) {
+    const std::string& name = rule.resource.name;
+    if (rule.allows || rule.resource.kind != access::Kind::kTopic) continue;
+    if (!protocol::is_retry_topic(name) && !protocol::is_lite_queue(name)) continue;
+    return done(not_permitted(
+        fmt::format("denying {} would have no effect: deny its {} instead", rule.resource.text(),
+                    protocol::is_retry_topic(name) ? "group" : "parent topic")));
+  }
   context.storage.proposals().change_rules({.user = std::string(user), .put = *std::move(rules)},
                                            when_applied(std::move(done)));
 }

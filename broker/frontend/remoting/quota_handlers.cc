@@ -5,6 +5,7 @@
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/quota/quotas.h"
+#include "protocol/queue_names.h"
 
 namespace gantry::broker {
 namespace {
@@ -20,6 +21,15 @@ Result<protocol::Quota> checked_quota(const BrokerContext& context, std::string_
   if (quota->kind == QuotaKind::kUser && !context.config.authentication_enabled) {
     return make_error(ErrorCode::kInvalidArgument,
                       "a quota for users needs authenticationEnabled=true");
+  }
+  if (quota->kind == QuotaKind::kTopic && protocol::is_lite_queue(quota->name)) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "a lite topic has no quota of its own: limit its parent topic");
+  }
+  if (quota->kind == QuotaKind::kTopic && protocol::is_retry_topic(quota->name) &&
+      (quota->limit(protocol::QuotaLimit::kSendRate) > 0 ||
+       quota->limit(protocol::QuotaLimit::kSendBytes) > 0)) {
+    return make_error(ErrorCode::kInvalidArgument, "sends to a retry topic cannot be limited");
   }
   const state::QuotaTable& table = context.storage.state().quotas();
   if (table.size() < kQuotasMax || table.all(quota->kind).contains(quota->name)) return quota;

@@ -7,7 +7,11 @@ namespace gantry::broker {
 
 bool dispatches_to_light_queues(const MessagingContext& context, std::string_view topic) {
   return context.config.enable_lmq && context.config.enable_multi_dispatch &&
-         !protocol::is_retry_topic(topic) && !protocol::is_dlq_topic(topic) &&
+         can_feed_light_queues(topic);
+}
+
+bool can_feed_light_queues(std::string_view topic) {
+  return !protocol::is_retry_topic(topic) && !protocol::is_dlq_topic(topic) &&
          !topic.starts_with(state::kSystemTopicPrefix);
 }
 

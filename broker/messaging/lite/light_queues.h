@@ -25,7 +25,9 @@ inline std::string_view statistics_name(const MessagingContext& context, std::st
   return is_light ? protocol::kLightPrefix : name;
 }
 
-// Whether messages of this topic go to the queues that they name. Retries and dead letters do not.
+// Retries and dead letters do not enter the queues that they name.
+bool can_feed_light_queues(std::string_view topic);
+// Whether new messages of this topic go to the queues that they name.
 bool dispatches_to_light_queues(const MessagingContext& context, std::string_view topic);
 
 }  // namespace gantry::broker

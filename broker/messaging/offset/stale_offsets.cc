@@ -20,7 +20,10 @@ GroupQueue pulled_queue(const PullRequest& pull) { return {pull.group, pull.topi
 // A push consumer sends no commit with its pulls to a follower.
 bool commits_offsets(const state::StateMachine& state, const PullRequest& pull) {
   const state::GroupSubscriptions* const known = state.subscriptions().find(pull.group);
-  if (known == nullptr) return pull.has(PullRequest::kFlagCommitOffset);
+  if (known == nullptr) {
+    return pull.has(PullRequest::kFlagCommitOffset) ||
+           state.forks().deleted_under(pull.group, pull.topic) != nullptr;  // it had offsets
+  }
   return known->message_model == protocol::MessageModel::kClustering &&
          (known->consume_type == protocol::ConsumeType::kPassively ||
           pull.has(PullRequest::kFlagCommitOffset));

@@ -28,7 +28,8 @@ OutgoingMessage written_again(const protocol::RecordView& record) {
 
 void restore_further_queues(const MessagingContext& context, OutgoingMessage& message) {
   message.lite = lite_of(context, message.topic, message.properties);
-  if (!message.lite.empty() || !dispatches_to_light_queues(context, message.topic)) return;
+  // The queues were accepted with the message, so today's settings do not matter.
+  if (!message.lite.empty() || !can_feed_light_queues(message.topic)) return;
   message.light_queues =
       protocol::find_property(message.properties, protocol::property::kLiteQueue).value_or("");
 }

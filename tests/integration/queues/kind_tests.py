@@ -8,9 +8,13 @@ from functools import partial
 from pathlib import Path
 
 import request_codes as codes
+from harness.broker import send_ext
+from harness.group import Group
+from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, RefusedError, Stage, accepted
 from harness.runner import test
 from harness.tenants import ADMIN, login, rules
+from harness.tool import gantry
 from harness.wait import until
 from rpc.admin import Admin
 from rpc.client import SERVICE, time_of
@@ -125,6 +129,35 @@ def purge(queue):
     assert queue.pop() == ["new"]
 
 
+def update(queue):
+    queue.send(*ABC)
+    yield
+    if queue.protocol == "gantry":
+        queue.stage.tool("topic", "update", queue.name, "--queues", "2", "--yes")
+        assert remoting.lenient_json(queue.ask(codes.GET_TOPIC_CONFIG).body)["readQueueNums"] == 2
+    else:
+        queue.ask(codes.UPDATE_AND_CREATE_TOPIC, readQueueNums=1, writeQueueNums=1, perm=2, topicFilterType="SINGLE_TAG")
+        assert "forbidden" in outcome(queue.pop)
+
+
+def deny_by_name(queue):
+    queue.stage.act_as(ADMIN)
+    queue.stage.root.create_user(queue.group, rules("Allow", "All", "Topic:*", "Group:*"))
+    queue.stage.tool("acl", "deny", queue.group, "sub", f"Topic:{queue.name}")
+    queue.send(*ABC)
+    yield
+    queue.stage.act_as(login(queue.group))
+    assert "a rule denies it" in outcome(queue.pop)
+
+
+def send_quota(queue):
+    accepted(queue.stage.root.call(codes.SET_QUOTA, {"kind": "topic", "name": queue.name, "limits": {"sendBytes": 1}}))
+    yield
+    queue.send("x" * 20_000, protocol=queue.protocol)  # overdraws the account for hours
+    assert queue.name in outcome(partial(queue.send, "refused", protocol=queue.protocol))
+    assert len(queue.pop("remoting")) == 1
+
+
 def quota(queue):
     """A full account has one second's worth, however long it has waited."""
     yield
@@ -193,6 +226,7 @@ def mirrored(stage):
 OPERATIONS = {
     **{check.__name__: (check, None) for check in (send, pull, query, progress, reset, delete, purge, quota, permission)},
     "POP": (pop, None),
+    **{check.__name__.replace("_", " "): (check, None) for check in (update, deny_by_name, send_quota)},
     "switch to POP": (switch_to_pop, restored),
     "retention": (retention, Stage.trim, "fileReservedTime=0"),
     "tiering": (keeps_messages_and_offset, Stage.trim, "tierPlace={work}/bucket", "tierLocalTime=0"),
@@ -235,15 +269,23 @@ for _operation in sorted({*OPERATIONS, *(row[0] for row in ROWS)}):
     test(f"queues.{_operation.lower().replace(' ', '-')}")(lambda context, operation=_operation: run_cells(context, operation))
 
 
-@test("queues.a-light-message-queue-has-a-send-quota")
-def send_quota(context):
-    stage = Stage(context)
-    for protocol in ("remoting", "gRPC"):
-        queue = Queue(stage, "light message queue", protocol)
-        stage.root.must(codes.SET_QUOTA, {"kind": "topic", "name": queue.name, "limits": {"sendBytes": 1}})
-        queue.send("x" * 20_000, protocol=protocol)  # overdraws the account for hours
-        assert queue.name in outcome(partial(queue.send, "refused", protocol=protocol))
-        assert len(queue.pop("remoting")) == 1
+@test("queues.a-pending-message-keeps-its-light-queues-when-they-are-switched-off")
+def pending_message(context):
+    queue = Queue(Stage(context, "messageDelayLevel=1h"), "light message queue", "remoting")
+    text = remoting.properties_text({"INNER_MULTI_DISPATCH": queue.name, "DELAY": "1"})
+    queue.stage.root.must(codes.SEND_MESSAGE, b"later", **send_ext(queue.topic, 0, text))
+    queue.stage.broker.stop()
+    queue.stage = Stage(context, "messageDelayLevel=1s", "enableMultiDispatch=false")
+    assert until("the message", queue.pop) == ["later"]
+
+
+@test("queues.the-doctor-reports-members-that-disagree")
+def disagreement(context):
+    names = NameServer(context)
+    group = Group(context, f"namesrvAddr={names.address}", "enableLmq=true", "enableMultiDispatch=true")
+    group.members[0].settings += ("enableMultiDispatch=false",)
+    group.start()
+    until("the finding", lambda: "disagree on enableMultiDispatch" in gantry(names.address, "doctor", status=None).stdout)
 
 
 @test("queues.a-broadcast-reset-names-the-logical-queues-of-a-static-topic")
