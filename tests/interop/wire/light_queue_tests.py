@@ -149,7 +149,7 @@ def progress(context):
         equal([(each["brokerOffset"], each["consumerOffset"]) for each in table.values()], [(3, 1)], "end and offset")
 
 
-@test("lmq.delete")
+@test("lmq.delete", alone=True)  # in Gantry, queues that are created afterwards begin above offset 0
 def delete(context):
     with context.to_broker() as broker:
         topic, queue = filled_queue(context, broker)

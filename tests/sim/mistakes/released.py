@@ -108,7 +108,7 @@ MISTAKES = [
         "libs/tier/log_upload.cc",
         "!is_message(view, cursor, record)",
         "true",
-        needs="tiering,corruption",
+        finder="tier",
     ),
     Mistake(
         "a full disk discards pending messages despite tiering",
