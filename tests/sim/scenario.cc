@@ -82,8 +82,11 @@ class Scenario {
       cluster_.check();
     }
     heal();
-    run_healed();
-    if (accept_truncated_tails()) run_healed();
+    // All members have started by then, and the clients are still at work.
+    constexpr std::int64_t kConsentAfterMs = 4'500;
+    run_healed(kConsentAfterMs);
+    accept_truncated_tails();
+    run_healed(kHealedForMs - kConsentAfterMs);
     if (cluster_.leader() == nullptr) throw Violation{"healed, but nobody leads:" + members()};
     // Before there is new load, whose changes of the state would write down what else nobody would.
     if (cluster_.options.messaging) clients_.check_done();
@@ -241,8 +244,8 @@ class Scenario {
     restart_later(node);
   }
 
-  void run_healed() {
-    const std::int64_t healed_until = now_ms() + kHealedForMs;
+  void run_healed(std::int64_t for_ms) {
+    const std::int64_t healed_until = now_ms() + for_ms;
     while (now_ms() < healed_until) {
       cluster_.world.run_until(cluster_.world.now_us() + 50 * kMs);
       cluster_.check();
@@ -261,21 +264,18 @@ class Scenario {
   // Without an intact majority, a set waits for consent if no log has a member's truncated
   // records (docs/operations/disks.md). The operator gives it. Acknowledged messages must still
   // survive.
-  bool accept_truncated_tails() {
-    if (cluster_.leader() != nullptr) return false;
+  void accept_truncated_tails() {
+    if (cluster_.leader() != nullptr) return;
     LogPosition longest;
     for (const auto& node : cluster_.nodes()) {
       if (node->up()) longest = std::max(longest, node->storage().log().end());
     }
-    bool has_accepted = false;
     for (const auto& node : cluster_.nodes()) {
       if (!node->up() || !node->storage().log().truncated_tail().exceeds(longest)) continue;
       if (has_intact_majority(node->storage().replica().core().membership())) continue;
       node->storage().log().truncated_tail().discard();
       count("consent to a truncated tail");
-      has_accepted = true;
     }
-    return has_accepted;
   }
 
   // Without SYNC_FLUSH what a majority forgets at once is lost: at most one member at a time. Who

@@ -34,18 +34,21 @@ MISTAKES = [
         LEADING,
         "mode == CommitMode::kDurable ? std::min(written_, durable_) : written_",
         "end_",
+        finder="scripts",
     ),
     Mistake(
         "a leader with SYNC_FLUSH counts what it has not synced",
         LEADING,
         "«std::min(written_, durable_)» : written_);",
         "written_",
+        finder="scripts",
     ),
     Mistake(
         "followers of a leader with SYNC_FLUSH count when they have written",
         LEADING,
         "it->second.durable()",
         "it->second.written()",
+        finder="scripts",
     ),
     Mistake(
         "an append cuts what lies behind it",
@@ -53,6 +56,7 @@ MISTAKES = [
         "«»if (append.to > end_) { output_.accept",
         "if (append.from < append.to && append.to < end_) { output_.cut = end_ = append.to; epochs_.cut(end_);"
         " written_ = std::min(written_, end_); durable_ = std::min(durable_, end_); memberships_.cut(end_); }",
+        finder="scripts",
     ),
     Mistake("a cut leaves the old bytes behind it", "libs/replog/log_files.cc", "zero(from, «options_.file_bytes - from»)", "0"),
     Mistake(

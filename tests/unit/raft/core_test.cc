@@ -294,6 +294,19 @@ TEST_F(CoreTest, BytesBeforeAnUncommittedMembershipNeedAMajorityOfTheOldOne) {
   EXPECT_EQ(core.committed(), at(70)) << "1 and 3 are a majority of the old voters";
 }
 
+TEST_F(CoreTest, BytesBeforeAnUncommittedMembershipNeedNoMajorityOfTheNewOne) {
+  Core core = core_of("1", log_of(0, 50, {kFirst}));
+  lead(core, CommitMode::kWritten);
+  step(core, "2", 2, AppendAnswer{.matched = at(60), .written = at(60), .durable = at(60)});
+  core.on_appended(at(70));
+  core.on_membership_appended({at(70), at(80), voters({"1", "2", "3", "4"})});
+  core.on_written(at(80));
+  core.on_durable(at(60));
+  core.take_output();
+  step(core, "3", 2, AppendAnswer{.matched = at(80), .written = at(80), .durable = at(60)});
+  EXPECT_EQ(core.committed(), at(70));
+}
+
 TEST_F(CoreTest, AVoterWhoseRemovalIsNotCommittedMayLead) {
   InitialLog log = log_of(0, 100, {kFirst});
   log.memberships.add({at(50), at(70), voters({"1", "2"})});
