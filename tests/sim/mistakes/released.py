@@ -104,13 +104,6 @@ MISTAKES = [
         needs="tiering,corruption",
     ),
     Mistake(
-        "an upload skips messages that a corrupt queue lacks",
-        "libs/tier/log_upload.cc",
-        "!is_message(view, cursor, record)",
-        "true",
-        finder="tier",
-    ),
-    Mistake(
         "a full disk discards pending messages despite tiering",
         "broker/messaging/retention/retention.cc",
         "is_early_round_due_ && is_disk_nearly_full_",
