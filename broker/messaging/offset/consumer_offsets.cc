@@ -33,10 +33,15 @@ tier::Found<std::optional<QueueOffset>> begin_of_new_group(MessagingContext& con
                                                            std::string_view topic,
                                                            std::int32_t queue_id) {
   const QueueBounds bounds = queue_bounds(context, topic, queue_id).value_or(QueueBounds());
+  const auto* const known = context.storage.proposals().find_subscriptions(group);
+  const ConsumerGroup* const online = context.clients->consumers(group);
   // The group is older than the recreated topic, so none of its messages precedes the group.
-  if (context.storage.state().forks().deleted_under(group, topic) != nullptr) return bounds.min;
-  const auto start = start_of(topic, context.storage.proposals().find_subscriptions(group),
-                              context.clients->consumers(group));
+  // Without messages and consumers it has no offset there, as in RocketMQ.
+  if (context.storage.state().forks().deleted_under(group, topic) != nullptr &&
+      (bounds.max.v > 0 || known != nullptr || online != nullptr)) {
+    return bounds.min;
+  }
+  const auto start = start_of(topic, known, online);
   if (!start) return std::nullopt;
   if (bounds.min < bounds.local_min && *start < context.storage.log().begin()) {
     const auto offloaded = context.history->first_past(
