@@ -268,23 +268,17 @@ TEST(RemotingServer, WaitsWhenThereAreNoDescriptorsLeftAndGoesOn) {
   TestServer server;
   rlimit limit{};
   ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
-  const int highest = ::dup(0);
-  ASSERT_GE(highest, 0);
+  const int lowest_free = ::dup(0);
+  ASSERT_GE(lowest_free, 0);
+  ::close(lowest_free);
   rlimit low = limit;
-  low.rlim_cur = static_cast<rlim_t>(highest) + 2;
+  low.rlim_cur = static_cast<rlim_t>(lowest_free) + 1;  // the peer's socket takes the last one
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &low), 0);
-  std::vector<int> fillers;
-  for (int fd = ::dup(0); fd >= 0; fd = ::dup(0)) fillers.push_back(fd);
-  ASSERT_FALSE(fillers.empty());
-  ::close(fillers.back());  // for the peer's socket; the server's finds none
-  fillers.pop_back();
   RawPeer peer(server.port());
   EXPECT_NE(log.line_with("cannot accept"), "");
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
   peer.send(request(10, 1, "late"));
   EXPECT_EQ(peer.receive().body, "late");
-  for (const int fd : fillers) ::close(fd);
-  ::close(highest);
 }
 
 }  // namespace
