@@ -149,9 +149,11 @@ std::expected<std::vector<std::string>, Failure> store_settings(Context& context
     }
     // Like Apache RocketMQ, a broker lets programs create a light message queue with any shape.
     const std::string& topic = set.after.topic_name;
-    if (topic.starts_with(protocol::kLightPrefix) && set.changes() &&
-        context.broker(set.leader.address).topic_config(topic).value_or(set.after) == set.before) {
-      return fail(ExitCode::kFailed, Cause::kBadSettings, topic + " has no settings of its own");
+    if (topic.starts_with(protocol::kLightPrefix) && set.changes()) {
+      const auto stored = context.broker(set.leader.address).topic_config(topic);
+      if (!stored) return fail(stored.error());
+      if (*stored == set.before)
+        return fail(ExitCode::kFailed, Cause::kBadSettings, topic + " has no settings of its own");
     }
     changed.push_back(set.leader.name);
   }
