@@ -17,6 +17,7 @@ struct Options {
   std::uint64_t seeds = 100, first = 1, fresh = 0;
   std::string list, features, needed;
   bool until_failure = false, logs = false, coverage = false, keeps_features = false;
+  bool verbose = false;
 };
 
 Features parse_features(const std::string& text) {
@@ -99,6 +100,7 @@ int run_all(const Options& options) {
       report.details = "a second run went another way\n";
     }
     if (report.promise.empty()) {
+      if (options.verbose) fmt::print("seed {} trace {:016x}\n", run.seed, report.trace);
       passed.push_back(std::move(report));
       continue;
     }
@@ -134,6 +136,7 @@ int main(int argc, char** argv) try {
   app.add_flag("--no-shrink", options.keeps_features, "Do not reduce the first failure");
   app.add_flag("--coverage", options.coverage,
                "List what the seeds reach, and fail if they miss something");
+  app.add_flag("--verbose", options.verbose, "Print each seed's trace, to compare two builds");
   app.add_flag("--logs", options.logs, "Print what the servers log");
   CLI11_PARSE(app, argc, argv);
   return gantry::featuresim::run_all(options);
