@@ -8,9 +8,9 @@ target_link_libraries(gantry_wire_proto PUBLIC protobuf::libprotobuf)
 gantry_library(NAME broker_app
   SRCS
     app.cc
-    serving.cc
+    running_broker.cc
     common/log_lookup.cc
-    common/memory_keeper.cc
+    common/memory_pressure_handler.cc
     common/retry_topics.cc
     common/stats.cc
     common/stats_item.cc
@@ -31,8 +31,8 @@ gantry_library(NAME broker_app
     control/registration/registration_parts.cc
     control/registration/store_host.cc
     control/replication/feature_level.cc
-    control/replication/group_members.cc
-    control/replication/group_peers.cc
+    control/replication/membership_manager.cc
+    control/replication/raft_peers.cc
     control/replication/maintenance.cc
     control/replication/member_relay.cc
     control/replication/member_rules.cc
@@ -76,11 +76,11 @@ gantry_library(NAME broker_app
     frontend/http/exporter_metrics.cc
     frontend/http/exporter_runtime.cc
     frontend/http/external_address_http.cc
-    frontend/http/group_http.cc
-    frontend/http/group_metrics.cc
-    frontend/http/group_status.cc
+    frontend/http/membership_http.cc
+    frontend/http/raft_metrics.cc
+    frontend/http/raft_status.cc
     frontend/http/lag_http.cc
-    frontend/http/leadership_board.cc
+    frontend/http/leadership_cache.cc
     frontend/http/leadership_http.cc
     frontend/http/metric_exporters.cc
     frontend/http/metrics_path.cc
@@ -96,12 +96,12 @@ gantry_library(NAME broker_app
     frontend/remoting/client_relay.cc
     frontend/remoting/consumer_handlers.cc
     frontend/remoting/group_handlers.cc
-    frontend/remoting/leader_gate.cc
+    frontend/remoting/leader_forwarder.cc
     frontend/remoting/lite_handlers.cc
     frontend/remoting/lock_handlers.cc
     frontend/remoting/member_handlers.cc
     frontend/remoting/offset_handlers.cc
-    frontend/remoting/passed_on.cc
+    frontend/remoting/forwarded_connections.cc
     frontend/remoting/pop_handlers.cc
     frontend/remoting/pull_handlers.cc
     frontend/remoting/query_handlers.cc
@@ -123,7 +123,7 @@ gantry_library(NAME broker_app
     messaging/client/client_manager.cc
     messaging/client/consumer_reports.cc
     messaging/client/groups.cc
-    messaging/client/subscription_keeper.cc
+    messaging/client/subscription_replicator.cc
     messaging/lag/group_filters.cc
     messaging/lag/lag_service.cc
     messaging/lag/match_counter.cc
@@ -134,7 +134,7 @@ gantry_library(NAME broker_app
     messaging/lite/lite_info.cc
     messaging/lite/lite_lags.cc
     messaging/lite/lite_leases.cc
-    messaging/lite/lite_news.cc
+    messaging/lite/lite_events.cc
     messaging/lite/lite_places.cc
     messaging/lite/lite_reader.cc
     messaging/lite/lite_subscribing.cc
@@ -147,8 +147,8 @@ gantry_library(NAME broker_app
     messaging/pop/held_pops.cc
     messaging/pop/lease_relocation.cc
     messaging/pop/pop_ages.cc
-    messaging/pop/pop_alarms.cc
-    messaging/pop/pop_leftovers.cc
+    messaging/pop/redelivery_timers.cc
+    messaging/pop/stale_lease_mover.cc
     messaging/pop/pop_log.cc
     messaging/pop/pop_queues.cc
     messaging/pop/pop_reader.cc
@@ -182,7 +182,7 @@ gantry_library(NAME broker_app
     messaging/send/deduplicator.cc
     messaging/send/destination.cc
     messaging/send/message_appender.cc
-    messaging/send/message_returns.cc
+    messaging/send/retry_service.cc
     messaging/send/message_sender.cc
     messaging/send/reply.cc
     messaging/send/target.cc

@@ -9,7 +9,7 @@
 #include "broker/control/security/security.h"
 #include "broker/frontend/http/broker_http.h"
 #include "broker/messaging/tier/tiering.h"
-#include "broker/serving.h"
+#include "broker/running_broker.h"
 #include "logging/log.h"
 
 namespace gantry::broker {
@@ -21,8 +21,8 @@ constexpr Logger kLog("broker");
 
 class BrokerApp::Impl {
  public:
-  Impl(config::BrokerConfig config, BrokerSurroundings surroundings)
-      : config_(std::move(config)), surroundings_(std::move(surroundings)), shard_("broker") {}
+  Impl(config::BrokerConfig config, BrokerEnvironment environment)
+      : config_(std::move(config)), environment_(std::move(environment)), shard_("broker") {}
 
   Result<void> start();
   void stop(const Interrupted& interrupted = {});
@@ -53,13 +53,13 @@ class BrokerApp::Impl {
   void forward_for_clients(const Interrupted& interrupted);
 
   config::BrokerConfig config_;
-  const BrokerSurroundings surroundings_;
+  const BrokerEnvironment environment_;
   Security security_;
   std::atomic<BrokerPhase> phase_{BrokerPhase::kStarting};
   runtime::Shard shard_;
   std::unique_ptr<BrokerHttp> http_;
-  std::unique_ptr<Serving> serving_;  // from a start that succeeded until the stop
-  std::string aside_path_;            // where the store goes after the stop; empty: it stays
+  std::unique_ptr<RunningBroker> serving_;  // from a start that succeeded until the stop
+  std::string aside_path_;                  // where the store goes after the stop; empty: it stays
 };
 
 void BrokerApp::Impl::complete(const std::function<void(std::function<void()> done)>& task) {
@@ -81,23 +81,23 @@ Result<void> BrokerApp::Impl::start() {
     phase_ = BrokerPhase::kRunning;
     is_serving->set_value();
   };
-  Ground ground{config_,
-                surroundings_,
-                security_,
-                shard_,
-                http_->port(),
-                std::bind_front(&BrokerHttp::attach, http_.get()),
-                [this] { http_->detach(); },
-                on_serving};
-  if (surroundings_.start_again) {
-    ground.on_removed = [this](std::string path) {
+  BrokerDependencies dependencies{config_,
+                                  environment_,
+                                  security_,
+                                  shard_,
+                                  http_->port(),
+                                  std::bind_front(&BrokerHttp::attach, http_.get()),
+                                  [this] { http_->detach(); },
+                                  on_serving};
+  if (environment_.start_again) {
+    dependencies.on_removed = [this](std::string path) {
       aside_path_ = std::move(path);
-      surroundings_.start_again();
+      environment_.start_again();
     };
   }
   Result<void> result;
   complete([&](const std::function<void()>& done) {  // recovery takes its time
-    if (auto started = Serving::start(ground)) {
+    if (auto started = RunningBroker::start(dependencies)) {
       serving_ = std::move(*started);
     } else {
       result = std::unexpected(std::move(started).error());
@@ -148,7 +148,7 @@ void BrokerApp::Impl::stop(const Interrupted& interrupted) {
   http_.reset();
   kLog.info("broker {} has stopped", config_.broker_name);
   if (!aside_path_.empty()) {
-    set_store_aside(*surroundings_.files, config_.store_path_root_dir, aside_path_);
+    set_store_aside(*environment_.files, config_.store_path_root_dir, aside_path_);
   }
 }
 
@@ -162,8 +162,8 @@ Result<config::Reread> BrokerApp::Impl::reread(config::BrokerConfig read) {
   return result;
 }
 
-BrokerApp::BrokerApp(config::BrokerConfig config, BrokerSurroundings surroundings)
-    : impl_(std::make_unique<Impl>(std::move(config), std::move(surroundings))) {}
+BrokerApp::BrokerApp(config::BrokerConfig config, BrokerEnvironment environment)
+    : impl_(std::make_unique<Impl>(std::move(config), std::move(environment))) {}
 BrokerApp::~BrokerApp() { impl_->stop(); }
 Result<void> BrokerApp::start() { return impl_->start(); }
 void BrokerApp::stop(const Interrupted& interrupted) { impl_->stop(interrupted); }

@@ -23,7 +23,7 @@
 namespace gantry::broker {
 
 // What a broker stands in. Both outlive it and are used from several threads.
-struct BrokerSurroundings {
+struct BrokerEnvironment {
   // What the configuration was read from; code 25 writes changes to its file. Without one they are
   // not kept.
   config::Inputs inputs{};
@@ -44,7 +44,7 @@ class BrokerApp {
   // Everything acknowledged is kept by then, whatever hangs; the next start finds it.
   static constexpr std::chrono::seconds kStopMax{120};
 
-  explicit BrokerApp(config::BrokerConfig config, BrokerSurroundings surroundings = {});
+  explicit BrokerApp(config::BrokerConfig config, BrokerEnvironment environment = {});
   ~BrokerApp();  // stops
   BrokerApp(const BrokerApp&) = delete;
   BrokerApp& operator=(const BrokerApp&) = delete;

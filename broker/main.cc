@@ -49,9 +49,9 @@ int main(int argc, char** argv) {
                                 (enables_proxy ? "\nrocketmq-proxy startup successfully" : ""));
         return std::make_unique<BrokerApp>(
             std::move(config),
-            gantry::broker::BrokerSurroundings{.inputs = server.inputs(),
-                                               .start_again = std::exchange(start_again, nullptr),
-                                               .starts_small = starts_small});
+            gantry::broker::BrokerEnvironment{.inputs = server.inputs(),
+                                              .start_again = std::exchange(start_again, nullptr),
+                                              .starts_small = starts_small});
       },
       &BrokerApp::remoting_port);
 }

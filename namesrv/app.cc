@@ -15,7 +15,7 @@
 #include "http/metrics_endpoint.h"
 #include "io/file_system.h"
 #include "logging/log.h"
-#include "memory/memory_watch.h"
+#include "memory/memory_monitor.h"
 #include "metrics/metrics.h"
 #include "namesrv/kvconfig/kv_config.h"
 #include "namesrv/long_work.h"
@@ -141,7 +141,7 @@ struct OnShard {
   }
 
   const std::int64_t memory_bytes = runtime::process_limits().memory_bytes;
-  memory::MemoryWatch memory{static_cast<std::size_t>(memory_bytes), system_clock()};
+  memory::MemoryMonitor memory{static_cast<std::size_t>(memory_bytes), system_clock()};
   RouteTable routes;
   KvConfig kv;
   Settings settings;
@@ -251,7 +251,7 @@ Result<void> NamesrvApp::Impl::listen_on_shard(KvNamespaces kv) {
   arm_scan_timer(config_.scan_not_active_broker_interval_ms);
   on_shard_->tick_timer = shard().every(kTick, [this] { tick(); });
   on_shard_->memory_timer =
-      shard().every(memory::MemoryWatch::kPeriod, [this] { on_shard_->watch_memory(); });
+      shard().every(memory::MemoryMonitor::kPeriod, [this] { on_shard_->watch_memory(); });
   tick();
   return {};
 }

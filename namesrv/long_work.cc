@@ -13,12 +13,12 @@ BackgroundWork::BackgroundWork(runtime::Loop& home, std::size_t bytes_max)
 
 BackgroundWork::~BackgroundWork() = default;
 
-bool BackgroundWork::has_room_for(std::size_t bytes) const {
+bool BackgroundWork::has_capacity_for(std::size_t bytes) const {
   return bytes_ == 0 || bytes_ + bytes <= bytes_max_;
 }
 
 void BackgroundWork::run(std::size_t bytes, Task work, Part done) {
-  assert(has_room_for(bytes));
+  assert(has_capacity_for(bytes));
   bytes_ += bytes;
   waiting_.push_back({bytes, std::move(work), std::move(done)});
   if (!busy_) begin_next();

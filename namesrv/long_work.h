@@ -22,7 +22,7 @@ class LongWork {
   using Part = std::move_only_function<bool()>;  // true: call it again, in a later turn
   virtual ~LongWork() = default;
   // On the shard. Whether work that holds this many bytes may join the work that waits.
-  virtual bool has_room_for(std::size_t bytes) const = 0;
+  virtual bool has_capacity_for(std::size_t bytes) const = 0;
   // On the shard. Runs `work` elsewhere and then `done` on the shard, in the order of the calls.
   // `bytes` is what they hold meanwhile; there must be room for them.
   // Both may be destroyed on the other thread.
@@ -35,7 +35,7 @@ class BackgroundWork final : public LongWork {
   BackgroundWork(runtime::Loop& home, std::size_t bytes_max);
   ~BackgroundWork() override;  // finishes what is under way; `done` of what is left never runs
 
-  bool has_room_for(std::size_t bytes) const override;
+  bool has_capacity_for(std::size_t bytes) const override;
   void run(std::size_t bytes, Task work, Part done) override;
 
  private:

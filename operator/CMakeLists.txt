@@ -25,7 +25,7 @@ gantry_library(NAME operator_app
     reconciler.cc
     autoscaling/group_lag.cc
     autoscaling/group_scaling.cc
-    autoscaling/lag_board.cc
+    autoscaling/lag_cache.cc
     autoscaling/lag_watch.cc
     autoscaling/scaler.cc
     autoscaling/scaler_tls.cc
@@ -45,7 +45,7 @@ gantry_library(NAME operator_app
     resources/resource_claims.cc
     resources/resource_copies.cc
     resources/resource_deletion.cc
-    resources/resource_keeper.cc
+    resources/resource_reconciler.cc
     resources/resource_quotas.cc
     resources/topic_kind.cc
     resources/user_kind.cc

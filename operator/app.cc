@@ -68,7 +68,7 @@ class OperatorApp::Impl {
   Place place_;
   std::unique_ptr<metrics::Registry> registry_;
   std::unique_ptr<Reconciler> reconciler_;
-  LagBoard lags_;
+  LagCache lags_;
   std::unique_ptr<LagWatch> lag_watch_;
   std::shared_ptr<void> lag_metrics_;
   std::unique_ptr<Scaler> scaler_;

@@ -85,7 +85,8 @@ void Reconciler::manage(std::unique_ptr<ManagedKind> kind, const kube::ServiceAc
   Managed managed;
   managed.resources = std::make_unique<ResourceCopies>(
       account, kind->object(), place_.name_space, config_.allowed_namespaces, [this] { wake(); });
-  managed.keeper = std::make_unique<ResourceKeeper>(*kind, client_, events_, connections_, names_);
+  managed.keeper =
+      std::make_unique<ResourceReconciler>(*kind, client_, events_, connections_, names_);
   managed.kind = std::move(kind);
   managed_.push_back(std::move(managed));
 }

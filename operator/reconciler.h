@@ -23,13 +23,13 @@
 #include "config/operator_config.h"
 #include "kube/api_client.h"
 #include "kube/events.h"
-#include "kube/lease_keeper.h"
+#include "kube/leader_elector.h"
 #include "kube/object_copy.h"
 #include "operator/broker_sets/new_sets.h"
 #include "operator/cluster_status.h"
 #include "operator/operator_metrics.h"
 #include "operator/resources/resource_copies.h"
-#include "operator/resources/resource_keeper.h"
+#include "operator/resources/resource_reconciler.h"
 
 namespace gantry::ops {
 
@@ -59,7 +59,7 @@ class Reconciler {
   struct Managed {
     std::unique_ptr<ManagedKind> kind;
     std::unique_ptr<ResourceCopies> resources;
-    std::unique_ptr<ResourceKeeper> keeper;
+    std::unique_ptr<ResourceReconciler> keeper;
     PendingDeletions deletions{};
   };
   void manage(std::unique_ptr<ManagedKind> kind, const kube::ServiceAccount& account);
@@ -93,7 +93,7 @@ class Reconciler {
   NewSets new_sets_;
   std::vector<Managed> managed_;
   std::unique_ptr<kube::ObjectCopy> all_clusters_, backups_;
-  kube::LeaseKeeper lease_;
+  kube::LeaderElector lease_;
   std::optional<CustomResource> own_;  // the GantryCluster, as last written; none: not leading
   nlohmann::json told_doomed_;
   std::int64_t report_due_us_ = 0;

@@ -5,9 +5,9 @@ gantry_library(NAME sidecar_app
     common/broker_client.cc
     common/pause.cc
     common/sidecar_metrics.cc
-    events/event_loop.cc
+    events/event_reporter.cc
     events/event_plan.cc
-    events/trouble.cc
+    events/readiness_problem.cc
     events/waiting_report.cc
     external_address/external_address.cc
     external_address/external_address_loop.cc
@@ -17,22 +17,22 @@ gantry_library(NAME sidecar_app
     hooks/pair_node_ports.cc
     hooks/release_replicas.cc
     hooks/replace_pods.cc
-    leader_label/label_keeper.cc
+    leader_label/leader_label_reconciler.cc
     leader_label/label_loop.cc
     leader_label/leader_judgement.cc
     leader_label/leader_label.cc
     leader_label/leader_watch.cc
     leader_label/stale_labels.cc
     membership/lost_volume.cc
-    membership/set_keeper.cc
+    membership/membership_reconciler.cc
     membership/set_plan.cc
     membership/set_watch.cc
     membership/spare_node.cc
     membership/wanted_set.cc
-    shutdown/departure.cc
+    shutdown/shutdown_coordinator.cc
     shutdown/departure_rules.cc
     shutdown/drain.cc
-    shutdown/turn.cc
+    shutdown/stop_permit_waiter.cc
   DEPS base errors logging json metrics config http kube membership_client secrets tls
   LINK Threads::Threads)
 target_include_directories(gantry_sidecar_app PUBLIC "${PROJECT_SOURCE_DIR}")

@@ -12,7 +12,7 @@
 #include "http/metrics_endpoint.h"
 #include "logging/log.h"
 #include "metrics/metrics.h"
-#include "sidecar/events/event_loop.h"
+#include "sidecar/events/event_reporter.h"
 #include "sidecar/external_address/external_address_loop.h"
 #include "sidecar/leader_label/label_loop.h"
 #include "sidecar/leader_label/leader_watch.h"
@@ -49,7 +49,7 @@ Result<PodName> find_pod(const kube::Environment& environment,
   return pod;
 }
 
-http::CheckResult turns(const Pulse& pulse) {
+http::CheckResult turns(const ProgressMonitor& pulse) {
   const std::int64_t silent_us = pulse.silent_us();
   if (silent_us < kHangUs) return std::nullopt;
   return NotReady{.text = "no progress for " + std::to_string(silent_us / 1'000'000) + " s",
@@ -81,7 +81,7 @@ class SidecarApp::Impl {
   std::unique_ptr<metrics::Registry> registry_;
   std::unique_ptr<LabelLoop> labels_;
   std::unique_ptr<LeaderWatch> watch_;
-  std::unique_ptr<EventLoop> events_;
+  std::unique_ptr<EventReporter> events_;
   std::unique_ptr<SetWatch> set_;                  // null: the broker set follows nobody
   std::unique_ptr<ExternalAddressLoop> external_;  // null: not asked for
   http::HealthChecks health_;
@@ -121,8 +121,9 @@ Result<void> SidecarApp::Impl::start() {
                          .broker_timeout = milliseconds(config_.broker_timeout_ms)},
       *registry_,
       [this](std::optional<bool> leads, std::int64_t term) { labels_->want(leads, term); });
-  events_ = std::make_unique<EventLoop>(kube::ApiClient(*account, options), BrokerClient(*broker),
-                                        pod_reference, uid, events, *registry_);
+  events_ =
+      std::make_unique<EventReporter>(kube::ApiClient(*account, options), BrokerClient(*broker),
+                                      pod_reference, uid, events, *registry_);
   if (config_.manage_members) {
     if (const auto place = kube::parse_pod_name(pod_.name)) {
       set_ = std::make_unique<SetWatch>(*account, options, pod_reference, *place, *broker, uid,

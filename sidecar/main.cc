@@ -23,7 +23,7 @@
 #include "sidecar/hooks/release_replicas.h"
 #include "sidecar/hooks/replace_pods.h"
 #include "sidecar/shutdown/drain.h"
-#include "sidecar/shutdown/turn.h"
+#include "sidecar/shutdown/stop_permit_waiter.h"
 
 namespace {
 
@@ -36,7 +36,7 @@ using gantry::sidecar::DrainOptions;
 using gantry::sidecar::DrainOutcome;
 using gantry::sidecar::Leaving;
 using gantry::sidecar::SidecarApp;
-using gantry::sidecar::Turn;
+using gantry::sidecar::StopPermitWaiter;
 
 constexpr std::chrono::milliseconds kLastWords{500};
 
@@ -96,8 +96,8 @@ int run_drain(const Server& server, const DrainArguments& arguments) {
     if (!given) return Server::kUsageError;
     sidecar = *given;
   }
-  Turn turn(sidecar, gantry::membership_client::SetClient(*broker),
-            std::chrono::seconds(arguments.wait_s));
+  StopPermitWaiter turn(sidecar, gantry::membership_client::SetClient(*broker),
+                        std::chrono::seconds(arguments.wait_s));
   const DepartureAnswer may = turn.wait_for(Leaving::kDrains);
   if (!sidecar.empty()) say((may.go ? "may drain: " : "draining, the wait timed out: ") + may.why);
   if (may.drain) {

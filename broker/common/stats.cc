@@ -10,19 +10,19 @@
 namespace gantry::broker {
 
 void BrokerStats::limit(std::size_t bytes) {
-  item_share_.set_bytes_max(bytes);
-  group_share_.set_bytes_max(bytes / 2);
+  item_budget_.set_bytes_max(bytes);
+  group_budget_.set_bytes_max(bytes / 2);
 }
 
 GroupTopicStats& BrokerStats::new_group_topic() {
   constexpr std::size_t kBytes = 256;
-  return group_share_.admit(groups_.size() * kBytes, kBytes) ? entry(groups_, key_) : uncounted_;
+  return group_budget_.admit(groups_.size() * kBytes, kBytes) ? entry(groups_, key_) : uncounted_;
 }
 
-bool BrokerStats::has_room_for_item() {
+bool BrokerStats::has_capacity_for_item() {
   std::size_t count = 0;
   for (const StringMap<StatsItem>& of_name : items_) count += of_name.size();
-  return item_share_.admit(count * StatsItem::kBytes, StatsItem::kBytes).has_value();
+  return item_budget_.admit(count * StatsItem::kBytes, StatsItem::kBytes).has_value();
 }
 
 void BrokerStats::keep_only(const Exists& topic_exists, const Exists& group_exists) {
@@ -108,11 +108,11 @@ void BrokerStats::sample(std::int64_t now_ms, std::string_view cluster) {
     mutable_item(name, key).sample(now_ms, static_cast<std::int64_t>(value),
                                    static_cast<std::int64_t>(times));
   };
-  bool has_room = true;
+  bool has_capacity = true;
   const auto has_rates = [&](StatName name, std::string_view key) {
     if (has_item(name, key)) return true;
-    has_room = has_room && has_room_for_item();
-    return has_room;
+    has_capacity = has_capacity && has_capacity_for_item();
+    return has_capacity;
   };
   for (const auto& [name, t] : topics_) {
     if (!has_rates(StatName::kTopicPutNums, name)) continue;

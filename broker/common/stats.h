@@ -15,7 +15,7 @@
 #include "base/string_hash.h"
 #include "broker/common/rpc_latency.h"
 #include "broker/common/stats_item.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 
 namespace gantry::broker {
 
@@ -145,9 +145,10 @@ class BrokerStats {
     return entry(items_[static_cast<std::size_t>(name)], key);
   }
   GroupTopicStats& new_group_topic();  // for key_
-  bool has_room_for_item();
+  bool has_capacity_for_item();
 
-  memory::Share item_share_{"rates of topics and groups"}, group_share_{"counters of groups"};
+  memory::MemoryBudget item_budget_{"rates of topics and groups"},
+      group_budget_{"counters of groups"};
   GroupTopicStats uncounted_;  // for those without room
   std::array<StringMap<StatsItem>, 7> items_;
   StatsItem puts_, found_, missed_, transferred_;

@@ -19,7 +19,7 @@ class AccessControl;
 class BackupSource;
 class ConfigFile;
 class ConnectionDirectory;
-class LeaderGate;
+class LeaderForwarder;
 class MemberRelay;
 class NamesrvRegistrar;
 class SendHandlers;
@@ -36,7 +36,7 @@ struct BrokerContext : MessagingContext {
   // Set by BrokerApp before any request comes.
   AccessControl* access = nullptr;
   BackupSource* backups = nullptr;
-  LeaderGate* gate = nullptr;
+  LeaderForwarder* forwarder = nullptr;
   MemberRelay* member_relay = nullptr;
   SendHandlers* sends = nullptr;
   grpc::Service* grpc = nullptr;

@@ -23,7 +23,7 @@ class DelayDelivery;
 class LagService;
 struct Lites;
 class MessageAppender;
-class MessageReturns;
+class RetryService;
 class MessageSender;
 class PopService;
 class PullService;
@@ -54,7 +54,7 @@ struct MessagingContext {
   QueueLocks* locks = nullptr;
   ClientManager* clients = nullptr;
   MessageSender* sender = nullptr;
-  MessageReturns* returns = nullptr;
+  RetryService* returns = nullptr;
   PullService* pulls = nullptr;
   PopService* pops = nullptr;
   LagService* lag = nullptr;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/messaging.h"
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/common/stats.h"
 #include "protocol/light_queue.h"
 #include "runtime/process_limits.h"

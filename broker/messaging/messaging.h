@@ -12,8 +12,8 @@
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/lock/queue_locks.h"
 #include "broker/messaging/offset/stale_offsets.h"
-#include "broker/messaging/pop/pop_leftovers.h"
 #include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/pop/stale_lease_mover.h"
 #include "broker/messaging/pull/pull_service.h"
 #include "broker/messaging/query/tag_queries.h"
 #include "broker/messaging/quota/quotas.h"
@@ -22,8 +22,8 @@
 #include "broker/messaging/schedule/scheduler.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/send/message_appender.h"
-#include "broker/messaging/send/message_returns.h"
 #include "broker/messaging/send/message_sender.h"
+#include "broker/messaging/send/retry_service.h"
 #include "broker/messaging/tier/tiering.h"
 #include "broker/messaging/tier/topic_expiry.h"
 #include "broker/messaging/transaction/transactions.h"
@@ -57,20 +57,20 @@ class Messaging final : private storage::RoleObserver {
   ClientManager clients_{context_};
   LagService lag_{context_};
   MessageSender sender_{context_};
-  MessageReturns returns_{context_};
+  RetryService returns_{context_};
   PullService pulls_{context_};
   Scheduler scheduler_{context_.loop};
   DelayDelivery delays_{context_, scheduler_};
   TimerDelivery timers_{context_, scheduler_};
   Transactions transactions_{context_, scheduler_};
   PopService pops_{context_, scheduler_};
-  PopLeftovers leftovers_{context_};
+  StaleLeaseMover stale_leases_{context_};
   LiteLeases lite_leases_{context_};
   Retention retention_{
-      context_, {{&transactions_, &delays_, &timers_}, &timers_, {&leftovers_, &lite_leases_}}};
+      context_, {{&transactions_, &delays_, &timers_}, &timers_, {&stale_leases_, &lite_leases_}}};
   StaleOffsets stale_offsets_{context_};
   TagQueries tags_{context_};
-  TopicExpiry expiry_{context_, leftovers_, lite_leases_};
+  TopicExpiry expiry_{context_, stale_leases_, lite_leases_};
   Tiering tiering_{context_};  // goes first, with the requests that wait for the bucket
 };
 

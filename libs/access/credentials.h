@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "secrets/renewed.h"
+#include "secrets/reloadable.h"
 
 namespace gantry::access {
 
@@ -26,7 +26,7 @@ struct Credentials {
 Result<Credentials> read_credentials(std::string_view key, std::string_view text);
 
 // The same, but changes of the directory take effect.
-using LiveCredentials = secrets::Renewed<Credentials>;
+using LiveCredentials = secrets::Reloadable<Credentials>;
 Result<LiveCredentials> follow_credentials(const std::string& key, const std::string& text);
 
 }  // namespace gantry::access

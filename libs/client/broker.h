@@ -153,7 +153,7 @@ class Broker {
   Result<Message> message_at(std::int64_t position, std::string_view topic);
   struct Pulled {
     std::vector<Message> messages;  // in the queue's order; it may have gaps
-    PullAnswer answer;
+    PullResponse answer;
   };
   // The next messages of a queue from `offset` on. None: the end, or see `answer`.
   Result<Pulled> pull(const protocol::MessageQueue& queue, std::int64_t offset, int count_max);

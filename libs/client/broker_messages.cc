@@ -110,14 +110,14 @@ Result<Broker::Pulled> Broker::pull(const protocol::MessageQueue& queue, std::in
   const auto parsed = parse_pull_answer(*answer, who_);
   if (!parsed) return std::unexpected(parsed.error());
   // Callers would take an empty result for a missing message, or for the end of the queue.
-  if (parsed->kind == PullAnswer::Kind::kNoneMatched && parsed->next_offset == offset) {
+  if (parsed->kind == PullResponse::Kind::kNoneMatched && parsed->next_offset == offset) {
     return make_error(ErrorCode::kBusy, Cause::kBusy,
                       fmt::format("{} withholds offset {} of queue {} of topic {} at the moment; "
                                   "`gantry quota list` shows whether a quota is the cause",
                                   who_, offset, queue.queue_id, queue.topic));
   }
   Pulled pulled{.messages = {}, .answer = *parsed};
-  if (parsed->kind == PullAnswer::Kind::kFound) {
+  if (parsed->kind == PullResponse::Kind::kFound) {
     auto messages = decode_messages(answer->body);
     if (!messages) return std::unexpected(std::move(messages).error());
     pulled.messages = std::move(*messages);

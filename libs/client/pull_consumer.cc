@@ -83,13 +83,13 @@ void PullConsumer::on_answer(Queue& queue, Result<protocol::Command> answer, mic
   }
   const std::string who = fmt::format("broker {}", queue.at.address);
   auto parsed = answer ? parse_pull_answer(*answer, who)
-                       : Result<PullAnswer>(std::unexpected(answer.error()));
+                       : Result<PullResponse>(std::unexpected(answer.error()));
   if (!parsed) {
     if (events_.on_error) events_.on_error(queue.at, parsed.error());
     pull_later(queue, options_.retry_delay);
     return;
   }
-  if (parsed->kind != PullAnswer::Kind::kFound) {
+  if (parsed->kind != PullResponse::Kind::kFound) {
     go_on(queue, *parsed, took);
     return;
   }
@@ -99,8 +99,8 @@ void PullConsumer::on_answer(Queue& queue, Result<protocol::Command> answer, mic
   }
 }
 
-void PullConsumer::go_on(Queue& queue, const PullAnswer& answer, microseconds took) {
-  if (answer.kind == PullAnswer::Kind::kNothingNew) {
+void PullConsumer::go_on(Queue& queue, const PullResponse& answer, microseconds took) {
+  if (answer.kind == PullResponse::Kind::kNothingNew) {
     // What is to be read up to `stop_at` is gone or was never there.
     if (queue.stop_at) queue.offset = std::max(queue.offset, *queue.stop_at);
     if (took < kHeldAtLeast && !queue.stop_at) {

@@ -31,7 +31,7 @@ namespace gantry::client {
 struct PulledBatch {
   protocol::MessageQueue queue;
   std::string records;  // see for_each_record()
-  PullAnswer answer;
+  PullResponse answer;
   std::chrono::microseconds took{0};
 };
 
@@ -81,7 +81,7 @@ class PullConsumer {
   void pull(Queue& queue);
   void pull_later(Queue& queue, std::chrono::milliseconds delay);
   void on_answer(Queue& queue, Result<protocol::Command> answer, std::chrono::microseconds took);
-  void go_on(Queue& queue, const PullAnswer& answer, std::chrono::microseconds took);
+  void go_on(Queue& queue, const PullResponse& answer, std::chrono::microseconds took);
   bool end_if_done(Queue& queue);
 
   runtime::Shard& shard_;

@@ -31,20 +31,20 @@ protocol::Command pull_request(const PullOptions& options, const protocol::Messa
   return protocol::make_request(protocol::RequestCode::kPullMessage, header).with("lo", "false");
 }
 
-Result<PullAnswer> parse_pull_answer(const protocol::Command& answer, std::string_view who) {
-  PullAnswer parsed;
+Result<PullResponse> parse_pull_answer(const protocol::Command& answer, std::string_view who) {
+  PullResponse parsed;
   switch (static_cast<protocol::ResponseCode>(answer.code)) {
     case protocol::ResponseCode::kSuccess:
-      parsed.kind = PullAnswer::Kind::kFound;
+      parsed.kind = PullResponse::Kind::kFound;
       break;
     case protocol::ResponseCode::kPullNotFound:
-      parsed.kind = PullAnswer::Kind::kNothingNew;
+      parsed.kind = PullResponse::Kind::kNothingNew;
       break;
     case protocol::ResponseCode::kPullRetryImmediately:
-      parsed.kind = PullAnswer::Kind::kNoneMatched;
+      parsed.kind = PullResponse::Kind::kNoneMatched;
       break;
     case protocol::ResponseCode::kPullOffsetMoved:
-      parsed.kind = PullAnswer::Kind::kOffsetMoved;
+      parsed.kind = PullResponse::Kind::kOffsetMoved;
       break;
     default:
       return std::unexpected(error_of(answer, who));

@@ -30,7 +30,7 @@ struct PullOptions {
 protocol::Command pull_request(const PullOptions& options, const protocol::MessageQueue& queue,
                                std::int64_t offset);
 
-struct PullAnswer {
+struct PullResponse {
   enum class Kind : std::uint8_t {
     kFound,        // records
     kNothingNew,   // the end of the queue
@@ -44,6 +44,6 @@ struct PullAnswer {
 };
 
 // The records are the answer's body.
-Result<PullAnswer> parse_pull_answer(const protocol::Command& answer, std::string_view who);
+Result<PullResponse> parse_pull_answer(const protocol::Command& answer, std::string_view who);
 
 }  // namespace gantry::client

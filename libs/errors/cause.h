@@ -26,7 +26,7 @@ enum class Cause : std::uint16_t {
   kNoToken = 109,
   kNotLoggedIn = 110,
   kWrongConsoleAddress = 111,
-  kNoRoom = 112,
+  kNoCapacity = 112,
   kQuotaExceeded = 113,
 
   // Topics and sending

@@ -21,7 +21,7 @@ constexpr std::int32_t kStreamWindowBytes = 1 << 20, kWindowBytes = 8 << 20;
 // A few bytes can ask for much, so the time is looked at after each slice.
 constexpr std::size_t kSliceBytes = 2048;
 constexpr std::size_t kWriteBytes = 64U << 10;
-constexpr std::size_t kWritesPerTurn = 16;
+constexpr std::size_t kWritesPerIteration = 16;
 constexpr std::size_t kAwaitedArrivalsMax = 4096;
 // Too many headers fail their own call. Only a flood of them closes the connection, which a proxy
 // may share between clients.
@@ -199,7 +199,7 @@ void Connection::read_when_ready() {
     if (self->is_open()) self->read_when_ready();
   };
   unread_.empty() ? bytes_->when_readable(std::move(go_on))
-                  : server_.overtime_.add(std::move(go_on));
+                  : server_.deferred_work_.add(std::move(go_on));
 }
 
 void Connection::read() {
@@ -212,13 +212,13 @@ void Connection::read() {
   }
   silent_sweeps_ = 0;
   has_read_ = true;
-  const Time turn_end = server_.turn_time_.begin();
+  const Time iteration_end = server_.iteration_budget_.begin();
   do {
     const std::string_view slice = input.substr(0, kSliceBytes);
     input.remove_prefix(slice.size());
     take(slice);
-  } while (is_open() && !input.empty() && Time::clock::now() < turn_end);
-  server_.turn_time_.end();
+  } while (is_open() && !input.empty() && Time::clock::now() < iteration_end);
+  server_.iteration_budget_.end();
   if (unread_.empty() || input.empty()) std::string(input).swap(unread_);
   unread_from_ = unread_.size() - input.size();
   touch();
@@ -296,7 +296,7 @@ bool Connection::fill_output() {
 }
 
 void Connection::write() {
-  for (std::size_t writes = 0; fill_output() && writes < kWritesPerTurn; ++writes) {
+  for (std::size_t writes = 0; fill_output() && writes < kWritesPerIteration; ++writes) {
     const std::string_view piece = output_;
     const auto [taken, failure] = bytes_->write({&piece, 1});
     if (!failure.empty()) return close(failure);
@@ -318,7 +318,7 @@ void Connection::touch() {
   if (!std::exchange(is_touched_, true)) server_.touch(shared_from_this());
 }
 
-bool Connection::end_turn() {
+bool Connection::end_iteration() {
   if (is_open() && !waits_to_write_) write();
   note_memory();
   const bool goes_on = is_open();

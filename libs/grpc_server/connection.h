@@ -25,7 +25,7 @@ class Connection final : private net::BufferHolder,
 
   // For the server.
   void start();
-  bool end_turn();  // false: it is closed, and will not use the server again
+  bool end_iteration();  // false: it is closed, and will not use the server again
   void sweep();
   void go_away();
   void close(std::string_view why);

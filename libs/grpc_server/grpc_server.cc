@@ -14,7 +14,7 @@ constexpr std::size_t kReadBytes = 64U << 10;
 }  // namespace
 
 GrpcServer::GrpcServer(runtime::Loop& loop, GrpcServerOptions options, OnCall on_call)
-    : TurnHook(Phase::kNet),
+    : IterationHook(Phase::kNet),
       loop_(loop),
       options_(options),
       on_call_(std::move(on_call)),
@@ -27,9 +27,9 @@ GrpcServer::GrpcServer(runtime::Loop& loop, GrpcServerOptions options, OnCall on
 
 GrpcServer::~GrpcServer() {
   go_away();
-  on_turn_end();
+  on_iteration_end();
   for (const auto& connection : connections_) connection->close("the server shuts down");
-  while (!touched_.empty()) on_turn_end();
+  while (!touched_.empty()) on_iteration_end();
   loop_.unschedule(*this);
 }
 
@@ -48,10 +48,10 @@ void GrpcServer::touch(std::shared_ptr<Connection> connection) {
   loop_.schedule(*this);
 }
 
-void GrpcServer::on_turn_end() {
-  turn_time_.end_turn();
+void GrpcServer::on_iteration_end() {
+  iteration_budget_.end_iteration();
   for (const auto& connection : std::exchange(touched_, {})) {
-    if (!connection->end_turn()) connections_.erase(connection);
+    if (!connection->end_iteration()) connections_.erase(connection);
   }
 }
 

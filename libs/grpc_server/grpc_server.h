@@ -13,9 +13,9 @@
 #include "grpc_server/grpc_stream.h"
 #include "net/buffer_budget.h"
 #include "net/byte_stream.h"
+#include "runtime/deferred_work_queue.h"
+#include "runtime/iteration_budget.h"
 #include "runtime/loop.h"
-#include "runtime/overtime.h"
-#include "runtime/turn_time.h"
 
 namespace gantry::grpc_server {
 
@@ -28,7 +28,7 @@ struct GrpcServerOptions {
   net::BufferBudget* buffers = nullptr;  // null: no bound
 };
 
-class GrpcServer final : private runtime::TurnHook {
+class GrpcServer final : private runtime::IterationHook {
  public:
   // Runs when the headers of a call have arrived.
   using OnCall = std::function<void(const std::shared_ptr<GrpcStream>&)>;
@@ -45,11 +45,11 @@ class GrpcServer final : private runtime::TurnHook {
  private:
   friend class Connection;
   void touch(std::shared_ptr<Connection> connection);
-  void on_turn_end() override;
+  void on_iteration_end() override;
 
   runtime::Loop& loop_;
-  runtime::TurnTime turn_time_{std::chrono::milliseconds(2)};
-  runtime::Overtime overtime_{loop_};
+  runtime::IterationBudget iteration_budget_{std::chrono::milliseconds(2)};
+  runtime::DeferredWorkQueue deferred_work_{loop_};
   const GrpcServerOptions options_;
   const OnCall on_call_;
   std::vector<char> read_buffer_;  // shared by all connections

@@ -25,7 +25,7 @@ namespace {
 
 constexpr Logger kLog("http");
 constexpr int kBacklog = 128;
-constexpr int kAcceptsPerTurn = 16;  // then those that are there get their turn
+constexpr int kAcceptsPerIteration = 16;  // then those that are there get their turn
 constexpr std::size_t kReadBytes = 64 << 10;
 constexpr std::int64_t kLeavingUs = 1'000'000;
 constexpr std::int64_t kLastAnswersUs = 2'000'000;  // when the server stops
@@ -229,8 +229,8 @@ void SocketLoop::begin_stop() {
 }
 
 void SocketLoop::accept_new() {
-  for (int i = 0; i < kAcceptsPerTurn; ++i) {
-    if (connections_.size() >= options_.connections_max && !can_make_room()) {
+  for (int i = 0; i < kAcceptsPerIteration; ++i) {
+    if (connections_.size() >= options_.connections_max && !can_ensure_capacity()) {
       accept_paused_ = true;  // the others wait in the kernel until a handler is done
       return;
     }
@@ -240,10 +240,10 @@ void SocketLoop::accept_new() {
                         SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (socket.get() < 0) {
       // Out of descriptors or memory: whoever waits longest gives its place to the next.
-      if (!would_block(errno) && errno != ECONNABORTED) accept_paused_ = !make_room();
+      if (!would_block(errno) && errno != ECONNABORTED) accept_paused_ = !ensure_capacity();
       return;
     }
-    if (connections_.size() >= options_.connections_max) make_room();
+    if (connections_.size() >= options_.connections_max) ensure_capacity();
     const int on = 1;
     ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     const ConnectionId id = next_id_++;
@@ -260,12 +260,12 @@ void SocketLoop::accept_new() {
   }
 }
 
-bool SocketLoop::can_make_room() const {
+bool SocketLoop::can_ensure_capacity() const {
   return std::ranges::any_of(
       connections_, [](const auto& entry) { return entry.second.state != State::kServed; });
 }
 
-bool SocketLoop::make_room() {
+bool SocketLoop::ensure_capacity() {
   for (const State state : {State::kLeaving, State::kReading, State::kWriting}) {
     const auto oldest = std::ranges::find_if(
         connections_, [state](const auto& entry) { return entry.second.state == state; });

@@ -94,8 +94,8 @@ class SocketLoop {
   // Closes whoever holds most of what `state` takes while that is over `bytes_max`.
   void keep_below(State state, std::size_t bytes_max);
   // Makes room for a new connection: closes the one that has taken longest.
-  bool make_room();
-  bool can_make_room() const;
+  bool ensure_capacity();
+  bool can_ensure_capacity() const;
   void close(ConnectionId id, std::string_view why);
   void begin_stop();
   void wake() const;

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "base/result.h"
-#include "secrets/renewed.h"
+#include "secrets/reloadable.h"
 
 namespace gantry::http {
 
 // Clients show the first one, and servers accept all of them.
-using Tokens = secrets::Renewed<std::vector<std::string>>;
+using Tokens = secrets::Reloadable<std::vector<std::string>>;
 
 // One per line, each of at least 16 characters. An empty path means none.
 Result<Tokens> follow_tokens(const std::string& path);

@@ -50,10 +50,10 @@ Result<std::unique_ptr<KeyIndex>> KeyIndex::open(std::string directory, KeyIndex
   try {
     auto worker =
         std::make_unique<KeyIndexWorker>(std::move(directory), options, std::move(*loaded));
-    const auto cut = worker->cut(options.log_end);
-    if (!cut) {
+    const auto truncated = worker->truncate(options.log_end);
+    if (!truncated) {
       kLog.warn("a key index run beyond the log's end could not be shortened reason={}",
-                cut.error().message);
+                truncated.error().message);
     }
     return std::unique_ptr<KeyIndex>(new KeyIndex(std::move(worker), options));
   } catch (const std::system_error& error) {
@@ -195,7 +195,7 @@ std::optional<LogPosition> KeyIndex::needs_refeed_from() const {
 
 Result<LogPosition> KeyIndex::resume() {
   if (!needs_refeed_from()) return fed_;
-  if (!worker_->has_room()) {
+  if (!worker_->has_capacity()) {
     return make_error(ErrorCode::kBusy, "key index buffers are still waiting for the disk");
   }
   if (!stopped_) GANTRY_TRY(seal());
@@ -205,8 +205,8 @@ Result<LogPosition> KeyIndex::resume() {
   return fed_;
 }
 
-Result<void> KeyIndex::cut(LogPosition end) {
-  const auto done = worker_->cut(end);
+Result<void> KeyIndex::truncate(LogPosition end) {
+  const auto done = worker_->truncate(end);
   sealed_last_ = worker_->last_entry();
   apache_end_ = std::min(apache_end_, end);
   if (stopped_ || active_->begin() >= end) {

@@ -18,8 +18,8 @@
 //   4. needs_refeed_from() has a value when a range got lost: entries had to be dropped because the
 //      disk could not keep up or is full (then put() and advance() do nothing any more), or a run
 //      file turned out to be damaged. Call resume() and go to step 2.
-// Queries see everything that was put, written or not. cut(), trim(), resume(), seal() and flush()
-// do not come between the put() of a record and the advance() over it.
+// Queries see everything that was put, written or not. truncate(), trim(), resume(), seal() and
+// flush() do not come between the put() of a record and the advance() over it.
 //
 // Owned by the store; every function belongs to the log shard unless it says otherwise.
 #pragma once
@@ -147,7 +147,7 @@ class KeyIndex {
   // The log ends at `end` now: removes entries of records at or behind it, in memory and files.
   // Waits for the worker and for the disk; for recovery and conflicts. On an error the affected
   // runs are gone and their ranges have to be fed again.
-  Result<void> cut(LogPosition end);
+  Result<void> truncate(LogPosition end);
   // The log begins at `begin` now: forgets entries below, deletes runs that lie wholly below.
   void trim(LogPosition begin);
 

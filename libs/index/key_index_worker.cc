@@ -90,7 +90,7 @@ bool KeyIndexWorker::may_enqueue() {
   return sealed_.size() < options_.sealed_buffers_max;
 }
 
-bool KeyIndexWorker::has_room() {
+bool KeyIndexWorker::has_capacity() {
   const Lock lock(mutex_);
   const bool room = sealed_.size() <= options_.sealed_buffers_max / 2;
   room_wanted_ = !room;
@@ -399,7 +399,7 @@ void KeyIndexWorker::account_cpu() {
 
 // ---- Cuts
 
-Result<void> KeyIndexWorker::cut(LogPosition end) {
+Result<void> KeyIndexWorker::truncate(LogPosition end) {
   Lock lock(mutex_);
   paused_ = true;
   changed_.wait(lock, [&] { return !busy_; });

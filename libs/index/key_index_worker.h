@@ -45,8 +45,8 @@ class KeyIndexWorker {
   void give_back(std::shared_ptr<KeyBuffer> buffer);
   bool enqueue(SealedBuffer sealed);  // false: too many wait; on_room follows when few do
   bool may_enqueue();
-  bool has_room();  // so much that entries may be fed again; if not, on_room follows
-  Result<void> cut(LogPosition end);
+  bool has_capacity();  // so much that entries may be fed again; if not, on_room follows
+  Result<void> truncate(LogPosition end);
   void trim(LogPosition begin);
   Result<void> wait_written(Millis timeout);
   Result<void> wait_idle(Millis timeout);

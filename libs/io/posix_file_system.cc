@@ -169,7 +169,7 @@ class PosixFile final : public File {
       ::ioctl(fd_, FS_IOC_SETFLAGS, &flags);
     }
     // An attempt that fails takes all free blocks for a moment, which other writes need.
-    int error = has_room_for(bytes) ? EINTR : ENOSPC;
+    int error = has_capacity_for(bytes) ? EINTR : ENOSPC;
     while (error == EINTR) error = ::posix_fallocate(fd_, 0, bytes);
     if (error != 0) return io_error(fmt::format("allocate {} bytes for", bytes), path_, error);
     return {};
@@ -198,7 +198,7 @@ class PosixFile final : public File {
   }
 
  private:
-  bool has_room_for(std::int64_t bytes) const {
+  bool has_capacity_for(std::int64_t bytes) const {
     struct statvfs volume{};
     struct stat file{};
     if (::fstatvfs(fd_, &volume) != 0 || volume.f_blocks == 0 || ::fstat(fd_, &file) != 0)

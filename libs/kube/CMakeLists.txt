@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_library(NAME kube
-  SRCS api_client.cc api_error.cc events.cc jobs.cc lease_keeper.cc namespaces.cc nodes.cc
+  SRCS api_client.cc api_error.cc events.cc jobs.cc leader_elector.cc namespaces.cc nodes.cc
        objects.cc object_copy.cc placement.cc pods.cc retry.cc secrets.cc service_account.cc services.cc
        pod_problems.cc stateful_sets.cc stuck_pods.cc token_file.cc volumes.cc watch_reader.cc
   DEPS base logging json

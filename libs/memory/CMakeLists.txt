@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-gantry_library(NAME memory SRCS memory_watch.cc process_memory.cc share.cc DEPS base errors logging)
+gantry_library(NAME memory SRCS memory_monitor.cc process_memory.cc memory_budget.cc DEPS base errors logging)

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <memory>
 
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 
 namespace gantry::memory {
 
@@ -20,7 +20,7 @@ class Pool {
 
   // Null: the pool is full.
   Claim claim(std::size_t bytes) {
-    if (!ceiling_.has_room(bytes_max_, *used_)) return nullptr;
+    if (!pressure_limit_.has_capacity(bytes_max_, *used_)) return nullptr;
     *used_ += bytes;
     return {used_.get(), [used = used_, bytes](void*) { *used -= bytes; }};
   }
@@ -29,7 +29,7 @@ class Pool {
   const std::size_t bytes_max_;
   const std::shared_ptr<std::atomic<std::size_t>> used_ =
       std::make_shared<std::atomic<std::size_t>>(0);
-  Ceiling ceiling_{Holds::kOfConnections};
+  PressureLimit pressure_limit_{Holds::kOfConnections};
 };
 
 }  // namespace gantry::memory

@@ -43,7 +43,7 @@ void BufferBudget::keep_within_budget() {
   if (bytes_ > bytes_max_ && !freeing_) free_down_to(bytes_max_ - bytes_max_ / 8, milliseconds(0));
 }
 
-bool BufferBudget::make_room(std::size_t bytes) {
+bool BufferBudget::ensure_capacity(std::size_t bytes) {
   if (bytes_ + bytes <= bytes_max_) return true;
   const auto now = steady_clock::now();
   if (now - looked_ < kLookAgain) return false;

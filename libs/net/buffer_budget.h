@@ -66,7 +66,7 @@ class BufferBudget {
   }
   // Whether `bytes` more fit. Drops only those that have not moved for a while: the others go on,
   // and there will be room soon.
-  bool make_room(std::size_t bytes);
+  bool ensure_capacity(std::size_t bytes);
   // Drops holders if they have more than that.
   void set_bytes_max(std::size_t bytes_max);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: where a remoting connection gets its decoded commands from. A CommandReader
-// decodes them on the spot, and FarCommands has them decoded by the socket's thread.
+// decodes them on the spot, and CrossThreadCommands has them decoded by the socket's thread.
 #pragma once
 
 #include <cstddef>

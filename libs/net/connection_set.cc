@@ -7,7 +7,7 @@
 
 #include "logging/log.h"
 #include "net/command_reader.h"
-#include "net/far_commands.h"
+#include "net/cross_thread_commands.h"
 #include "net/socket_lane.h"
 #include "net/socket_stream.h"
 #include "net/socket_threads.h"
@@ -19,7 +19,7 @@ namespace {
 constexpr Logger kLog("net");
 
 // What one connection may read before others have their turn.
-constexpr std::size_t kCommandBytesPerTurn = 1U << 20;
+constexpr std::size_t kCommandBytesPerIteration = 1U << 20;
 constexpr unsigned kSlotBits = 20;
 constexpr std::size_t kSlotsMax = std::size_t{1} << kSlotBits;
 
@@ -48,7 +48,7 @@ std::uint64_t ticks_for(milliseconds limit, milliseconds period) {
 
 ConnectionSet::ConnectionSet(runtime::Shard& shard, ConnectionHandler& handler,
                              ConnectionLimits limits)
-    : TurnHook(Phase::kNet), shard_(shard), handler_(handler), limits_(std::move(limits)) {
+    : IterationHook(Phase::kNet), shard_(shard), handler_(handler), limits_(std::move(limits)) {
   const milliseconds period = sweep_period(limits_);
   idle_ticks_ = ticks_for(limits_.idle_max, period);
   stall_ticks_ = ticks_for(limits_.output_stall_max, period);
@@ -115,11 +115,11 @@ bool ConnectionSet::has_place_for(TcpSocket& socket) {
 Transport ConnectionSet::transport_of(TcpSocket socket) {
   if (limits_.threads == nullptr) {
     auto stream = make_stream(shard_, std::move(socket), limits_.layer);
-    auto input = std::make_unique<CommandReader>(*stream, kCommandBytesPerTurn);
+    auto input = std::make_unique<CommandReader>(*stream, kCommandBytesPerIteration);
     return {std::move(stream), std::move(input)};
   }
   auto stream = limits_.threads->next().take(std::move(socket), limits_.layer, Delivers::kCommands);
-  auto input = std::make_unique<FarCommands>(*stream);
+  auto input = std::make_unique<CrossThreadCommands>(*stream);
   return {std::move(stream), std::move(input)};
 }
 
@@ -171,12 +171,12 @@ void ConnectionSet::remove(ConnectionId id) {
   --stats_.connections;
 }
 
-void ConnectionSet::on_turn_end() {
+void ConnectionSet::on_iteration_end() {
   const auto keep = weak_from_this().lock();
-  turn_time_.end_turn();
+  iteration_budget_.end_iteration();
   flushing_.swap(dirty_);
   for (const auto& connection : flushing_) {
-    connection->end_turn();
+    connection->end_iteration();
     if (shut_) break;  // a callback destroyed the server
   }
   flushing_.clear();

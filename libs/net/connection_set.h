@@ -22,9 +22,9 @@
 #include "net/remoting_server.h"
 #include "net/socket.h"
 #include "protocol/command.h"
-#include "runtime/overtime.h"
+#include "runtime/deferred_work_queue.h"
+#include "runtime/iteration_budget.h"
 #include "runtime/shard.h"
-#include "runtime/turn_time.h"
 
 namespace gantry::net {
 
@@ -52,7 +52,7 @@ struct ConnectionLimits {
   SocketThreads* threads = nullptr;  // null: the shard works the sockets
 };
 
-class ConnectionSet final : public runtime::TurnHook,
+class ConnectionSet final : public runtime::IterationHook,
                             public std::enable_shared_from_this<ConnectionSet> {
  public:
   struct CallKey {
@@ -75,8 +75,8 @@ class ConnectionSet final : public runtime::TurnHook,
 
   // For TcpConnection.
   runtime::Shard& shard() const { return shard_; }
-  runtime::TurnTime& turn_time() { return turn_time_; }
-  runtime::Overtime& overtime() { return overtime_; }
+  runtime::IterationBudget& iteration_budget() { return iteration_budget_; }
+  runtime::DeferredWorkQueue& deferred_work() { return deferred_work_; }
   ConnectionHandler& handler() const { return handler_; }
   const ConnectionLimits& limits() const { return limits_; }
   RemotingServerStats& stats() { return stats_; }
@@ -92,7 +92,7 @@ class ConnectionSet final : public runtime::TurnHook,
   Deadlines::iterator add_deadline(Time when, CallKey key);
   void remove_deadline(Deadlines::iterator deadline) { deadlines_.erase(deadline); }
 
-  void on_turn_end() override;
+  void on_iteration_end() override;
 
  private:
   bool has_place_for(TcpSocket& socket);
@@ -102,8 +102,8 @@ class ConnectionSet final : public runtime::TurnHook,
   void expire_calls();
 
   runtime::Shard& shard_;
-  runtime::TurnTime turn_time_{std::chrono::milliseconds(5)};
-  runtime::Overtime overtime_{shard_};
+  runtime::IterationBudget iteration_budget_{std::chrono::milliseconds(5)};
+  runtime::DeferredWorkQueue deferred_work_{shard_};
   ConnectionHandler& handler_;
   const ConnectionLimits limits_;
   RemotingServerStats stats_;

@@ -15,7 +15,7 @@ constexpr std::size_t kFrameBufferBytes = 512U << 10;
 }  // namespace
 
 FrameSet::FrameSet(runtime::Shard& shard, FrameHandler& handler, FrameOptions options)
-    : TurnHook(Phase::kNet),
+    : IterationHook(Phase::kNet),
       shard_(shard),
       handler_(handler),
       options_(std::move(options)),
@@ -96,9 +96,9 @@ void FrameSet::remove(std::uint64_t id) {
   stats_.channels = channels_.size();
 }
 
-void FrameSet::on_turn_end() {
+void FrameSet::on_iteration_end() {
   flushing_.swap(dirty_);
-  for (const auto& channel : flushing_) channel->end_turn();
+  for (const auto& channel : flushing_) channel->end_iteration();
   flushing_.clear();
 }
 

@@ -22,7 +22,8 @@ namespace gantry::net {
 
 class TcpFrameChannel;
 
-class FrameSet final : public runtime::TurnHook, public std::enable_shared_from_this<FrameSet> {
+class FrameSet final : public runtime::IterationHook,
+                       public std::enable_shared_from_this<FrameSet> {
  public:
   // Told when the channel has gone; whether the handler had accepted its peer.
   using Gone = std::function<void(bool peer_accepted)>;
@@ -47,7 +48,7 @@ class FrameSet final : public runtime::TurnHook, public std::enable_shared_from_
   void mark_dirty(std::shared_ptr<TcpFrameChannel> channel);
   void remove(std::uint64_t id);
 
-  void on_turn_end() override;
+  void on_iteration_end() override;
 
  private:
   void make_place_for_unknown();

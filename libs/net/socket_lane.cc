@@ -6,7 +6,7 @@
 namespace gantry::net {
 
 SocketLane::SocketLane(runtime::Shard& shard, const std::string& name)
-    : TurnHook(Phase::kSockets),
+    : IterationHook(Phase::kSockets),
       shard_(shard),
       thread_(name),
       worker_(thread_, spare_news_,
@@ -27,8 +27,8 @@ SocketLane::~SocketLane() {
   thread_.join();
 }
 
-std::unique_ptr<FarStream> SocketLane::take(TcpSocket socket, const StreamLayer& layer,
-                                            Delivers delivers) {
+std::unique_ptr<CrossThreadStream> SocketLane::take(TcpSocket socket, const StreamLayer& layer,
+                                                    Delivers delivers) {
   const StreamId id = ++last_id_;
   SystemError error;
   const Tcp protocol = socket.local_endpoint(error).protocol();
@@ -37,7 +37,7 @@ std::unique_ptr<FarStream> SocketLane::take(TcpSocket socket, const StreamLayer&
   thread_.post([this, id, protocol, descriptor, layer, delivers] {
     worker_.take(id, protocol, descriptor, layer, delivers);
   });
-  auto stream = std::make_unique<FarStream>(*this, id);
+  auto stream = std::make_unique<CrossThreadStream>(*this, id);
   streams_.emplace(id, stream.get());
   return stream;
 }

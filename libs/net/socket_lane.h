@@ -9,7 +9,7 @@
 
 #include "base/lifetime.h"
 #include "net/byte_stream.h"
-#include "net/far_stream.h"
+#include "net/cross_thread_stream.h"
 #include "net/socket.h"
 #include "net/socket_batches.h"
 #include "net/socket_worker.h"
@@ -17,13 +17,14 @@
 
 namespace gantry::net {
 
-class SocketLane final : private runtime::TurnHook {
+class SocketLane final : private runtime::IterationHook {
  public:
   SocketLane(runtime::Shard& shard, const std::string& name);
   ~SocketLane() override;  // ends the thread
 
   // `layer` is called on the thread.
-  std::unique_ptr<FarStream> take(TcpSocket socket, const StreamLayer& layer, Delivers delivers);
+  std::unique_ptr<CrossThreadStream> take(TcpSocket socket, const StreamLayer& layer,
+                                          Delivers delivers);
   std::size_t streams() const { return streams_.size(); }
 
   // For its streams.
@@ -34,7 +35,7 @@ class SocketLane final : private runtime::TurnHook {
   void forget(StreamId stream) { streams_.erase(stream); }
 
  private:
-  void on_turn_end() override { send_orders(); }
+  void on_iteration_end() override { send_orders(); }
   void send_orders();
   void read_news(const SocketNews& news);
   SocketOrders& next_orders();
@@ -42,7 +43,7 @@ class SocketLane final : private runtime::TurnHook {
   runtime::Shard& shard_;
   Lifetime lifetime_;
   StreamId last_id_ = 0;
-  std::unordered_map<StreamId, FarStream*> streams_;
+  std::unordered_map<StreamId, CrossThreadStream*> streams_;
   std::unique_ptr<SocketOrders> orders_;  // of this turn; null: none yet
 
   SpareBatches<SocketOrders> spare_orders_;

@@ -67,7 +67,7 @@ struct SocketWorker::Socket {
 };
 
 SocketWorker::SocketWorker(runtime::Shard& thread, SpareBatches<SocketNews>& spare, Tell tell)
-    : TurnHook(Phase::kSockets),
+    : IterationHook(Phase::kSockets),
       thread_(thread),
       spare_(spare),
       tell_(std::move(tell)),
@@ -96,9 +96,9 @@ void SocketWorker::take(StreamId id, const Tcp& protocol, int descriptor, const 
 void SocketWorker::follow(const SocketOrders& batch) {
   untaken_ -= batch.taken;
   // These go first, or the sockets that were just served would take all the room again.
-  while (!crowded_.empty() && untaken_ < kUntakenBytesMax) {
-    const SocketPtr next = std::move(crowded_.front());
-    crowded_.pop_front();
+  while (!backpressured_.empty() && untaken_ < kUntakenBytesMax) {
+    const SocketPtr next = std::move(backpressured_.front());
+    backpressured_.pop_front();
     read(next);
   }
   std::string_view bytes = batch.bytes;
@@ -143,7 +143,7 @@ void SocketWorker::follow(const SocketPtr& socket, SocketOrders::Kind order) {
 void SocketWorker::read(const SocketPtr& socket) {
   if (!socket->open) return;
   if (untaken_ >= kUntakenBytesMax) {
-    crowded_.push_back(socket);
+    backpressured_.push_back(socket);
     return;
   }
   const bool answered = socket->commands ? read_commands(*socket) : read_bytes(*socket);
@@ -226,8 +226,9 @@ void SocketWorker::write_on(const SocketPtr& socket) {
 }
 
 void SocketWorker::tell_room(Socket& socket) {
-  const bool has_room = socket.pending() <= kUnsentBytesMax / 2 || !socket.write_failure.empty();
-  if (!has_room || !std::exchange(socket.room_wanted, false)) return;
+  const bool has_capacity =
+      socket.pending() <= kUnsentBytesMax / 2 || !socket.write_failure.empty();
+  if (!has_capacity || !std::exchange(socket.room_wanted, false)) return;
   answer({.stream = socket.id,
           .to = SocketOrders::Kind::kRoom,
           .written = socket.written,
@@ -242,9 +243,9 @@ void SocketWorker::answer(SocketNews::Answer answer, std::size_t grown) {
   news_->answers.push_back(std::move(answer));
   if (news_->bytes.size() < kFullNewsBytes) return;
   thread_.unschedule(*this);
-  on_turn_end();
+  on_iteration_end();
 }
 
-void SocketWorker::on_turn_end() { tell_(std::exchange(news_, spare_.take())); }
+void SocketWorker::on_iteration_end() { tell_(std::exchange(news_, spare_.take())); }
 
 }  // namespace gantry::net

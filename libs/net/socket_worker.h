@@ -21,7 +21,7 @@
 
 namespace gantry::net {
 
-class SocketWorker final : private runtime::TurnHook {
+class SocketWorker final : private runtime::IterationHook {
  public:
   // Called at the end of a turn that has news, or earlier if there is much.
   using Tell = std::function<void(std::unique_ptr<SocketNews>)>;
@@ -50,7 +50,7 @@ class SocketWorker final : private runtime::TurnHook {
   void write_on(const SocketPtr& socket);
   void tell_room(Socket& socket);
   void answer(SocketNews::Answer answer, std::size_t grown = 0);
-  void on_turn_end() override;
+  void on_iteration_end() override;
 
   runtime::Shard& thread_;
   SpareBatches<SocketNews>& spare_;
@@ -61,7 +61,7 @@ class SocketWorker final : private runtime::TurnHook {
   std::vector<std::string_view> pieces_;  // of the next write
   std::unique_ptr<SocketNews> news_;      // of this turn
   std::size_t untaken_ = 0;               // the weight of news that the shard has not taken yet
-  std::deque<SocketPtr> crowded_;         // to be read when it has
+  std::deque<SocketPtr> backpressured_;   // to be read when it has
 };
 
 }  // namespace gantry::net

@@ -17,7 +17,8 @@ namespace {
 constexpr Logger kLog("net");
 
 // What the requests of one turn may cause; less while the peer has not taken earlier answers.
-constexpr std::size_t kAnswerBytesPerTurn = 1U << 20, kAnswerBytesPerTurnIfFull = 64U << 10;
+constexpr std::size_t kResponseBytesPerIteration = 1U << 20,
+                      kResponseBytesPerIterationIfFull = 64U << 10;
 
 // A process that gets little CPU time would otherwise pay a whole loop iteration for each request.
 constexpr std::size_t kCheapCommandsPerClockRead = 32;
@@ -159,12 +160,12 @@ void TcpConnection::handle_commands(void (CommandInput::*from)(CommandSink&, Rea
   if (!reading()) return;
   const auto keep = set_->shared_from_this();
   input_moved_ = Time::clock::now();  // a handler may make the budget look for stuck connections
-  turn_end_ = keep->turn_time().begin();
+  iteration_end_ = keep->iteration_budget().begin();
   cheap_commands_ = 0;
-  turn_output_ =
-      output_pending() + (write_waiting_ ? kAnswerBytesPerTurnIfFull : kAnswerBytesPerTurn);
+  iteration_output_ = output_pending() + (write_waiting_ ? kResponseBytesPerIterationIfFull
+                                                         : kResponseBytesPerIteration);
   (*input_.*from)(*this, keep->read_scratch());
-  keep->turn_time().end();
+  keep->iteration_budget().end();
   if (set_ == nullptr) return;  // a callback destroyed the server
   if (input_->memory() > 0) input_moved_ = Time::clock::now();
   note_buffers();
@@ -191,8 +192,8 @@ void TcpConnection::on_command(protocol::CommandView& command) {
   } else {
     set_->handler().on_request(*this, command);
   }
-  is_over_time_ = reads_clock && Time::clock::now() >= turn_end_;
-  if (open_ && (output_pending() >= turn_output_ || is_over_time_)) {
+  is_over_time_ = reads_clock && Time::clock::now() >= iteration_end_;
+  if (open_ && (output_pending() >= iteration_output_ || is_over_time_)) {
     read_paused_ = true;
     touch();  // the end of the turn lets it go on in a later one
   }
@@ -281,7 +282,7 @@ void TcpConnection::touch() {
   set_->mark_dirty(shared_from_this());
 }
 
-void TcpConnection::end_turn() {
+void TcpConnection::end_iteration() {
   dirty_ = false;
   if (set_ == nullptr) return;
   if (open_) {
@@ -307,7 +308,8 @@ void TcpConnection::flush() {
   if (read_paused_ && output_pending() <= limits.output_pause_bytes / 2) {
     read_paused_ = false;
     auto go_on = [self = shared_from_this()] { self->handle_commands(&CommandInput::again); };
-    is_over_time_ ? set_->overtime().add(std::move(go_on)) : set_->shard().post(std::move(go_on));
+    is_over_time_ ? set_->deferred_work().add(std::move(go_on))
+                  : set_->shard().post(std::move(go_on));
   }
 }
 

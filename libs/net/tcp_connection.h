@@ -3,10 +3,10 @@
 //
 // Reading: a CommandInput brings decoded commands. The connection decides how many of them are
 // handled in one turn, and pauses while its peer does not take the answers.
-// Writing: touch() puts the connection on the set's list; end_turn() does one send for everything
-// the turn has appended. What the kernel does not take waits until the socket is writable.
-// Closing: close() only marks; the socket is closed and callbacks run in finish_close(), at the
-// turn's end, so that nobody who holds a reference is surprised.
+// Writing: touch() puts the connection on the set's list; end_iteration() does one send for
+// everything the turn has appended. What the kernel does not take waits until the socket is
+// writable. Closing: close() only marks; the socket is closed and callbacks run in finish_close(),
+// at the turn's end, so that nobody who holds a reference is surprised.
 #pragma once
 
 #include <chrono>
@@ -48,7 +48,7 @@ class TcpConnection final : public Connection,
 
   // For the set.
   void start();
-  void end_turn();
+  void end_iteration();
   void sweep();
   void expire_call(std::int32_t opaque);
   void finish_close();
@@ -107,11 +107,11 @@ class TcpConnection final : public Connection,
 
   OutputQueue output_;
   std::uint64_t received_ = 0;
-  Time turn_end_{};                 // of its requests
-  std::size_t turn_output_ = 0;     // its turn also ends when this much output is pending
-  std::size_t cheap_commands_ = 0;  // in this loop iteration
-  Time input_moved_{};              // while a frame is incomplete
-  Time output_moved_{};             // while output waits for the peer
+  Time iteration_end_{};              // of its requests
+  std::size_t iteration_output_ = 0;  // its turn also ends when this much output is pending
+  std::size_t cheap_commands_ = 0;    // in this loop iteration
+  Time input_moved_{};                // while a frame is incomplete
+  Time output_moved_{};               // while output waits for the peer
   std::uint64_t active_tick_;
   std::uint64_t write_tick_;
 

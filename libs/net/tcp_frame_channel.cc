@@ -18,7 +18,7 @@ constexpr Logger kLog("net");
 
 constexpr std::size_t kLengthsBytes = 8;
 // Bytes one channel may read before others have their turn.
-constexpr std::size_t kChannelBytesPerTurn = 4U << 20;
+constexpr std::size_t kChannelBytesPerIteration = 4U << 20;
 constexpr std::size_t kChannelFrameStep = 256U << 10;
 constexpr std::size_t kChunkBytes = 256U << 10;
 constexpr std::size_t kChunksPerWrite = 64;
@@ -105,7 +105,7 @@ void TcpFrameChannel::arm_read() {
 }
 
 void TcpFrameChannel::on_readable() {
-  input_.read(*this, set_->read_buffer(), kChannelBytesPerTurn);
+  input_.read(*this, set_->read_buffer(), kChannelBytesPerIteration);
   if (input_.memory() > 0) input_moved_ = Time::clock::now();
   note_buffers();
   arm_read();  // after a full read the socket is still readable: that only ends this turn's share
@@ -217,7 +217,7 @@ void TcpFrameChannel::touch() {
   set_->mark_dirty(shared_from_this());
 }
 
-void TcpFrameChannel::end_turn() {
+void TcpFrameChannel::end_iteration() {
   dirty_ = false;
   if (set_ == nullptr) return;
   if (open_ && pending_ > 0 && !write_waiting_) {

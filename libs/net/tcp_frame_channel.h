@@ -43,7 +43,7 @@ class TcpFrameChannel final : public FrameChannel,
   // For the set.
   bool peer_accepted() const { return peer_accepted_; }
   void start();
-  void end_turn();
+  void end_iteration();
   void finish_close();
 
  private:

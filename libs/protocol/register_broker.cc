@@ -37,7 +37,7 @@ Result<RegisterBrokerBody> RegisterBrokerBody::decode(std::string_view body, boo
                                                       std::int32_t version,
                                                       std::size_t room_bytes) {
   if (!compressed) {
-    GANTRY_TRY(check_room_to_decode(body, 0, room_bytes));
+    GANTRY_TRY(check_capacity_to_decode(body, 0, room_bytes));
     return decode_body<RegisterBrokerBody>("RegisterBrokerBody", body);
   }
   const Result<std::string> packed =
@@ -46,8 +46,8 @@ Result<RegisterBrokerBody> RegisterBrokerBody::decode(std::string_view body, boo
   return unpack_register_broker(*packed, version, room_bytes);
 }
 
-Result<void> check_room_to_decode(std::string_view text, std::size_t packed_topics,
-                                  std::size_t room_bytes) {
+Result<void> check_capacity_to_decode(std::string_view text, std::size_t packed_topics,
+                                      std::size_t room_bytes) {
   constexpr std::size_t kValueBytes = 160, kObjectBytes = 320;
   const auto count = [&](char c) { return static_cast<std::size_t>(std::ranges::count(text, c)); };
   const std::size_t needed = kCopiesOfText * text.size() + kValueBytes * (count(',') + count('[')) +

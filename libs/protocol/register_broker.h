@@ -28,8 +28,8 @@ inline constexpr std::size_t kAnyRoom = std::numeric_limits<std::size_t>::max();
 
 // A few bytes of JSON can take a hundred times as much when they are decoded. Errors: kBusy if this
 // text, with so many topics outside of JSON, may need more than `room_bytes`.
-Result<void> check_room_to_decode(std::string_view text, std::size_t packed_topics,
-                                  std::size_t room_bytes);
+Result<void> check_capacity_to_decode(std::string_view text, std::size_t packed_topics,
+                                      std::size_t room_bytes);
 
 struct RegisterBrokerHeader {
   std::string broker_name;

@@ -160,7 +160,7 @@ Result<RegisterBrokerBody> unpack_register_broker(std::string_view packed, std::
   if (!in.take_text(text)) return broken_body("DataVersion cut off");
   const auto topics = unpack_topic_count(in);
   if (!topics) return std::unexpected(topics.error());
-  GANTRY_TRY(check_room_to_decode(packed, *topics, room_bytes));
+  GANTRY_TRY(check_capacity_to_decode(packed, *topics, room_bytes));
   Result<DataVersion> data_version = DataVersion::from_json(text);
   if (!data_version) return std::unexpected(std::move(data_version).error());
   body.topic_configs.data_version = *data_version;

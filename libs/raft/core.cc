@@ -151,7 +151,8 @@ Message Core::compose(const MemberId& to, decltype(Message::body) body) const {
 
 std::vector<Message> Core::signs_of_life() const {
   std::vector<Message> signs;
-  if (output_.save || output_.cut || output_.accept) return signs;  // they have to happen first
+  if (output_.save || output_.truncate || output_.accept)
+    return signs;  // they have to happen first
   if (has_leader_to_answer()) signs.push_back(compose(leader_, append_answer()));
   if (!leading()) return signs;
   for (const auto& [id, progress] : progress_)

@@ -108,7 +108,7 @@ struct InitialLog {
 struct Output {
   std::optional<HardState> save;  // durable before anything below happens
   // The log from here on is void: cut, zeroed, synced before anything else is written.
-  std::optional<LogPosition> cut;
+  std::optional<LogPosition> truncate;
   // Forget the log and begin again at `begin` with the snapshot that came with the message.
   std::optional<InstallSnapshot> install;
   // Take [from, to) of the append just stepped into the log.
@@ -291,7 +291,7 @@ class Core {
   void on_install(const Message& message, const InstallSnapshot& install);
   bool follow(const Message& message);
   std::optional<LogPosition> first_difference(const Append& append, LogPosition from) const;
-  bool cut_conflict(LogPosition at, LogPosition from);
+  bool truncate_conflict(LogPosition at, LogPosition from);
   void refuse(const Message& message, const Append& append);
   bool has_leader_to_answer() const;
   AppendAnswer append_answer() const;

@@ -10,7 +10,7 @@ void EpochTable::add(const Epoch& epoch) {
   epochs_.push_back(epoch);
 }
 
-void EpochTable::cut(LogPosition end) {
+void EpochTable::truncate(LogPosition end) {
   while (!epochs_.empty() && epochs_.back().start >= end) epochs_.pop_back();
 }
 

@@ -31,7 +31,7 @@ class EpochTable {
   // nothing).
   void add(const Epoch& epoch);
   // Drops epochs that start at or beyond `end`.
-  void cut(LogPosition end);
+  void truncate(LogPosition end);
   // Drops epochs that end below `begin`; the one of the byte before `begin` stays, for a follower
   // whose log ends there.
   void trim(LogPosition begin);

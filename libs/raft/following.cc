@@ -37,7 +37,7 @@ void Core::on_append(const Message& message, const Append& append) {
     return refuse(message, append);
   }
   if (const auto at = first_difference(append, from)) {
-    if (!cut_conflict(*at, from)) return;
+    if (!truncate_conflict(*at, from)) return;
   }
   if (append.to > end_) {
     output_.accept = Output::Accept{end_, append.to};
@@ -93,19 +93,19 @@ std::optional<LogPosition> Core::first_difference(const Append& append, LogPosit
   return std::nullopt;
 }
 
-bool Core::cut_conflict(LogPosition at, LogPosition from) {
+bool Core::truncate_conflict(LogPosition at, LogPosition from) {
   if (at < commit_ || at < matched_) {
     fault("the leader's log differs at " + std::to_string(at.v) + ", but everything below " +
           std::to_string(std::max(commit_, matched_).v) +
           " is committed or known to be equal (from " + std::to_string(from.v) + ")");
     return false;
   }
-  output_.cut = at;
+  output_.truncate = at;
   end_ = at;
   written_ = std::min(written_, at);
   durable_ = std::min(durable_, at);
-  epochs_.cut(at);
-  memberships_.cut(at);
+  epochs_.truncate(at);
+  memberships_.truncate(at);
   return true;
 }
 

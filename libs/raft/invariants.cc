@@ -16,7 +16,7 @@ void Core::check_invariants() {
 
   // Committed bytes stay. Only a snapshot replaces the whole log.
   assert(commit_ >= checked_.commit || output_.install);
-  assert(!output_.cut || *output_.cut >= checked_.commit || output_.install);
+  assert(!output_.truncate || *output_.truncate >= checked_.commit || output_.install);
 
   // One vote in a term, and both are on disk before anybody hears of them.
   assert(hard_.term >= checked_.term);

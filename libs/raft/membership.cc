@@ -186,7 +186,7 @@ void MembershipLog::adopt(const Entry& committed) {
   if (std::ranges::find(entries_, committed) == entries_.end()) reset(committed);
 }
 
-void MembershipLog::cut(LogPosition end) {
+void MembershipLog::truncate(LogPosition end) {
   while (entries_.size() > 1 && entries_.back().start >= end) entries_.pop_back();
 }
 

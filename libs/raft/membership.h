@@ -89,7 +89,7 @@ class MembershipLog {
   // A committed entry whose record has not arrived yet counts instead of everything older; what
   // was appended behind its place contradicts it, unless the record is among the entries.
   void adopt(const Entry& committed);
-  void cut(LogPosition end);
+  void truncate(LogPosition end);
   // `recovered` counts over every membership of a group from before its recovery.
   void begin_again(const Membership& recovered);
   // Entries before the newest one that ends at or below `committed` are forgotten.

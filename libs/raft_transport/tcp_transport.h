@@ -21,7 +21,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "logging/news.h"
+#include "logging/log_deduplicator.h"
 #include "net/frame_endpoint.h"
 #include "raft/message.h"
 #include "raft_transport/codec.h"
@@ -179,7 +179,7 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   std::set<std::string> dialled_before_;  // ... and have been at least once
   std::set<std::string> own_addresses_;
   std::map<std::string, std::string> problems_;
-  logging::News news_;                   // of what is wrong with peers
+  logging::LogDeduplicator news_;        // of what is wrong with peers
   std::map<std::uint64_t, Link> links_;  // by channel id
   std::vector<std::string_view> pieces_;
   std::uint64_t dropped_ = 0, reconnects_ = 0, refused_ = 0;

@@ -28,7 +28,7 @@ struct CatchUpReader::Load {
   raft::EpochTable epochs;
   LogPosition from, limit;
   std::int64_t file_bytes = 0, range_bytes = 0;
-  std::uint64_t cuts = 0;
+  std::uint64_t truncations = 0;
   std::function<void()> done;
   Range range;
   std::string error;
@@ -125,7 +125,7 @@ bool CatchUpReader::collect(LogPosition from, LogPosition to, std::vector<io::Sl
 }
 
 void CatchUpReader::forget() {
-  ++cuts_;
+  ++truncations_;
   ranges_.clear();
 }
 
@@ -145,7 +145,7 @@ void CatchUpReader::fetch(LogPosition from, LogPosition limit, const raft::Epoch
   load->epochs = epochs;
   load->file_bytes = files_.file_bytes();
   load->range_bytes = options_.range_bytes;
-  load->cuts = cuts_;
+  load->truncations = truncations_;
   load->done = std::move(done);
   const LogPosition next_file = files_.file_start(from) + files_.file_bytes();
   for (const LogPosition position : {from, next_file}) {
@@ -171,7 +171,7 @@ void CatchUpReader::run(std::shared_ptr<Load> load) {
         if (on_unreadable) on_unreadable(load->error_at);
         return;
       }
-      if (load->cuts == cuts_ && load->range.to > load->from) {
+      if (load->truncations == truncations_ && load->range.to > load->from) {
         ranges_.push_back(std::move(load->range));
         while (ranges_.size() > kRangesMax) ranges_.pop_front();
       }

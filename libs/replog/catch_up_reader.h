@@ -67,7 +67,7 @@ class CatchUpReader {
   std::vector<LogPosition> loading_;
   std::vector<std::unique_ptr<runtime::Timer>> delayed_;
   std::int64_t budget_us_ = 0;  // when the rate allows the next read, on the steady clock
-  std::uint64_t cuts_ = 0;
+  std::uint64_t truncations_ = 0;
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;
 };

@@ -38,16 +38,16 @@ Result<std::unique_ptr<CheckpointFile>> CheckpointFile::open(io::FileSystem& fs,
 
 Result<void> CheckpointFile::save(Checkpoint c) {
   const std::lock_guard lock(mutex_);
-  if (c.cuts != cuts_) {
+  if (c.truncations != truncations_) {
     c.durable = std::min(c.durable, value_ ? value_->durable : LogPosition(0));
     c.clean = false;
   }
   return write(c);
 }
 
-Result<void> CheckpointFile::cut(LogPosition position) {
+Result<void> CheckpointFile::truncate(LogPosition position) {
   const std::lock_guard lock(mutex_);
-  ++cuts_;
+  ++truncations_;
   if (!value_ || value_->durable <= position) return {};
   Checkpoint c = *value_;
   c.durable = position;
@@ -55,9 +55,9 @@ Result<void> CheckpointFile::cut(LogPosition position) {
   return write(c);
 }
 
-std::uint64_t CheckpointFile::cuts() const {
+std::uint64_t CheckpointFile::truncations() const {
   const std::lock_guard lock(mutex_);
-  return cuts_;
+  return truncations_;
 }
 
 Result<void> CheckpointFile::write(const Checkpoint& c) {

@@ -28,7 +28,7 @@ struct Checkpoint {
   bool clean = false;                   // written by a clean stop: `durable` is the log's end
   bool async_flush = false;             // the group's flush mode when written
   std::int64_t last_store_time_ms = 0;  // of the last committed record; 0: not known
-  std::uint64_t cuts = 0;               // CheckpointFile::cuts() when it was made; not in the file
+  std::uint64_t truncations = 0;  // CheckpointFile::truncations() when it was made; not in the file
 };
 
 class CheckpointFile {
@@ -42,8 +42,8 @@ class CheckpointFile {
   Result<void> save(Checkpoint checkpoint);
   // Before the log is cut: bytes that a leader's log has replaced are not missing. Durable when it
   // returns. Log shard; waits for a save on another thread.
-  Result<void> cut(LogPosition position);
-  std::uint64_t cuts() const;
+  Result<void> truncate(LogPosition position);
+  std::uint64_t truncations() const;
 
  private:
   Result<void> write(const Checkpoint& checkpoint);
@@ -51,7 +51,7 @@ class CheckpointFile {
   mutable std::mutex mutex_;
   std::unique_ptr<io::TwoSlotFile> file_;
   std::optional<Checkpoint> value_;
-  std::uint64_t cuts_ = 0;
+  std::uint64_t truncations_ = 0;
 };
 
 }  // namespace gantry::replog

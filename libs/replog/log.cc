@@ -18,7 +18,7 @@ constexpr std::string_view kNotAccepting = "leadership of the broker set is chan
 }  // namespace
 
 Log::Log(runtime::Loop& loop, io::FileSystem& fs, LogOptions options, Clock& clock)
-    : TurnHook(Phase::kAppend),
+    : IterationHook(Phase::kAppend),
       loop_(loop),
       fs_(fs),
       options_(std::move(options)),
@@ -194,7 +194,7 @@ void Log::fail_commands(const Error& error) {
 
 // --- writing and committing --------------------------------------------------------------------
 
-void Log::on_turn_end() {
+void Log::on_iteration_end() {
   if (leading_ && written_ < end_) uncommitted_.add(end_, clock_.steady_us());
   write_pending();
   if (driver_ != nullptr) driver_->on_written(written_);
@@ -247,9 +247,9 @@ void Log::request_flush() {
   if (!flusher_ || sync_asked_ >= written_ || durable_ >= written_ || !flusher_->ready()) return;
   sync_asked_ = written_;
   flusher_->start(files_->files_in(durable_, written_),
-                  [this, target = written_, cuts = cuts_](std::int64_t us) {
+                  [this, target = written_, truncations = truncations_](std::int64_t us) {
                     stats_.syncs.add(us);
-                    on_durable(target, cuts);
+                    on_durable(target, truncations);
                   });
 }
 
@@ -267,9 +267,9 @@ void Log::run_sync(const SyncWork& work) {
 
 std::int64_t Log::sync_running_us() const { return flusher_ ? flusher_->running_us() : 0; }
 
-void Log::on_durable(LogPosition position, std::uint64_t cuts) {
+void Log::on_durable(LogPosition position, std::uint64_t truncations) {
   // A later sync may have come back before; each covers everything that was written before it.
-  if (cuts == cuts_) durable_ = std::max(durable_, position);
+  if (truncations == truncations_) durable_ = std::max(durable_, position);
   assert(durable_ <= written_ && written_ <= end_);
   if (flush_due()) request_flush();
   if (driver_ != nullptr) driver_->on_durable(durable_);
@@ -340,9 +340,9 @@ bool Log::apply_from_memory(LogPosition to) {
 // After a restart or a long stay behind: a bounded piece per turn, so that the shard stays
 // responsive.
 void Log::apply_from_files(LogPosition to) {
-  constexpr std::int64_t kBytesPerTurn = 4 << 20;
+  constexpr std::int64_t kBytesPerIteration = 4 << 20;
   const LogPosition before = applied_;
-  const LogPosition enough = applied_ + kBytesPerTurn;
+  const LogPosition enough = applied_ + kBytesPerIteration;
   ScanOptions options;
   options.from = applied_;
   options.to = std::min(to, enough + options_.stored_bytes_max());
@@ -388,7 +388,7 @@ Checkpoint Log::make_checkpoint(LogPosition queues_applied, LogPosition index_ap
   c.committed = std::min(applied_, durable_);
   assert(!clean || durable_ == written_);
   c.last_store_time_ms = last_store_time_ms_;
-  c.cuts = checkpoint_->cuts();
+  c.truncations = checkpoint_->truncations();
   return c;
 }
 

@@ -123,7 +123,7 @@ struct Reservation {
   char* data = nullptr;
 };
 
-class Log final : public CommandLog, private runtime::TurnHook {
+class Log final : public CommandLog, private runtime::IterationHook {
  public:
   Log(runtime::Loop& loop, io::FileSystem& fs, LogOptions options, Clock& clock);
   ~Log() override;
@@ -179,12 +179,12 @@ class Log final : public CommandLog, private runtime::TurnHook {
 
   // --- following --------------------------------------------------------------------------------
   // The files for bytes up to `end` are there or can be made (kDiskFull).
-  Result<void> make_room(LogPosition end);
+  Result<void> ensure_capacity(LogPosition end);
   // Takes [from, to) out of `range`, which has been verified; `from` is end(). There is room. The
   // flush mode follows the term.
   void accept(LogPosition from, LogPosition to, const LogRange& range);
   // Everything from `position` on is void: zeroed and synced when it returns.
-  Result<void> cut(LogPosition position);
+  Result<void> truncate(LogPosition position);
   // Forgets the whole log; it goes on at `begin`, a multiple of the file size.
   Result<void> restart_at(LogPosition begin, EpochTable epochs);
 
@@ -293,7 +293,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   Result<void> stop();
 
   struct Stats {
-    std::uint64_t records = 0, bytes = 0, writes = 0, rotten_reads = 0;
+    std::uint64_t records = 0, bytes = 0, writes = 0, corrupt_reads = 0;
     Durations syncs;
     Durations commits;  // of what this member wrote as leader, a turn at a time, until applied
   };
@@ -309,7 +309,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   // Reports that no valid record was found there. True: the reader must wait for a repair.
   bool awaits_repair(LogPosition position, std::size_t size) const;
   LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry);
-  void on_turn_end() override;
+  void on_iteration_end() override;
   // `ahead`: bytes that will be appended before this record.
   Result<void> admit(std::size_t size, std::int64_t ahead, AppendKind kind) const;
   Result<void> roll(AppendKind kind);
@@ -321,7 +321,7 @@ class Log final : public CommandLog, private runtime::TurnHook {
   Result<protocol::RecordView> verify_stored(std::string_view bytes, LogPosition position,
                                              bool* would_block);
   void apply_one(const protocol::RecordView& record);
-  void on_durable(LogPosition position, std::uint64_t cuts);
+  void on_durable(LogPosition position, std::uint64_t truncations);
   void request_flush();
   void close_deleted(const Flusher::Files& still_open = {});
   bool flush_due() const;
@@ -367,7 +367,8 @@ class Log final : public CommandLog, private runtime::TurnHook {
   LogPosition end_, written_, durable_, committed_, applied_;
   LogPosition sync_asked_;  // a sync up to here is under way or done
   LogPosition flush_to_;    // a membership, which waits for the disk in every mode, ends here
-  std::uint64_t cuts_ = 0;  // a sync that began before a cut says nothing about what came after
+  std::uint64_t truncations_ =
+      0;  // a sync that began before a cut says nothing about what came after
   CommitQueue<std::int64_t> uncommitted_;  // since when, in microseconds; one per turn, leader only
   std::int64_t last_store_time_ms_ = 0;
   StoreClock store_clock_;

@@ -140,7 +140,7 @@ LogFiles::NextFile LogFiles::next_file() {
   next.start = end();
   next.bytes = options_.file_bytes;
   next.attempt = ++attempts_;
-  next.cuts = naming_->cuts;
+  next.truncations = naming_->truncations;
   next.naming = naming_;
   return next;
 }
@@ -160,7 +160,7 @@ Result<void> LogFiles::NextFile::make() {
     const std::lock_guard lock(naming->mutex);
     const auto exists = fs->exists(path);
     if (!exists) return std::unexpected(exists.error());
-    if (naming->cuts != cuts || (!*exists && naming->end != start)) {
+    if (naming->truncations != truncations || (!*exists && naming->end != start)) {
       ignore_result(fs->remove(temporary), "it is not the next file any more");
       return make_error(ErrorCode::kConflict, path + ": not the next file any more");
     }
@@ -178,7 +178,7 @@ Result<void> LogFiles::NextFile::make() {
 }
 
 void LogFiles::adopt(NextFile next) {
-  if (!next.file || next.start != end() || next.cuts != naming_->cuts) return;
+  if (!next.file || next.start != end() || next.truncations != naming_->truncations) return;
   files_.push_back({next.start, std::move(next.file)});
   const std::lock_guard lock(naming_->mutex);
   naming_->end = end();
@@ -260,7 +260,7 @@ Result<std::int64_t> LogFiles::remove_before(LogPosition position) {
 
 Result<void> LogFiles::restart_at(LogPosition begin) {
   const std::lock_guard lock(naming_->mutex);
-  ++naming_->cuts;
+  ++naming_->truncations;
   GANTRY_TRY(remove_unadopted());
   // From the newest on: what a crash in between leaves is a log without gaps.
   while (!files_.empty()) {
@@ -272,9 +272,9 @@ Result<void> LogFiles::restart_at(LogPosition begin) {
   return {};
 }
 
-Result<void> LogFiles::cut(LogPosition position) {
+Result<void> LogFiles::truncate(LogPosition position) {
   const std::lock_guard lock(naming_->mutex);
-  ++naming_->cuts;
+  ++naming_->truncations;
   GANTRY_TRY(remove_unadopted());
   while (!files_.empty() && files_.back().start >= position && files_.size() > 1) {
     GANTRY_TRY(fs_.remove(files_.back().file->path()));

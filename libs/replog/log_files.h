@@ -52,7 +52,7 @@ class LogFiles {
   // that was long in the making would stay alone below the log's begin or beyond its end.
   struct Naming {
     std::mutex mutex;
-    std::uint64_t cuts = 0;
+    std::uint64_t truncations = 0;
     LogPosition end;  // where the next file begins
   };
   class NextFile {
@@ -67,7 +67,7 @@ class LogFiles {
     LogPosition start;
     std::int64_t bytes = 0;
     std::uint64_t attempt = 0;
-    std::uint64_t cuts = 0;
+    std::uint64_t truncations = 0;
     std::shared_ptr<Naming> naming;
     std::shared_ptr<io::File> file;
   };
@@ -94,7 +94,7 @@ class LogFiles {
   // Deletes all files; the next one made begins at `begin`, a multiple of file_bytes().
   Result<void> restart_at(LogPosition begin);
   // Everything from `position` on becomes zero, later files are deleted, all of it durable.
-  Result<void> cut(LogPosition position);
+  Result<void> truncate(LogPosition position);
 
  private:
   struct Entry {

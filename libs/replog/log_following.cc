@@ -14,7 +14,7 @@ namespace {
 constexpr Logger kLog("replog");
 }
 
-Result<void> Log::make_room(LogPosition end) {
+Result<void> Log::ensure_capacity(LogPosition end) {
   // As for messages of a leader: one file stays in reserve.
   const LogPosition needed = files_->file_start(end) + 2 * files_->file_bytes();
   while (files_->end() < needed) {
@@ -49,18 +49,18 @@ void Log::accept(LogPosition from, LogPosition to, const LogRange& range) {
   loop_.schedule(*this);
 }
 
-Result<void> Log::cut(LogPosition position) {
+Result<void> Log::truncate(LogPosition position) {
   assert(position >= committed_ && position <= end_);
   kLog.info("cutting the log from={} to={}", end_.v, position.v);
-  ++cuts_;
+  ++truncations_;
   mark_.set(std::min(written_, position));
-  GANTRY_TRY(checkpoint_->cut(position));
-  GANTRY_TRY(files_->cut(position));
+  GANTRY_TRY(checkpoint_->truncate(position));
+  GANTRY_TRY(files_->truncate(position));
   close_deleted();
-  cache_.cut(position);
-  zero_ahead_.cut(position);
+  cache_.truncate(position);
+  zero_ahead_.truncate(position);
   if (reader_) reader_->forget_from(position);
-  epochs_.cut(position);
+  epochs_.truncate(position);
   end_ = position;
   written_ = std::min(written_, position);
   durable_ = std::min(durable_, position);
@@ -72,17 +72,17 @@ Result<void> Log::cut(LogPosition position) {
 }
 
 Result<void> Log::restart_at(LogPosition begin, EpochTable epochs) {
-  ++cuts_;
+  ++truncations_;
   mark_.set(LogPosition(0));
-  GANTRY_TRY(checkpoint_->cut(begin));
+  GANTRY_TRY(checkpoint_->truncate(begin));
   GANTRY_TRY(files_->restart_at(begin));
   close_deleted();
-  cache_.cut(LogPosition(0));
-  zero_ahead_.cut(LogPosition(0));
+  cache_.truncate(LogPosition(0));
+  zero_ahead_.truncate(LogPosition(0));
   open_readers();
   epochs_ = std::move(epochs);
   end_ = written_ = durable_ = sync_asked_ = committed_ = applied_ = begin;
-  return make_room(begin);
+  return ensure_capacity(begin);
 }
 
 std::optional<LogPosition> Log::unit_end(LogPosition position) const {

@@ -146,7 +146,7 @@ void LogReader::run_cold(std::move_only_function<void()> work, Retry then) {
 }
 
 void LogReader::fetch(LogPosition position, std::size_t size, LogPosition written, Retry retry) {
-  fetches_.push_back({position, size, written, cuts_, std::move(retry)});
+  fetches_.push_back({position, size, written, truncations_, std::move(retry)});
   start_fetches();
 }
 
@@ -164,7 +164,7 @@ void LogReader::start(Fetch fetch) {
   std::vector<ColdRead> reads;
   const LogPosition stop =
       position + static_cast<std::int64_t>(std::max<std::size_t>(fetch.size, 1));
-  while (position < stop && fetch.cuts == cuts_) {
+  while (position < stop && fetch.truncations == truncations_) {
     const BlockPlace place = place_of(position);
     position = place.end;
     auto file = files_.file_at(place.start);
@@ -181,8 +181,8 @@ void LogReader::start(Fetch fetch) {
     return loop_.post(lifetime_.guard(std::move(fetch.retry)));
   }
   blocks_on_their_way_ += reads.size();
-  cold_->post([this, owner = lifetime_.watch(), cuts = cuts_, reads = std::move(reads),
-               retry = std::move(fetch.retry)]() mutable {
+  cold_->post([this, owner = lifetime_.watch(), truncations = truncations_,
+               reads = std::move(reads), retry = std::move(fetch.retry)]() mutable {
     if (stopping_) return;
     bool failed = false;
     for (ColdRead& read : reads) {
@@ -195,9 +195,9 @@ void LogReader::start(Fetch fetch) {
       read.wanted = std::exchange(read.block.valid, n.value_or(0));
     }
     loop_.post(owner.guard(
-        [this, cuts, failed, reads = std::move(reads), retry = std::move(retry)]() mutable {
+        [this, truncations, failed, reads = std::move(reads), retry = std::move(retry)]() mutable {
           blocks_on_their_way_ -= reads.size();
-          if (cuts == cuts_) take_fetched(std::move(reads));
+          if (truncations == truncations_) take_fetched(std::move(reads));
           start_fetches();
           if (failed) return retry_later(std::move(retry));
           retry();
@@ -242,7 +242,7 @@ void LogReader::forget(LogPosition from, LogPosition to) {
 }
 
 void LogReader::forget_from(LogPosition position) {
-  ++cuts_;
+  ++truncations_;
   const std::int64_t first = place_of(position).number;
   std::erase_if(lru_, [&](const Block& block) {
     return block.number >= first && blocks_.erase(block.number) > 0;

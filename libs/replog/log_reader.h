@@ -73,7 +73,7 @@ class LogReader {
     LogPosition position;
     std::size_t size;
     LogPosition written;
-    std::uint64_t cuts;
+    std::uint64_t truncations;
     Retry retry;
   };
 
@@ -104,7 +104,7 @@ class LogReader {
   std::vector<Retry> failed_;
   std::unique_ptr<runtime::Timer> retry_timer_;
 
-  std::uint64_t cuts_ = 0;              // what was fetched before a cut is not taken
+  std::uint64_t truncations_ = 0;       // what was fetched before a cut is not taken
   std::atomic<bool> stopping_ = false;  // the cold reader ends what waits
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> cold_;

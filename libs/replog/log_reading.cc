@@ -89,7 +89,7 @@ Result<protocol::RecordView> Log::verify_stored(std::string_view bytes, LogPosit
                                                 bool* would_block) {
   auto record = verify_record(bytes, position, epochs_);
   if (!record) {
-    ++stats_.rotten_reads;
+    ++stats_.corrupt_reads;
     static RateLimit limit(10000);
     kLog.warn(limit, "a stored record is corrupt and is not served position={} size={} reason={}",
               position.v, bytes.size(), record.error().message);

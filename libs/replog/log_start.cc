@@ -169,9 +169,9 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
     note_rare<"a start truncates the log">();
     kLog.warn("truncating the torn end of the log at={} reason={}", end.v,
               scan->end_reason.empty() ? "nothing complete after it" : scan->end_reason);
-    GANTRY_TRY(files_->cut(end));
-    epochs_.cut(end);
-    result.memberships.cut(end);
+    GANTRY_TRY(files_->truncate(end));
+    epochs_.truncate(end);
+    result.memberships.truncate(end);
   }
   if (last_checkpoint() && end < last_checkpoint()->durable) {
     kLog.warn("the log ends at {} although {} was synced: {} bytes at its end are lost", end.v,

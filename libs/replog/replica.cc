@@ -220,7 +220,7 @@ Result<LogRange> Replica::check_append(const raft::Message& message, raft::Appen
                             range->memberships.end());
   // Will be refused; no room is needed.
   if (message.term < core_->term() || append.from > core_->end()) return range;
-  GANTRY_TRY(log_.make_room(append.to));
+  GANTRY_TRY(log_.ensure_capacity(append.to));
   return range;
 }
 
@@ -358,9 +358,9 @@ void Replica::carry_out(raft::Output& output, const LogRange* range, const io::S
   if (output.save) save(*output.save);
   if (output.role_changed) group_changed_ = true;
   if (leading_ && !core_->leading()) end_term();
-  if (output.cut) {
-    if (const auto cut = log_.cut(*output.cut); !cut)
-      log_.die("truncating the log failed", cut.error());
+  if (output.truncate) {
+    if (const auto truncated = log_.truncate(*output.truncate); !truncated)
+      log_.die("truncating the log failed", truncated.error());
     catch_up_->forget();
     group_changed_ = true;
   }
@@ -370,7 +370,7 @@ void Replica::carry_out(raft::Output& output, const LogRange* range, const io::S
   }
   if (output.accept) {
     // A cut has deleted the files behind it.
-    if (const auto room = log_.make_room(output.accept->to); output.cut && !room) {
+    if (const auto room = log_.ensure_capacity(output.accept->to); output.truncate && !room) {
       log_.die("no disk space for the leader's log after truncation", room.error());
     }
     log_.accept(output.accept->from, output.accept->to, *range);
@@ -483,7 +483,7 @@ void Replica::note_role() {
   }
   kLog.info("role={} term={} leader={}", raft::to_string(core_->role()), core_->term().v,
             core_->leader().empty() ? "none" : core_->leader());
-  listener_.on_group_changed();
+  listener_.on_raft_changed();
 }
 
 }  // namespace gantry::replog

@@ -17,7 +17,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "logging/news.h"
+#include "logging/log_deduplicator.h"
 #include "raft/core.h"
 #include "replog/catch_up_reader.h"
 #include "replog/log.h"
@@ -162,7 +162,7 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   std::int64_t next_sign_us_ = 0;  // of life
   Stats stats_;
   raft::MemberId last_leader_;
-  logging::News news_;  // of messages that do not count
+  logging::LogDeduplicator news_;  // of messages that do not count
 };
 
 }  // namespace gantry::replog

@@ -21,7 +21,7 @@ class ReplicaListener {
   // It does not any more. What it appended and saw no commit of may vanish.
   virtual void on_following() = 0;
   // Role, leader, term or membership are not what they were.
-  virtual void on_group_changed() = 0;
+  virtual void on_raft_changed() = 0;
   // The state at a position from `at_least` on, all of it committed, for members whose log cannot
   // be filled otherwise. `done` runs on the shard, now or later, or never when the listener ends.
   virtual void provide_snapshot(LogPosition at_least, SnapshotDone done) = 0;

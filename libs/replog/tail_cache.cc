@@ -64,7 +64,7 @@ void TailCache::collect(LogPosition from, LogPosition to, std::vector<io::Slice>
   }
 }
 
-void TailCache::cut(LogPosition position) {
+void TailCache::truncate(LogPosition position) {
   while (!chunks_.empty() && chunks_.back().start >= position) {
     bytes_ -= chunks_.back().capacity;
     chunks_.pop_back();

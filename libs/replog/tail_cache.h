@@ -35,7 +35,7 @@ class TailCache {
   void collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
 
   // Drops everything at and beyond `position`.
-  void cut(LogPosition position);
+  void truncate(LogPosition position);
   // Takes effect with the next evict().
   void set_bytes_max(std::size_t bytes_max) { bytes_max_ = bytes_max; }
   // Drops the oldest chunks that lie wholly below `keep_from` while the cache is over its limit.

@@ -28,6 +28,6 @@ void ZeroAhead::add(LogPosition to, std::int64_t bytes, std::vector<io::Slice>& 
   }
 }
 
-void ZeroAhead::cut(LogPosition position) { zeroed_to_ = std::min(zeroed_to_, position); }
+void ZeroAhead::truncate(LogPosition position) { zeroed_to_ = std::min(zeroed_to_, position); }
 
 }  // namespace gantry::replog

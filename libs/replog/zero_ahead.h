@@ -26,7 +26,7 @@ class ZeroAhead {
   // Adds that many zeros and notes that they will be there.
   void add(LogPosition to, std::int64_t bytes, std::vector<io::Slice>& slices);
   // Nothing is known about what lies behind `position`.
-  void cut(LogPosition position);
+  void truncate(LogPosition position);
 
  private:
   LogPosition zeroed_to_;

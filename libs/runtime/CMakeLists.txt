@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_library(NAME runtime
-               SRCS asio_impl.cc open_files.cc overtime.cc process_limits.cc shard.cc time_slice.cc timer.cc worker.cc
+               SRCS asio_impl.cc open_files.cc deferred_work_queue.cc process_limits.cc shard.cc time_slice.cc timer.cc worker.cc
                DEPS base logging LINK Boost::headers Threads::Threads)
 # Asio is compiled once, in asio_impl.cc; every user of its headers must agree on these.
 target_compile_definitions(gantry_runtime PUBLIC BOOST_ASIO_SEPARATE_COMPILATION

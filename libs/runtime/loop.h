@@ -4,8 +4,8 @@
 // Code below the sockets (log, Raft, state, stores) uses only this.
 //
 // Turns: the loop works in turns (handlers that were ready together). Code that gathers work during
-// a turn (the log its appends, a connection its answers) registers a TurnHook once per turn; the
-// hooks run after the ready handlers, in the order of their phase, so that one pwritev and one
+// a turn (the log its appends, a connection its answers) registers a IterationHook once per turn;
+// the hooks run after the ready handlers, in the order of their phase, so that one pwritev and one
 // writev serve the whole batch.
 #pragma once
 
@@ -18,17 +18,17 @@
 
 namespace gantry::runtime {
 
-class TurnHook {
+class IterationHook {
  public:
   enum class Phase : std::uint8_t { kAppend = 0, kCommit = 1, kNet = 2, kSockets = 3 };
-  explicit TurnHook(Phase phase) : phase_(phase) {}
-  virtual ~TurnHook() = default;
-  TurnHook(const TurnHook&) = delete;
-  TurnHook& operator=(const TurnHook&) = delete;
-  virtual void on_turn_end() = 0;
+  explicit IterationHook(Phase phase) : phase_(phase) {}
+  virtual ~IterationHook() = default;
+  IterationHook(const IterationHook&) = delete;
+  IterationHook& operator=(const IterationHook&) = delete;
+  virtual void on_iteration_end() = 0;
 
  private:
-  friend class TurnHooks;
+  friend class IterationHooks;
   Phase phase_;
   bool scheduled_ = false;
 };
@@ -63,11 +63,11 @@ class Loop {
   virtual std::unique_ptr<Timer> after(std::chrono::milliseconds delay, Task task) = 0;
   virtual std::unique_ptr<Timer> every(std::chrono::milliseconds period, Task task) = 0;
 
-  // Shard only. Runs hook.on_turn_end() once at the end of this turn; repeated calls in one turn
-  // are one. A hook may schedule hooks of the same or a later phase for the same turn end.
-  virtual void schedule(TurnHook& hook) = 0;
+  // Shard only. Runs hook.on_iteration_end() once at the end of this turn; repeated calls in one
+  // turn are one. A hook may schedule hooks of the same or a later phase for the same turn end.
+  virtual void schedule(IterationHook& hook) = 0;
   // Shard only; must be called before a scheduled hook is destroyed.
-  virtual void unschedule(TurnHook& hook) = 0;
+  virtual void unschedule(IterationHook& hook) = 0;
 
   // A thread of its own for tasks that wait.
   virtual std::unique_ptr<TaskRunner> make_worker(const std::string& name) = 0;

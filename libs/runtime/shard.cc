@@ -19,9 +19,9 @@
 #include <vector>
 
 #include "logging/log.h"
+#include "runtime/iteration_hooks.h"
 #include "runtime/time_slice.h"
 #include "runtime/timer.h"
-#include "runtime/turn_hooks.h"
 #include "runtime/worker.h"
 
 namespace gantry::runtime {
@@ -106,8 +106,8 @@ struct Shard::Impl {
     return stopping;
   }
   void drain();
-  void post_turn_end();
-  void end_turn();
+  void post_iteration_end();
+  void end_iteration();
   // Before the loop runs and after it, whoever has the shard may use it.
   void check_thread() const { assert(t_running_shard == this || !running); }
 
@@ -120,9 +120,9 @@ struct Shard::Impl {
   bool stopping = false;
 
   // Shard only.
-  TurnHooks hooks;
-  bool turn_end_posted = false;
-  bool in_turn_end = false;
+  IterationHooks hooks;
+  bool iteration_end_posted = false;
+  bool in_iteration_end = false;
   std::vector<Task> batch;
 
   // After the rest: handlers that die with the loop may still call post().
@@ -158,16 +158,17 @@ void Shard::Impl::drain() {
   batch.clear();
 }
 
-void Shard::Impl::post_turn_end() {
-  if (!std::exchange(turn_end_posted, true)) boost::asio::post(io, [this] { end_turn(); });
+void Shard::Impl::post_iteration_end() {
+  if (!std::exchange(iteration_end_posted, true))
+    boost::asio::post(io, [this] { end_iteration(); });
 }
 
-void Shard::Impl::end_turn() {
-  turn_end_posted = false;
-  in_turn_end = true;
+void Shard::Impl::end_iteration() {
+  iteration_end_posted = false;
+  in_iteration_end = true;
   const bool more = hooks.run();
-  in_turn_end = false;
-  if (more) post_turn_end();
+  in_iteration_end = false;
+  if (more) post_iteration_end();
 }
 
 void Shard::Impl::stop() {
@@ -177,7 +178,7 @@ void Shard::Impl::stop() {
   }
   boost::asio::post(io, [this] {
     drain();
-    end_turn();
+    end_iteration();
     io.stop();
   });
 }
@@ -263,12 +264,12 @@ std::unique_ptr<Timer> Shard::every(std::chrono::milliseconds period, Task task)
   return make_timer(impl_->io, Clock::now() + at_least, at_least, std::move(task));
 }
 
-void Shard::schedule(TurnHook& hook) {
+void Shard::schedule(IterationHook& hook) {
   impl_->check_thread();
-  if (impl_->hooks.add(hook) && !impl_->in_turn_end) impl_->post_turn_end();
+  if (impl_->hooks.add(hook) && !impl_->in_iteration_end) impl_->post_iteration_end();
 }
 
-void Shard::unschedule(TurnHook& hook) {
+void Shard::unschedule(IterationHook& hook) {
   impl_->check_thread();
   impl_->hooks.remove(hook);
 }

@@ -44,8 +44,8 @@ class Shard final : public Loop {
   std::unique_ptr<Timer> every(std::chrono::milliseconds period, Task task) override;
   // Shard only. One-shot, like after(), which knows only whole milliseconds.
   std::unique_ptr<Timer> at(Clock::time_point when, Task task);
-  void schedule(TurnHook& hook) override;
-  void unschedule(TurnHook& hook) override;
+  void schedule(IterationHook& hook) override;
+  void unschedule(IterationHook& hook) override;
   std::unique_ptr<TaskRunner> make_worker(const std::string& name) override;
   void offload(Task work, Task done) override;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Notices that files with secrets have been replaced. Not thread-safe; Renewed (renewed.h) is.
+// Notices that files with secrets have been replaced. Not thread-safe; Renewed (reloadable.h) is.
 #pragma once
 
 #include <array>

@@ -7,7 +7,7 @@
 namespace gantry::sim {
 
 namespace {
-constexpr std::int64_t kTurnUs = 20;  // tasks this close together share a turn
+constexpr std::int64_t kIterationUs = 20;  // tasks this close together share a turn
 }
 
 class SimLoop::SimTimer final : public runtime::Timer {
@@ -121,15 +121,15 @@ std::unique_ptr<runtime::Timer> SimLoop::every(std::chrono::milliseconds period,
   return std::make_unique<SimTimer>(*this, us, us, std::move(task));
 }
 
-void SimLoop::schedule(runtime::TurnHook& hook) {
-  if (hooks_.add(hook)) end_turn_soon();
+void SimLoop::schedule(runtime::IterationHook& hook) {
+  if (hooks_.add(hook)) end_iteration_soon();
 }
 
-void SimLoop::end_turn_soon() {
-  if (std::exchange(turn_end_due_, true)) return;
-  run_at(world_.random(kTurnUs), std::make_shared<Task>([this] {
-           turn_end_due_ = false;
-           if (hooks_.run()) end_turn_soon();
+void SimLoop::end_iteration_soon() {
+  if (std::exchange(iteration_end_due_, true)) return;
+  run_at(world_.random(kIterationUs), std::make_shared<Task>([this] {
+           iteration_end_due_ = false;
+           if (hooks_.run()) end_iteration_soon();
          }));
 }
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "runtime/iteration_hooks.h"
 #include "runtime/loop.h"
-#include "runtime/turn_hooks.h"
 #include "sim/world.h"
 
 namespace gantry::sim {
@@ -43,12 +43,12 @@ class SimLoop final : public runtime::Loop {
   bool on_shard() const override { return true; }
   std::unique_ptr<runtime::Timer> after(std::chrono::milliseconds delay, Task task) override;
   std::unique_ptr<runtime::Timer> every(std::chrono::milliseconds period, Task task) override;
-  void schedule(runtime::TurnHook& hook) override;
-  void unschedule(runtime::TurnHook& hook) override { hooks_.remove(hook); }
+  void schedule(runtime::IterationHook& hook) override;
+  void unschedule(runtime::IterationHook& hook) override { hooks_.remove(hook); }
   std::unique_ptr<runtime::TaskRunner> make_worker(const std::string& name) override;
 
  private:
-  void end_turn_soon();
+  void end_iteration_soon();
 
   class SimTimer;
   class SimWorker;
@@ -56,8 +56,8 @@ class SimLoop final : public runtime::Loop {
 
   World& world_;
   const std::function<void(const std::string&)> ended_;
-  runtime::TurnHooks hooks_;
-  bool turn_end_due_ = false;
+  runtime::IterationHooks hooks_;
+  bool iteration_end_due_ = false;
   std::int64_t paused_until_us_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

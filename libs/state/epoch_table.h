@@ -39,7 +39,7 @@ class EpochTable {
   // Drops epochs that end at or below `begin`; the one that holds `begin` stays.
   void trim(LogPosition begin);
   // Drops epochs that start at or behind `end`.
-  void cut(LogPosition end) {
+  void truncate(LogPosition end) {
     std::erase_if(epochs_, [&](const Epoch& epoch) { return epoch.start >= end; });
   }
   void clear() { epochs_.clear(); }

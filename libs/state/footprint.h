@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "access/policy.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "protocol/query_assignment.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/topic_config.h"
@@ -31,7 +31,7 @@ std::size_t footprint(const access::User& user);
 std::size_t footprint_of_ban(std::string_view group, std::string_view topic);
 
 // What the tables may take, in bytes.
-struct TableShares {
+struct TableBudgets {
   std::size_t topics = memory::kUnlimited;
   std::size_t groups = memory::kUnlimited;
   std::size_t subscriptions = memory::kUnlimited;

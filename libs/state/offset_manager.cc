@@ -43,8 +43,8 @@ void OffsetManager::end_term() {
 CommandStamp OffsetManager::stamp() const { return CommandStamp{clock_.wall_ms(), term_}; }
 
 void OffsetManager::limit(const OffsetLoad& max) {
-  share_.set_bytes_max(max.bytes);
-  lite_share_.set_bytes_max(max.of_lites * kLiteOffsetBytes);
+  memory_budget_.set_bytes_max(max.bytes);
+  lite_budget_.set_bytes_max(max.of_lites * kLiteOffsetBytes);
 }
 
 OffsetLoad OffsetManager::load_of_another(std::string_view group, std::string_view topic) const {
@@ -64,23 +64,23 @@ OffsetLoad OffsetManager::load() const {
 
 Result<void> OffsetManager::admit(const OffsetLoad& more) {
   const OffsetLoad used = load();
-  GANTRY_TRY(share_.admit(used.bytes, more.bytes));
-  return lite_share_.admit(used.of_lites * kLiteOffsetBytes, more.of_lites * kLiteOffsetBytes);
+  GANTRY_TRY(memory_budget_.admit(used.bytes, more.bytes));
+  return lite_budget_.admit(used.of_lites * kLiteOffsetBytes, more.of_lites * kLiteOffsetBytes);
 }
 
-Result<void> OffsetManager::room_for(std::string_view group, std::string_view topic,
-                                     std::int32_t queue_id) {
+Result<void> OffsetManager::admit(std::string_view group, std::string_view topic,
+                                  std::int32_t queue_id) {
   // Apache RocketMQ must find these two if it takes the store back.
   const bool of_transactions =
       group == kTransactionGroup && (topic == kTransHalfTopic || topic == kTransOpHalfTopic);
   if (of_transactions || query(group, topic, queue_id)) return {};
   const OffsetLoad more = load_of_another(group, topic);
   // The broker moves messages there that the group could read before.
-  if (is_retry_topic(topic)) return share_.admit_to_reserve(load().bytes, more.bytes);
+  if (is_retry_topic(topic)) return memory_budget_.admit_to_reserve(load().bytes, more.bytes);
   return admit(more);
 }
 
-Result<void> OffsetManager::room_for(std::span<const OffsetEntry> entries) {
+Result<void> OffsetManager::admit(std::span<const OffsetEntry> entries) {
   OffsetLoad more;
   for (const OffsetEntry& entry : entries) {
     if (query(entry.group, entry.topic, entry.queue_id)) continue;
@@ -113,7 +113,7 @@ OffsetManager::CommitResult OffsetManager::commit(std::string_view group, std::s
   // Idle consumers commit the same offsets again and again.
   const std::optional<QueueOffset> known = query(group, topic, queue_id);
   if (known == offset) return CommitResult::kStored;
-  if (!known && !room_for(group, topic, queue_id)) return CommitResult::kNoRoom;
+  if (!known && !admit(group, topic, queue_id)) return CommitResult::kNoCapacity;
   Entry& entry = touch(group, topic, queue_id);
   entry.offset = offset;
   set_dirty(entry, true, entry.dirty_taken);
@@ -132,7 +132,8 @@ void OffsetManager::commit_pull_offset(std::string_view group, std::string_view 
   if (protocol::has_light_prefix(topic)) return;  // any such name can be pulled
   if (QueueOffset* known = pull_offsets_.find(group, topic, queue_id)) {
     *known = offset;
-  } else if (pull_ceiling_.has_room(share_.bytes_max(), pull_offsets_.load().bytes)) {
+  } else if (pull_pressure_limit_.has_capacity(memory_budget_.bytes_max(),
+                                               pull_offsets_.load().bytes)) {
     pull_offsets_.at(group, topic, queue_id) = offset;  // without room, only tools miss it
   }
 }
@@ -195,7 +196,7 @@ std::vector<std::string> OffsetManager::groups_of(std::string_view topic) const 
 
 void OffsetManager::reset(std::vector<OffsetEntry> entries, PendingReset pending, Done done) {
   if (!leading_) return finish(done, std::unexpected(not_leading()));
-  if (auto admitted = room_for(entries); !admitted) return finish(done, std::move(admitted));
+  if (auto admitted = admit(entries); !admitted) return finish(done, std::move(admitted));
   append_dirty();
   std::vector<Sent> sent;
   for (const OffsetEntry& reset : entries) {

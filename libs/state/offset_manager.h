@@ -21,8 +21,8 @@
 
 #include "base/clock.h"
 #include "base/types.h"
-#include "memory/share.h"
-#include "memory/shortage.h"
+#include "memory/memory_budget.h"
+#include "memory/memory_pressure.h"
 #include "replog/command_log.h"
 #include "state/commands.h"
 #include "state/queue_tree.h"
@@ -37,7 +37,7 @@ class OffsetManager final : public StateMachine::Listener {
     kStored,
     kPendingReset,  // not stored: answer 0 with `Offset has been previously reset`
     kNotLeading,    // not stored
-    kNoRoom,        // not stored: room_for() says why
+    kNoCapacity,    // not stored: admit() says why
   };
 
   // All references must outlive this object.
@@ -52,8 +52,8 @@ class OffsetManager final : public StateMachine::Listener {
   // What offsets may take. Without it, there is no limit.
   void limit(const OffsetLoad& max);
   // Whether the group has an offset in that queue, or may get one.
-  Result<void> room_for(std::string_view group, std::string_view topic, std::int32_t queue_id);
-  Result<void> room_for(std::span<const OffsetEntry> entries);
+  Result<void> admit(std::string_view group, std::string_view topic, std::int32_t queue_id);
+  Result<void> admit(std::span<const OffsetEntry> entries);
   // Keeps room for offsets that a command is about to add, until what this returns is called.
   Done reserve(const OffsetLoad& load, Done done);
 
@@ -149,8 +149,8 @@ class OffsetManager final : public StateMachine::Listener {
   bool leading_ = false;
   QueueTree<Entry> overlay_;  // dirty, or on their way into the table
   QueueTree<QueueOffset> pull_offsets_;
-  memory::Share share_{"offsets"}, lite_share_{"offsets of lite topics"};
-  memory::Ceiling pull_ceiling_;
+  memory::MemoryBudget memory_budget_{"offsets"}, lite_budget_{"offsets of lite topics"};
+  memory::PressureLimit pull_pressure_limit_;
   OffsetLoad new_in_overlay_, reserved_;  // on their way into the table
   std::size_t dirty_ = 0;
   std::size_t pending_in_overlay_ = 0;

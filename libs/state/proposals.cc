@@ -94,7 +94,7 @@ struct Proposals::Overlays {
   Overlay<protocol::TopicConfig> topics;
   Overlay<protocol::SubscriptionGroupConfig> groups;
   Overlay<GroupSubscriptions> subscriptions;
-  std::map<const memory::Share*, std::size_t> setting_bytes;
+  std::map<const memory::MemoryBudget*, std::size_t> setting_bytes;
   std::int32_t raising_to = 0;  // a feature level that is on its way; 0: none
 
   // What takes change `id` of `names` out of the view again, then calls `done`. Harmless once the
@@ -134,32 +134,32 @@ void Proposals::end_term() {
   offsets_.end_term();
 }
 
-void Proposals::limit(TableShares shares) {
-  topic_share_.set_bytes_max(shares.topics);
-  group_share_.set_bytes_max(shares.groups);
-  subscription_share_.set_bytes_max(shares.subscriptions);
-  for (memory::Share* share : {&user_share_, &ban_share_, &mode_share_}) {
+void Proposals::limit(TableBudgets shares) {
+  topic_budget_.set_bytes_max(shares.topics);
+  group_budget_.set_bytes_max(shares.groups);
+  subscription_budget_.set_bytes_max(shares.subscriptions);
+  for (memory::MemoryBudget* share : {&user_budget_, &ban_budget_, &mode_budget_}) {
     share->set_bytes_max(shares.settings);
   }
   stored_queues_ = std::move(shares.stored_queues);
 }
 
-Result<void> Proposals::room_for(std::span<const protocol::TopicConfig> topics, For whom) {
+Result<void> Proposals::admit(std::span<const protocol::TopicConfig> topics, For whom) {
   if (whom == For::kBroker) return {};
   std::size_t more = 0;
   for (const auto& topic : topics) more += growth_of(find_topic(topic.topic_name), topic);
   const std::size_t used =
       std::max(machine_.topics().bytes(), stored_queues_() * kQueueBytes) + overlays_->topics.bytes;
-  return whom == For::kClient ? topic_share_.admit(used, more)
-                              : topic_share_.admit_to_reserve(used, more);
+  return whom == For::kClient ? topic_budget_.admit(used, more)
+                              : topic_budget_.admit_to_reserve(used, more);
 }
 
-Result<void> Proposals::room_for(std::span<const protocol::SubscriptionGroupConfig> groups) {
+Result<void> Proposals::admit(std::span<const protocol::SubscriptionGroupConfig> groups) {
   std::size_t more = 0;
   for (const auto& group : groups) {
     more += growth_of(find(machine_.groups(), overlays_->groups, group.group_name), group);
   }
-  return group_share_.admit(machine_.groups().bytes() + overlays_->groups.bytes, more);
+  return group_budget_.admit(machine_.groups().bytes() + overlays_->groups.bytes, more);
 }
 
 const protocol::TopicConfig* Proposals::find_topic(std::string_view name) const {
@@ -213,8 +213,8 @@ void Proposals::append(EncodedCommand command, Done done) {
       [done = std::move(done)](Result<void> result) mutable { finish(done, std::move(result)); });
 }
 
-void Proposals::append_setting(EncodedCommand command, memory::Share& share, std::size_t used,
-                               std::size_t more, Done done) {
+void Proposals::append_setting(EncodedCommand command, memory::MemoryBudget& share,
+                               std::size_t used, std::size_t more, Done done) {
   if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
   std::size_t& on_their_way = overlays_->setting_bytes[&share];
   if (auto admitted = share.admit(used + on_their_way, more); !admitted) {
@@ -237,7 +237,7 @@ void Proposals::put_topics(std::vector<protocol::TopicConfig> topics, Done done,
   EncodedCommand command = put_topics_command(stamp(), topics);
   if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
   if (topics.empty()) return finish(done, {});
-  if (auto admitted = room_for(topics, whom); !admitted) return finish(done, std::move(admitted));
+  if (auto admitted = admit(topics, whom); !admitted) return finish(done, std::move(admitted));
   const std::uint64_t id = next_id_++;
   std::vector<std::string> names;
   for (protocol::TopicConfig& config : topics) {
@@ -271,7 +271,7 @@ void Proposals::put_groups(std::vector<protocol::SubscriptionGroupConfig> groups
   if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
   if (groups.empty()) return finish(done, {});
   if (whom != For::kBroker) {
-    if (auto admitted = room_for(groups); !admitted) return finish(done, std::move(admitted));
+    if (auto admitted = admit(groups); !admitted) return finish(done, std::move(admitted));
   }
   const std::uint64_t id = next_id_++;
   std::vector<std::string> names;
@@ -303,7 +303,7 @@ void Proposals::set_forbidden(std::vector<ForbiddenEntry> entries, Done done) {
   for (const auto& [group, topic, bits] : entries) {
     if (bits != 0 && groups.forbidden(group, topic) == 0) more += footprint_of_ban(group, topic);
   }
-  append_setting(set_forbidden_command(stamp(), entries), ban_share_, groups.forbidden_bytes(),
+  append_setting(set_forbidden_command(stamp(), entries), ban_budget_, groups.forbidden_bytes(),
                  more, std::move(done));
 }
 
@@ -380,7 +380,7 @@ void Proposals::put_subscriptions(std::string_view group, GroupSubscriptions sub
   const std::size_t used = machine_.subscriptions().bytes() + overlays_->subscriptions.bytes;
   const std::size_t more =
       subscriptions.topics.empty() ? 0 : growth_of(find_subscriptions(group), subscriptions);
-  if (auto admitted = subscription_share_.admit(used, more); !admitted) {
+  if (auto admitted = subscription_budget_.admit(used, more); !admitted) {
     return finish(done, std::move(admitted));
   }
   const std::uint64_t id = next_id_++;
@@ -406,12 +406,12 @@ void Proposals::pop(std::span<const PopStep> steps, Done done) {
   append(pop_command(stamp(), steps), offsets_.reserve(more, std::move(done)));
 }
 
-Result<void> Proposals::room_for_request_mode() {
-  std::size_t used = overlays_->setting_bytes[&mode_share_];
+Result<void> Proposals::admit_request_mode() {
+  std::size_t used = overlays_->setting_bytes[&mode_budget_];
   for (const auto& [topic, groups] : machine_.request_modes().modes) {
     used += groups.size() * kRequestModeBytes;
   }
-  return mode_share_.admit(used, kRequestModeBytes);
+  return mode_budget_.admit(used, kRequestModeBytes);
 }
 
 void Proposals::put_request_mode(const protocol::SetMessageRequestMode& mode, Done done) {
@@ -421,7 +421,7 @@ void Proposals::put_request_mode(const protocol::SetMessageRequestMode& mode, Do
     modes += groups.size();
     known = known || (topic == mode.topic && groups.contains(mode.consumer_group));
   }
-  append_setting(put_request_mode_command(stamp(), mode), mode_share_, modes * kRequestModeBytes,
+  append_setting(put_request_mode_command(stamp(), mode), mode_budget_, modes * kRequestModeBytes,
                  known ? 0 : kRequestModeBytes, std::move(done));
 }
 
@@ -437,7 +437,7 @@ void Proposals::delete_lites(std::string_view topic, std::span<const std::string
 
 void Proposals::change_user(const UserChange& change, Done done) {
   const UserTable& users = machine_.users();
-  append_setting(change_user_command(stamp(), change), user_share_, users.bytes(),
+  append_setting(change_user_command(stamp(), change), user_budget_, users.bytes(),
                  users.growth_by(change), std::move(done));
 }
 
@@ -447,7 +447,7 @@ void Proposals::delete_user(std::string_view name, Done done) {
 
 void Proposals::change_rules(const RulesChange& change, Done done) {
   const UserTable& users = machine_.users();
-  append_setting(change_rules_command(stamp(), change), user_share_, users.bytes(),
+  append_setting(change_rules_command(stamp(), change), user_budget_, users.bytes(),
                  users.growth_by(change), std::move(done));
 }
 

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "replog/command_log.h"
 #include "state/commands.h"
 #include "state/footprint.h"
@@ -46,7 +46,7 @@ class Proposals {
   bool leading() const { return leading_; }
 
   // What the tables may take. Without it, there is no limit.
-  void limit(TableShares shares);
+  void limit(TableBudgets shares);
   // Groups named %LMQ%… then exist with default settings, unless they have been created.
   void enable_light_groups() { has_light_groups_ = true; }
   enum class For : std::uint8_t {
@@ -55,9 +55,9 @@ class Proposals {
     kBroker,           // what the broker itself needs is never refused
   };
   // Whether putting them would find room.
-  Result<void> room_for(std::span<const protocol::TopicConfig> topics, For whom = For::kClient);
-  Result<void> room_for(std::span<const protocol::SubscriptionGroupConfig> groups);
-  Result<void> room_for_request_mode();  // for one more
+  Result<void> admit(std::span<const protocol::TopicConfig> topics, For whom = For::kClient);
+  Result<void> admit(std::span<const protocol::SubscriptionGroupConfig> groups);
+  Result<void> admit_request_mode();  // for one more
 
   // The leader's view. Pointers are valid until the next change of the view.
   const protocol::TopicConfig* find_topic(std::string_view name) const;
@@ -101,7 +101,7 @@ class Proposals {
   void change_tier(const TierChange& change, Done done);
   // Store time is about to be moved, see ClockSteps.
   void step_clock(const ClockStep& step, Done done);
-  // The caller has asked OffsetManager::room_for() for queues in which the group has no offset.
+  // The caller has asked OffsetManager::admit() for queues in which the group has no offset.
   void pop(std::span<const PopStep> steps, Done done);
   void put_request_mode(const protocol::SetMessageRequestMode& mode, Done done);
   void change_lite_subscriptions(std::span<const LiteSubscriptionChange> changes, Done done);
@@ -126,18 +126,18 @@ class Proposals {
   // Appends a command that changes nothing in the view.
   void append(EncodedCommand command, Done done);
   // The same for one that adds `more` bytes to a table which takes `used`.
-  void append_setting(EncodedCommand command, memory::Share& share, std::size_t used,
+  void append_setting(EncodedCommand command, memory::MemoryBudget& share, std::size_t used,
                       std::size_t more, Done done);
 
   StateMachine& machine_;
   replog::CommandLog& log_;
   OffsetManager& offsets_;
   Clock& clock_;
-  memory::Share topic_share_{"topics"}, group_share_{"groups"},
-      subscription_share_{"subscriptions"};
-  memory::Share user_share_{"users and rules"}, ban_share_{"read bans"},
-      mode_share_{"request modes"};
-  std::function<std::size_t()> stored_queues_ = TableShares().stored_queues;
+  memory::MemoryBudget topic_budget_{"topics"}, group_budget_{"groups"},
+      subscription_budget_{"subscriptions"};
+  memory::MemoryBudget user_budget_{"users and rules"}, ban_budget_{"read bans"},
+      mode_budget_{"request modes"};
+  std::function<std::size_t()> stored_queues_ = TableBudgets().stored_queues;
   Term term_;
   bool leading_ = false;
   bool has_light_groups_ = false;

@@ -641,7 +641,7 @@ void StateMachine::restart_at(LogPosition end) {
   tier_.restart_at(end);
   applied_ = std::min(applied_, end);
   if (last_digest_.position > end) last_digest_ = {};
-  epochs_.cut(end);
+  epochs_.truncate(end);
 }
 
 void StateMachine::advance(LogPosition end) { applied_ = std::max(applied_, end); }

@@ -86,10 +86,10 @@ void Member::on_following() {
   for (RoleObserver* observer : parts_.role_observers) observer->on_following();
 }
 
-void Member::on_group_changed() {
+void Member::on_raft_changed() {
   // A step that was refused during a hand-over must precede the messages that follow its failure.
   store_time_.follow_wall_clock();
-  for (RoleObserver* observer : parts_.role_observers) observer->on_group_changed();
+  for (RoleObserver* observer : parts_.role_observers) observer->on_raft_changed();
 }
 
 // Only for a member that is alone, so that nobody else has to understand its commands.

@@ -43,7 +43,7 @@ class Member final : private replog::ReplicaListener {
  private:
   void on_leading(Term term) override;
   void on_following() override;
-  void on_group_changed() override;
+  void on_raft_changed() override;
   void provide_snapshot(LogPosition at_least, SnapshotDone done) override {
     checkpoints_.provide_snapshot(at_least, std::move(done));
   }

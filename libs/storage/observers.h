@@ -32,7 +32,7 @@ class RoleObserver {
   // It does not any more. What was not committed may vanish.
   virtual void on_following() {}
   // Role, leader, term or membership are not what they were.
-  virtual void on_group_changed() {}
+  virtual void on_raft_changed() {}
 };
 
 }  // namespace gantry::storage

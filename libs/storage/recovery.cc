@@ -248,7 +248,7 @@ Result<Recovered> recover(Parts& parts, Applier& applier) {
   // Only now are the queues final. Every start repeats it until a checkpoint has synced the index.
   if (found->from_apache) GANTRY_TRY(index_apache_timers(parts, !recovered.from_apache));
   if (index::KeyIndex* index = parts.index.index()) {
-    GANTRY_TRY(index->cut(recovered.log.committed));
+    GANTRY_TRY(index->truncate(recovered.log.committed));
   }
   if (!recovered.from_apache && parts.log->last_checkpoint()) remove_unknown_queues(parts);
   parts.queues.reset_next();

@@ -12,7 +12,7 @@ namespace {
 
 constexpr Logger kLog("storage");
 // Each costs a read of a file, and the shard waits.
-constexpr std::size_t kTopicsPerTurn = 200;
+constexpr std::size_t kTopicsPerIteration = 200;
 
 // The lowest position in the topic's queues; behind everything if they have no entries.
 Result<LogPosition> first_entry(index::QueueStore& queues, std::string_view topic) {
@@ -52,7 +52,7 @@ void TopicBegins::propose(const std::string& from) {
   const auto& all = state.topics().all();
   auto at = all.lower_bound(from);
   std::vector<state::TopicBegin> found;
-  for (; at != all.end() && found.size() < kTopicsPerTurn; ++at) {
+  for (; at != all.end() && found.size() < kTopicsPerIteration; ++at) {
     const std::string& name = (*at)->topic_name;
     if (state.topics().begin(name)) continue;
     const auto first = first_entry(parts_.queues, name);

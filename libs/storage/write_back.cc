@@ -22,7 +22,7 @@ void WriteBack::begin_round() {
 
 void WriteBack::catch_up(Done then) {
   assert(!then_);
-  if (parts_.queues.dirty_count() <= kQueuesPerTurn) return then({});
+  if (parts_.queues.dirty_count() <= kQueuesPerIteration) return then({});
   left_ = parts_.queues.dirty_count();
   then_ = std::move(then);
   write_some();
@@ -34,11 +34,11 @@ void WriteBack::stop() {
 }
 
 void WriteBack::write_some() {
-  left_ -= std::min(left_, kQueuesPerTurn);
+  left_ -= std::min(left_, kQueuesPerIteration);
   // To catch up, each turn also writes as many queues as clients have added since the last one.
   const std::size_t dirty = parts_.queues.dirty_count();
   auto written =
-      parts_.queues.write_back_some(then_ ? dirty - std::min(dirty, left_) : kQueuesPerTurn);
+      parts_.queues.write_back_some(then_ ? dirty - std::min(dirty, left_) : kQueuesPerIteration);
   if (written && left_ > 0) {
     next_ = parts_.loop.after(kBetweenTurns, [this] { write_some(); });
     return;

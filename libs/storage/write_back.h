@@ -15,7 +15,7 @@ namespace gantry::storage {
 
 class WriteBack {
  public:
-  static constexpr std::size_t kQueuesPerTurn = 128;  // 10 ms if their files are new
+  static constexpr std::size_t kQueuesPerIteration = 128;  // 10 ms if their files are new
 
   using Done = std::function<void(const Result<void>&)>;
 

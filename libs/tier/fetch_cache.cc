@@ -120,7 +120,7 @@ void FetchCache::start_soon() {
 
 // With more queues than the cache has blocks, readers take turns instead of evicting each other's
 // blocks. A reader that waits alone has nobody to take turns with.
-bool FetchCache::has_room_for(const Piece& piece) const {
+bool FetchCache::has_capacity_for(const Piece& piece) const {
   return piece.record_bytes == 0 || (started_bytes_ == 0 && queued_[kBlock].size() == 1) ||
          store_.needed_bytes() + started_bytes_ + piece.record_bytes <=
              store_.block_bytes_max() / 8 * 7;
@@ -144,7 +144,7 @@ std::vector<Piece> FetchCache::take_with_neighbours(Download& first) {
     return !first.is_alone && !download.is_alone && !download.started_us &&
            piece.object == first.piece.object &&
            bytes <= std::min(kRequestBytesMax, end - begin + gap_max + piece.extent.bytes) &&
-           pieces.size() < kPiecesPerRequest && has_room_for(piece);
+           pieces.size() < kPiecesPerRequest && has_capacity_for(piece);
   };
   take(first);
   const auto at = downloads_.find(key_of(first.piece));
@@ -165,7 +165,7 @@ void FetchCache::start_downloads() {
     // Reading ahead leaves a thread for readers that wait.
     const std::size_t spare = threads_max_ - threads_.size() + idle_.size();
     if (spare <= (next.priority == kAhead ? 1U : 0U)) return;
-    if (next.priority != kPage && !has_room_for(next.piece)) return;
+    if (next.priority != kPage && !has_capacity_for(next.piece)) return;
     if (idle_.empty())
       idle_.push_back(threads_.emplace_back(loop_.make_worker("tier-fetch")).get());
     runtime::TaskRunner* const thread = idle_.back();

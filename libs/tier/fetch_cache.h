@@ -79,7 +79,7 @@ class FetchCache {
   void enqueue(Download& download);
   void start_soon();
   void start_downloads();
-  bool has_room_for(const Piece& piece) const;
+  bool has_capacity_for(const Piece& piece) const;
   // Marks the download and its waiting neighbours as started.
   std::vector<Piece> take_with_neighbours(Download& first);
   void finish_request(const std::vector<Piece>& pieces, Result<Contents> contents);

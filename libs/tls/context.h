@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "secrets/renewed.h"
+#include "secrets/reloadable.h"
 
 struct ssl_ctx_st;
 
@@ -33,7 +33,7 @@ struct Trust {
 };
 
 using SslContext = std::shared_ptr<ssl_ctx_st>;
-using Context = secrets::Renewed<SslContext>;  // empty: no TLS
+using Context = secrets::Reloadable<SslContext>;  // empty: no TLS
 
 // Errors name the file.
 Result<Context> server_context(const OwnFiles& own);

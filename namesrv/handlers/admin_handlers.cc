@@ -52,7 +52,7 @@ Command get_all_topics(Services& s, Exchange& /*exchange*/) {
 void delete_topic(Services& s, Exchange& exchange, const protocol::DeleteRouteHeader& route) {
   constexpr std::size_t kEntryBytes = 512;
   const std::size_t bytes = kEntryBytes + route.topic.size() + route.cluster.size();
-  if (!s.long_work.has_room_for(bytes)) return exchange.reply(too_much_work());
+  if (!s.long_work.has_capacity_for(bytes)) return exchange.reply(too_much_work());
   s.long_work.run(
       bytes, [] {},
       [&s, topic = std::string(route.topic), cluster = std::string(route.cluster),

@@ -120,7 +120,7 @@ Result<protocol::RegisterBrokerBody> decode_body(const protocol::RegisterBrokerH
   if (version >= kVersionWithRegisterBody || bytes.empty()) {
     return protocol::decode_register_broker_body(header, version, bytes, room_bytes);
   }
-  GANTRY_TRY(protocol::check_room_to_decode(bytes, 0, room_bytes));
+  GANTRY_TRY(protocol::check_capacity_to_decode(bytes, 0, room_bytes));
   auto table = protocol::TopicConfigTable::from_json(bytes);
   if (!table) return std::unexpected(std::move(table).error());
   protocol::RegisterBrokerBody body;
@@ -147,7 +147,8 @@ std::string warning_of(const RegisterResult& result) {
   if (result.rival) {
     return "another broker registers with the same brokerName and brokerId: " + *result.rival;
   }
-  return result.no_room ? "new topics get no route: " + result.no_room->message : std::string();
+  return result.no_capacity ? "new topics get no route: " + result.no_capacity->message
+                            : std::string();
 }
 
 // True: topics are left.
@@ -168,7 +169,7 @@ Result<Command> answer_to(Services& s, const Registration& registration) {
   if (result.outcome == RegisterOutcome::kRefused) {
     return response(ResponseCode::kSystemError, Cause::kNotRegistered, "register broker failed");
   }
-  if (result.outcome == RegisterOutcome::kNoRoom) return std::unexpected(*result.no_room);
+  if (result.outcome == RegisterOutcome::kNoCapacity) return std::unexpected(*result.no_capacity);
   if (result.min_broker_id_change) tell(s, *result.min_broker_id_change);
 
   // Brokers of RocketMQ do not look at the remark of a success; Gantry's log it.
@@ -198,7 +199,7 @@ void on_register_part(Services& s, Exchange& exchange, const protocol::Registrat
   const auto& request = exchange.request();
   auto header = registration_header(request);
   if (!header) return exchange.reply(error_response(header.error()));
-  if (!s.long_work.has_room_for(request.body.size())) return exchange.reply(too_much_work());
+  if (!s.long_work.has_capacity_for(request.body.size())) return exchange.reply(too_much_work());
   const auto registration =
       std::make_shared<Registration>(Registration{.header = *std::move(header),
                                                   .part = part,

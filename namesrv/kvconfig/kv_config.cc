@@ -143,7 +143,7 @@ void KvConfig::put(std::string name_space, std::string key, std::string value, D
   std::size_t more = memory::growth(known == nullptr ? 0 : memory::pair_bytes(key, *known),
                                     memory::pair_bytes(key, value));
   if (list(name_space) == nullptr) more += memory::key_bytes(name_space) + sizeof(KvTable);
-  if (auto admitted = share_.admit(bytes_ + waiting_bytes_, more); !admitted) {
+  if (auto admitted = memory_budget_.admit(bytes_ + waiting_bytes_, more); !admitted) {
     return done(std::move(admitted));
   }
   waiting_bytes_ += more;
@@ -166,13 +166,13 @@ void KvConfig::erase(std::string name_space, std::string key, Done done) {
     return done(std::move(fits));
   }
   namespaces_.change_in_place(
-      [crowded = bytes_ > kBytesMax / 2, name_space = std::move(name_space),
+      [backpressured = bytes_ > kBytesMax / 2, name_space = std::move(name_space),
        key = std::move(key)](KvNamespaces& all) -> Result<void> {
         const auto it = all.find(name_space);
         if (it == all.end()) return {};
         it->second.erase(key);
         // While there is room, a namespace stays without keys: RocketMQ answers an empty table.
-        if (crowded && it->second.empty()) all.erase(it);
+        if (backpressured && it->second.empty()) all.erase(it);
         return {};
       },
       std::move(done));

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "namesrv/persist/persisted_value.h"
 
 namespace gantry::io {
@@ -51,7 +51,7 @@ class KvConfig {
 
  private:
   PersistedValue<KvNamespaces> namespaces_;
-  memory::Share share_{"keys and values", kBytesMax};
+  memory::MemoryBudget memory_budget_{"keys and values", kBytesMax};
   std::size_t bytes_ = 0, waiting_bytes_ = 0;  // of the table, and of what is on its way there
 };
 

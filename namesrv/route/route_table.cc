@@ -42,8 +42,8 @@ RouteTable::~RouteTable() = default;
 
 void RouteTable::set_options(const RouteTableOptions& options) {
   options_ = options;
-  topic_share_.set_bytes_max(options.topic_bytes_max);
-  broker_share_.set_bytes_max(options.broker_bytes_max);
+  topic_budget_.set_bytes_max(options.topic_bytes_max);
+  broker_budget_.set_bytes_max(options.broker_bytes_max);
   cache_.set_bytes_max(options.route_cache_bytes_max);
   cache_.clear();  // acting masters may look different now
 }
@@ -65,9 +65,9 @@ RegisterResult RouteTable::register_broker(const protocol::RegisterBrokerHeader&
     result.outcome = RegisterOutcome::kRefused;
     return result;
   }
-  if (auto admitted = room_for(header, body); !admitted) {
-    result.outcome = RegisterOutcome::kNoRoom;
-    result.no_room = std::move(admitted).error();
+  if (auto admitted = admit(header, body); !admitted) {
+    result.outcome = RegisterOutcome::kNoCapacity;
+    result.no_capacity = std::move(admitted).error();
     return result;
   }
   result.rival = rival_of(header, table.data_version, channel, now_ms);
@@ -256,11 +256,11 @@ bool RouteTable::take_next_topic(Broker& broker, RegisterResult& result) {
     if (!named) remove_from_topic(topic, broker);
   } else if (left.topic != table.topics.end()) {
     const auto& [name, config] = *left.topic++;
-    if (!left.rewrite_all || result.no_room) {
+    if (!left.rewrite_all || result.no_capacity) {
       const auto it = topics_.find(name);
       const bool known = it != topics_.end() && holds(it->second, left.broker_name);
       if (known) find_on(it->second, left.broker_name)->round = broker.round;
-      if (known ? !left.rewrite_all : result.no_room.has_value()) return true;
+      if (known ? !left.rewrite_all : result.no_capacity.has_value()) return true;
     }
     const bool only_readable = broker.data.enable_acting_master &&
                                !broker.data.broker_addrs.contains(protocol::kMasterBrokerId);
@@ -279,7 +279,7 @@ bool RouteTable::take_next_topic(Broker& broker, RegisterResult& result) {
   } else {
     return false;
   }
-  if (!taken) result.no_room = std::move(taken).error();
+  if (!taken) result.no_capacity = std::move(taken).error();
   return true;
 }
 

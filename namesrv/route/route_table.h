@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "base/string_hash.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "namesrv/route/rival_claims.h"
 #include "namesrv/route/route_cache.h"
 #include "namesrv/route/route_view.h"
@@ -59,9 +59,9 @@ struct MinBrokerIdChange {
 
 enum class RegisterOutcome {
   kAccepted,
-  kFenced,   // an older state version than the holder of that id: answered, but not taken
-  kRefused,  // one single topic from a broker that never registered as a whole
-  kNoRoom,   // for another broker
+  kFenced,      // an older state version than the holder of that id: answered, but not taken
+  kRefused,     // one single topic from a broker that never registered as a whole
+  kNoCapacity,  // for another broker
 };
 
 // The topics of a registration that the table has not taken yet; see RouteTable::take_more_topics.
@@ -83,7 +83,7 @@ struct RegisterResult {
   // The address of another broker that claims the same name and id, and goes on doing so.
   std::optional<std::string> rival;
   // Why the broker was not taken, or else why some of its new topics were left out.
-  std::optional<Error> no_room;
+  std::optional<Error> no_capacity;
   std::optional<TopicsLeft> topics_left;
 };
 
@@ -237,8 +237,8 @@ class RouteTable {
   void erase_topic(Topics::value_type& topic);
   static void unlist(const TopicOnBroker& on);
   static std::size_t footprint(const Topics::value_type& topic);
-  Result<void> room_for(const protocol::RegisterBrokerHeader& header,
-                        const protocol::RegisterBrokerBody& body);
+  Result<void> admit(const protocol::RegisterBrokerHeader& header,
+                     const protocol::RegisterBrokerBody& body);
   std::size_t broker_bytes() const;
   void point_to_master(const Broker& broker, const protocol::RegisterBrokerHeader& header,
                        RegisterResult& result) const;
@@ -267,7 +267,7 @@ class RouteTable {
   LiveTable live_;
   RouteCache cache_;
   RivalClaims rivals_;
-  memory::Share topic_share_{"topics"}, broker_share_{"brokers"};
+  memory::MemoryBudget topic_budget_{"topics"}, broker_budget_{"brokers"};
   std::size_t topic_bytes_ = 0;
 };
 

@@ -43,7 +43,7 @@ Result<void> RouteTable::put_queues(std::string_view topic, Broker& broker, Topi
   if (it == topics_.end() || !holds(it->second, broker.data.broker_name)) {
     const bool is_new = it == topics_.end();
     const std::size_t more = kOnBrokerBytes + (is_new ? key_bytes(topic) + kTopicBytes : 0);
-    GANTRY_TRY(topic_share_.admit(topic_bytes_, more));
+    GANTRY_TRY(topic_budget_.admit(topic_bytes_, more));
     topic_bytes_ += more;
     if (is_new) it = topics_.emplace(std::string(topic), Topic{}).first;
     it->second.on_brokers.insert(
@@ -63,7 +63,7 @@ Result<void> RouteTable::put_queues(std::string_view topic, Broker& broker, Topi
 Result<void> RouteTable::put_mapping(Topic& topic, const protocol::TopicQueueMappingInfo& info) {
   const auto known = topic.mappings.find(info.broker_name);
   const std::size_t before = known == topic.mappings.end() ? 0 : bytes_of(known->second);
-  GANTRY_TRY(topic_share_.admit(topic_bytes_, memory::growth(before, bytes_of(info))));
+  GANTRY_TRY(topic_budget_.admit(topic_bytes_, memory::growth(before, bytes_of(info))));
   topic_bytes_ = topic_bytes_ - before + bytes_of(info);
   topic.mappings.insert_or_assign(info.broker_name, info);
   return {};
@@ -116,8 +116,8 @@ std::size_t RouteTable::broker_bytes() const {
 }
 
 // A broker that is known may always register again, also in another role.
-Result<void> RouteTable::room_for(const protocol::RegisterBrokerHeader& header,
-                                  const protocol::RegisterBrokerBody& body) {
+Result<void> RouteTable::admit(const protocol::RegisterBrokerHeader& header,
+                               const protocol::RegisterBrokerBody& body) {
   const auto live = live_.find(LiveKey{header.cluster_name, header.broker_addr});
   const auto broker = brokers_.find(header.broker_name);
   const std::string external_addr = header.external_addr.value_or("");
@@ -137,7 +137,7 @@ Result<void> RouteTable::room_for(const protocol::RegisterBrokerHeader& header,
            4 * (key_bytes(header.cluster_name) + key_bytes(header.broker_name) +
                 key_bytes(header.broker_addr));
   }
-  return more == 0 ? Result<void>() : broker_share_.admit(broker_bytes(), more);
+  return more == 0 ? Result<void>() : broker_budget_.admit(broker_bytes(), more);
 }
 
 }  // namespace gantry::namesrv

@@ -32,7 +32,7 @@ std::int64_t us(milliseconds time) { return microseconds(time).count(); }
 
 LagWatch::LagWatch(const config::OperatorConfig& config, std::string name_space,
                    const net::ClientSecurity& security, std::function<kube::CopyView()> groups,
-                   LagBoard& board)
+                   LagCache& board)
     : cluster_{std::move(name_space), config.cluster_resource},
       at_brokers_(config.broker_cluster_name),
       broker_names_(config.broker_names),
@@ -63,7 +63,7 @@ void LagWatch::run(const std::stop_token& stop) {
 
 void LagWatch::look() {
   std::map<std::string, Known, std::less<>> before = std::exchange(known_, {});
-  LagBoard::Entries entries;
+  LagCache::Entries entries;
   for (const auto& [name, object] : groups_().objects) {
     const auto resource = parse_custom_resource(*object);
     const auto scaling = resource ? scaling_of(resource->spec) : std::nullopt;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that keeps the LagBoard up to date: several times a second for groups without any lag,
+// A thread that keeps the LagCache up to date: several times a second for groups without any lag,
 // because the first message is to start a consumer, less often for the others.
 #pragma once
 
@@ -15,7 +15,7 @@
 #include "client/name_server.h"
 #include "config/operator_config.h"
 #include "kube/object_copy.h"
-#include "operator/autoscaling/lag_board.h"
+#include "operator/autoscaling/lag_cache.h"
 #include "operator/resources/custom_resource.h"
 
 namespace gantry::ops {
@@ -25,7 +25,7 @@ class LagWatch {
   // `groups`: all GantryConsumerGroups; any thread. `board` outlives the watch.
   LagWatch(const config::OperatorConfig& config, std::string name_space,
            const net::ClientSecurity& security, std::function<kube::CopyView()> groups,
-           LagBoard& board);
+           LagCache& board);
   ~LagWatch() { stop(); }
   LagWatch(const LagWatch&) = delete;
   LagWatch& operator=(const LagWatch&) = delete;
@@ -46,7 +46,7 @@ class LagWatch {
   const std::string at_brokers_;
   const std::vector<std::string> broker_names_, leaving_;
   const std::function<kube::CopyView()> groups_;
-  LagBoard& board_;
+  LagCache& board_;
   client::Connections connections_;
   client::NameServer names_;
   std::vector<BrokerSet> sets_;

@@ -41,7 +41,7 @@ Status status_of(const Error& error) {
 
 class Scaler::Service final : public externalscaler::ExternalScaler::Service {
  public:
-  explicit Service(const LagBoard& board) : board_(board) {}
+  explicit Service(const LagCache& board) : board_(board) {}
   void end_streams() { ending_ = true; }
 
   Status IsActive(ServerContext* /*context*/, const ScaledObjectRef* ref,
@@ -117,7 +117,7 @@ class Scaler::Service final : public externalscaler::ExternalScaler::Service {
   }
   Result<LagEntry> find(const ScaledObjectRef& ref) const { return board_.get(group_of(ref)); }
 
-  const LagBoard& board_;
+  const LagCache& board_;
   std::atomic<int> streams_ = 0;
   std::atomic<bool> ending_ = false;
 };
@@ -126,7 +126,7 @@ struct Scaler::Server {
   std::unique_ptr<grpc::Server> grpc;
 };
 
-Scaler::Scaler(const LagBoard& board) : service_(std::make_unique<Service>(board)) {}
+Scaler::Scaler(const LagCache& board) : service_(std::make_unique<Service>(board)) {}
 Scaler::~Scaler() { stop(); }
 
 Result<int> Scaler::start(const std::string& address, int port, const std::string& tls) {

@@ -7,14 +7,14 @@
 #include <string>
 
 #include "base/result.h"
-#include "operator/autoscaling/lag_board.h"
+#include "operator/autoscaling/lag_cache.h"
 
 namespace gantry::ops {
 
 class Scaler {
  public:
   // `board` outlives the scaler.
-  explicit Scaler(const LagBoard& board);
+  explicit Scaler(const LagCache& board);
   ~Scaler();  // stops
   Scaler(const Scaler&) = delete;
   Scaler& operator=(const Scaler&) = delete;

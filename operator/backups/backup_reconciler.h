@@ -15,7 +15,7 @@
 #include "config/operator_config.h"
 #include "kube/events.h"
 #include "kube/object_copy.h"
-#include "operator/resources/resource_keeper.h"
+#include "operator/resources/resource_reconciler.h"
 
 namespace gantry::ops {
 

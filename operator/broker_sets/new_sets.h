@@ -11,7 +11,7 @@
 #include "client/broker.h"
 #include "client/connections.h"
 #include "operator/broker_sets/broker_sets.h"
-#include "operator/resources/resource_keeper.h"
+#include "operator/resources/resource_reconciler.h"
 
 namespace gantry::ops {
 

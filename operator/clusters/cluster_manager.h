@@ -13,7 +13,7 @@
 #include <thread>
 #include <vector>
 
-#include "kube/lease_keeper.h"
+#include "kube/leader_elector.h"
 #include "kube/object_copy.h"
 #include "operator/clusters/cluster_worker.h"
 #include "operator/clusters/grants.h"
@@ -61,7 +61,7 @@ class ClusterManager {
   kube::Events events_;
   std::atomic<bool> changed_ = true, resources_changed_ = true;
   std::vector<Copy> cluster_copies_, resource_copies_;
-  kube::LeaseKeeper lease_;
+  kube::LeaderElector lease_;
   std::map<ClusterReference, std::unique_ptr<ClusterWorker>> workers_;
   std::map<ClusterReference, Removal> removals_;
   std::map<ClusterReference, Deletion> deletions_;  // that this operator has seen

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A kind of resource that stands for something that brokers have: what topics, consumer groups and
-// users do differently. ResourceKeeper (resource_keeper.h) does the rest for all.
+// users do differently. ResourceReconciler (resource_reconciler.h) does the rest for all.
 #pragma once
 
 #include <cstdint>

@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "json/fields.h"
-#include "operator/resources/resource_keeper.h"
+#include "operator/resources/resource_reconciler.h"
 
 namespace gantry::ops {
 
@@ -36,14 +36,14 @@ std::string ClusterView::transferee(const std::string& subject) const {
   return {};
 }
 
-bool ResourceKeeper::is_owner(const Claim& claim) const {
+bool ResourceReconciler::is_owner(const Claim& claim) const {
   const Owner* const owner = owners_.find(claim.name);
   return owner != nullptr && owner->uid == claim.resource.uid && owner->is_established();
 }
 
 // `rivals` are sorted by age.
-const ResourceKeeper::Claim* ResourceKeeper::holder_among(std::span<const Claim> rivals,
-                                                          const ClusterView& cluster) const {
+const ResourceReconciler::Claim* ResourceReconciler::holder_among(
+    std::span<const Claim> rivals, const ClusterView& cluster) const {
   const std::string& name = rivals.front().name;
   const Owner* const owner = owners_.find(name);
   const std::string transferee = cluster.transferee(fmt::format("{}/{}", kind_.name_field(), name));
@@ -63,8 +63,8 @@ const ResourceKeeper::Claim* ResourceKeeper::holder_among(std::span<const Claim>
   return is_allowed(best->resource) ? &*best : nullptr;
 }
 
-std::string ResourceKeeper::why_taken(const Claim& claim, const Claim* holder,
-                                      const ClusterView& cluster) const {
+std::string ResourceReconciler::why_taken(const Claim& claim, const Claim* holder,
+                                          const ClusterView& cluster) const {
   const Owner owner = holder != nullptr ? Owner{holder->resource.name_space, holder->resource.name}
                                         : *owners_.find(claim.name);
   const std::string taken =

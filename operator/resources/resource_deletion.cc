@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of ResourceKeeper that acts on deleted resources.
+// The part of ResourceReconciler that acts on deleted resources.
 #include <algorithm>
 
 #include "base/clock.h"
 #include "json/fields.h"
 #include "kube/pods.h"
 #include "logging/log.h"
-#include "operator/resources/resource_keeper.h"
+#include "operator/resources/resource_reconciler.h"
 
 namespace gantry::ops {
 namespace {
@@ -17,8 +17,8 @@ constexpr std::int64_t kForbiddenForGoodUs = 60'000'000;
 
 }  // namespace
 
-void ResourceKeeper::note_deleted(const kube::Object& object, const ClusterView& cluster,
-                                  PendingDeletions& deletions) {
+void ResourceReconciler::note_deleted(const kube::Object& object, const ClusterView& cluster,
+                                      PendingDeletions& deletions) {
   const auto resource = parse_custom_resource(object);
   if (!resource) return;
   const bool retains = text_at(resource->spec, "/deletionPolicy") != "Delete";
@@ -30,13 +30,13 @@ void ResourceKeeper::note_deleted(const kube::Object& object, const ClusterView&
   }
 }
 
-bool ResourceKeeper::knows_all_sets() const {
+bool ResourceReconciler::knows_all_sets() const {
   return !sets_.empty() &&
          std::ranges::none_of(sets_, [](const BrokerSet& set) { return set.leader.empty(); });
 }
 
-void ResourceKeeper::clean_up(std::span<const Claim> all, const ClusterView& cluster,
-                              PendingDeletions& deletions, const std::stop_token& stop) {
+void ResourceReconciler::clean_up(std::span<const Claim> all, const ClusterView& cluster,
+                                  PendingDeletions& deletions, const std::stop_token& stop) {
   const auto claims_to = [&](const std::string& name) {
     return std::ranges::equal_range(all, name, {}, &Claim::name);
   };
@@ -75,7 +75,7 @@ void ResourceKeeper::clean_up(std::span<const Claim> all, const ClusterView& clu
 }
 
 // The permission to read a namespace ends with its last resource.
-bool ResourceKeeper::has_vanished(const Owner& owner, const std::stop_token& stop) {
+bool ResourceReconciler::has_vanished(const Owner& owner, const std::stop_token& stop) {
   if (!kube::is_object_name(owner.name_space) || !kube::is_object_name(owner.name)) return false;
   const auto resource =
       kube::Objects(client_, kind_.object(), owner.name_space).get(owner.name, stop);
@@ -90,7 +90,7 @@ bool ResourceKeeper::has_vanished(const Owner& owner, const std::stop_token& sto
 }
 
 // A drained set that is added again still has its volumes.
-void ResourceKeeper::repeat_missed_deletions() {
+void ResourceReconciler::repeat_missed_deletions() {
   std::map<std::string, std::set<std::string>> missed;
   for (const BrokerSet& set : sets_) {
     if (!set.leader.empty()) missed[set.name] = owners_.missed_by(set.leader);
@@ -120,7 +120,7 @@ void ResourceKeeper::repeat_missed_deletions() {
   }
 }
 
-bool ResourceKeeper::disable(const std::string& name) {
+bool ResourceReconciler::disable(const std::string& name) {
   bool done = knows_all_sets();
   for (const BrokerSet& set : sets_) {
     if (set.leader.empty()) continue;
@@ -136,7 +136,7 @@ bool ResourceKeeper::disable(const std::string& name) {
 }
 
 // False: not everywhere yet.
-bool ResourceKeeper::remove(const std::string& name, const ClusterView& cluster) {
+bool ResourceReconciler::remove(const std::string& name, const ClusterView& cluster) {
   bool done = !cluster.sets.empty();
   for (const BrokerSet& set : sets_) {
     if (set.leader.empty()) {

@@ -14,7 +14,7 @@
 #include <string>
 
 #include "kube/events.h"
-#include "sidecar/events/trouble.h"
+#include "sidecar/events/readiness_problem.h"
 
 namespace gantry::sidecar {
 
@@ -38,7 +38,7 @@ class EventPlan {
 
  private:
   const EventPlanOptions options_;
-  std::optional<Trouble> trouble_;
+  std::optional<ReadinessProblem> trouble_;
   std::int64_t since_us_ = 0;                     // there has been some trouble
   bool ready_ = false;                            // it was, the last time
   std::map<std::string, std::int64_t> reported_;  // reason -> when, since it was last ready

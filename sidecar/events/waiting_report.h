@@ -14,7 +14,7 @@
 #include "kube/events.h"
 #include "metrics/metrics.h"
 #include "sidecar/common/sidecar_metrics.h"
-#include "sidecar/events/event_loop.h"
+#include "sidecar/events/event_reporter.h"
 
 namespace gantry::sidecar {
 
@@ -24,7 +24,7 @@ inline constexpr const char* kGrantIt =
 
 class WaitingReport {
  public:
-  // `uid`: see EventLoop.
+  // `uid`: see EventReporter.
   WaitingReport(kube::ApiClient client, kube::ObjectReference pod, std::string reason, Cause cause,
                 std::function<std::string()> uid, EventLoopOptions options,
                 metrics::Registry& registry);

@@ -13,7 +13,7 @@
 #include "kube/objects.h"
 #include "kube/pods.h"
 #include "kube/services.h"
-#include "sidecar/events/event_loop.h"
+#include "sidecar/events/event_reporter.h"
 
 namespace gantry::sidecar {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The thread of the LabelKeeper: a step for each change of what is known of the broker, a look at
-// the real pod now and then, and another try after failures, later each time. Once a new leader has
-// its label, the thread removes those of former leaders.
+// The thread of the LeaderLabelReconciler: a step for each change of what is known of the broker, a
+// look at the real pod now and then, and another try after failures, later each time. Once a new
+// leader has its label, the thread removes those of former leaders.
 #pragma once
 
 #include <chrono>
@@ -18,10 +18,10 @@
 
 #include "kube/api_client.h"
 #include "metrics/metrics.h"
-#include "sidecar/common/pulse.h"
+#include "sidecar/common/progress_monitor.h"
 #include "sidecar/common/sidecar_metrics.h"
 #include "sidecar/events/waiting_report.h"
-#include "sidecar/leader_label/label_keeper.h"
+#include "sidecar/leader_label/leader_label_reconciler.h"
 #include "sidecar/leader_label/stale_labels.h"
 
 namespace gantry::sidecar {
@@ -59,7 +59,7 @@ class LabelLoop {
   // False: the status was not like that within `timeout`.
   bool wait_until(const std::function<bool(const LabelStatus&)>& condition,
                   std::chrono::milliseconds timeout);
-  const Pulse& pulse() const { return pulse_; }
+  const ProgressMonitor& pulse() const { return pulse_; }
 
  private:
   using Lock = std::unique_lock<std::mutex>;
@@ -74,10 +74,10 @@ class LabelLoop {
   kube::ApiClient client_;
   ApiMetrics metrics_;
   StaleLabels stale_;
-  LabelKeeper keeper_;
+  LeaderLabelReconciler keeper_;
   const std::chrono::milliseconds check_interval_;
   const std::unique_ptr<WaitingReport> refusals_;  // label thread only
-  Pulse pulse_;
+  ProgressMonitor pulse_;
   int failures_ = 0;  // steps in a row; label thread only
   std::minstd_rand random_{std::random_device{}()};
   std::string reported_;         // the obstacle that was logged last; label thread only

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-#include "sidecar/shutdown/turn.h"
+#include "sidecar/shutdown/stop_permit_waiter.h"
 
 namespace gantry::sidecar {
 namespace {

@@ -10,17 +10,17 @@
 #include "http/http_server.h"
 #include "kube/service_account.h"
 #include "metrics/metrics.h"
-#include "sidecar/events/event_loop.h"
+#include "sidecar/events/event_reporter.h"
 #include "sidecar/events/waiting_report.h"
-#include "sidecar/membership/set_keeper.h"
+#include "sidecar/membership/membership_reconciler.h"
 #include "sidecar/membership/wanted_set.h"
-#include "sidecar/shutdown/departure.h"
+#include "sidecar/shutdown/shutdown_coordinator.h"
 
 namespace gantry::sidecar {
 
 class SetWatch {
  public:
-  // `broker`: its HTTP, host:port. `uid`: see EventLoop.
+  // `broker`: its HTTP, host:port. `uid`: see EventReporter.
   SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOptions& api,
            const kube::ObjectReference& pod, const kube::PodOrdinal& place,
            const std::string& broker, const std::function<std::string()>& uid,
@@ -32,13 +32,13 @@ class SetWatch {
   void start() { keeper_.start(); }
   void request_stop() { keeper_.request_stop(); }
   void stop() { keeper_.stop(); }
-  const Pulse& pulse() const { return keeper_.pulse(); }
+  const ProgressMonitor& pulse() const { return keeper_.pulse(); }
 
  private:
   WantedSet wanted_;
   WaitingReport set_report_, departure_report_;
-  SetKeeper keeper_;
-  Departure departure_;
+  MembershipReconciler keeper_;
+  ShutdownCoordinator departure_;
 };
 
 }  // namespace gantry::sidecar

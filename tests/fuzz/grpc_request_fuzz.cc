@@ -126,7 +126,7 @@ class Player {
       request.set_receipt(text(receipt_));
       call("ForwardMessageToDeadLetterQueue", request);
     } else if (input_.ConsumeBool()) {
-      auto request = of_consumer<wire::HideRequest>();
+      auto request = of_consumer<wire::InvisibleTimeRequest>();
       request.set_receipt(text(receipt_));
       request.mutable_invisible()->set_seconds(number<std::int64_t>(0));
       receipt_ = call("ChangeInvisibleDuration", request).front().text();

@@ -7,7 +7,7 @@
 
 #include "grpc_server/grpc_server.h"
 #include "logging/log.h"
-#include "runtime/turn_hooks.h"
+#include "runtime/iteration_hooks.h"
 
 namespace gantry {
 namespace {
@@ -23,11 +23,11 @@ struct StillLoop final : runtime::Loop {
     tick = std::move(task);
     return nullptr;
   }
-  void schedule(runtime::TurnHook& hook) override { hooks.add(hook); }
-  void unschedule(runtime::TurnHook& hook) override { hooks.remove(hook); }
+  void schedule(runtime::IterationHook& hook) override { hooks.add(hook); }
+  void unschedule(runtime::IterationHook& hook) override { hooks.remove(hook); }
   std::unique_ptr<runtime::TaskRunner> make_worker(const std::string&) override { std::abort(); }
 
-  runtime::TurnHooks hooks;
+  runtime::IterationHooks hooks;
   Task tick, posted;
 };
 

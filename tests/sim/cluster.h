@@ -136,7 +136,7 @@ class Node final : private storage::CommitObserver,
   void on_committed(LogPosition position) override;
   void on_leading(Term term) override;
   void on_following() override;
-  void on_group_changed() override;
+  void on_raft_changed() override;
 
   Cluster& cluster_;
   const int number_;

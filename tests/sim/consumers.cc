@@ -233,7 +233,7 @@ void Consumers::pull(int client, const Queue& queue) {
     pull.sub_version = 1;
     pull.session = session->second.id;
     // A refusal is like no answer: the client pulls again when the time for it is over.
-    broker.context.pulls->pull(std::move(pull), [this, ticket](const broker::PullAnswer& answer) {
+    broker.context.pulls->pull(std::move(pull), [this, ticket](const broker::PullResponse& answer) {
       if (answer.failure != nullptr) return;
       const broker::PullResult& result = answer.result;
       const auto batch = std::make_shared<Batch>(

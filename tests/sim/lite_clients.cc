@@ -127,7 +127,7 @@ void LiteClients::take(SimulatedBroker& broker, std::size_t client) {
   request.in_order = true;
   request.session = kFirstAgentSession + ++sessions_;
   request.lite_consumer = name_of_client(client);
-  const auto popped = [this](const broker::PopAnswer& answer) {
+  const auto popped = [this](const broker::PopResponse& answer) {
     if (answer.batch == nullptr) return true;
     if (cluster_.world.one_in(30)) return false;  // the client has gone
     std::vector<Taken> all;
@@ -177,7 +177,7 @@ void LiteClients::acknowledge(const std::vector<Taken>& taken) {
 
 // A broker also says yes when the message has been given out again by now: its state tells.
 void LiteClients::finish(SimulatedBroker& broker, const Taken& taken) {
-  broker.context.pops->finish(
+  broker.context.pops->ack(
       {{taken.of, {taken.delivery}}},
       [this, &broker, taken](const std::optional<broker::Refusal>& refused) {
         storage::Storage& storage = broker.context.storage;

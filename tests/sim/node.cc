@@ -309,7 +309,7 @@ void Node::on_committed(LogPosition position) {
 // What was not committed under its lead counts as unknown.
 void Node::on_following() { cluster_.pending_[number_].clear(); }
 
-void Node::on_group_changed() {
+void Node::on_raft_changed() {
   if (process_ == nullptr || !serving_) return;
   const raft::Core& core = process_->storage->replica().core();
   if (core.role() != raft::Role::kLeader || core.term() == elected_) return;

@@ -41,7 +41,7 @@ void Takers::take(int client) {
     request.invisible_ms = kInvisibleMs;
     request.poll_ms = kPollMs;
     request.session = kFirstSession + ++sessions_;
-    const auto popped = [this](const broker::PopAnswer& answer) {
+    const auto popped = [this](const broker::PopResponse& answer) {
       if (answer.batch == nullptr) return true;
       const bool is_there = !cluster_.world.one_in(30);
       std::vector<Taken> taken;
@@ -89,7 +89,7 @@ void Takers::acknowledge(const std::vector<Taken>& taken) {
 // A broker also says yes when somebody else has the message by now: its state tells.
 void Takers::finish(SimulatedBroker& broker, const Taken& taken) {
   const auto& [queue_id, offset] = taken.place;
-  broker.context.pops->finish(
+  broker.context.pops->ack(
       {{key_of(queue_id), {{offset, taken.popped_ms}}}},
       [this, &broker, taken](const std::optional<broker::Refusal>& refused) {
         if (refused) return;

@@ -12,9 +12,9 @@ namespace gantry::testing {
 // it would not do: other threads post as well, and so it may still run in the same turn.
 template <class Task>
 void run_whole_turn(runtime::Shard& shard, Task&& task) {
-  struct TurnOver final : runtime::TurnHook {
-    explicit TurnOver(runtime::Shard& s) : TurnHook(Phase::kSockets), shard(s) {}
-    void on_turn_end() override {
+  struct TurnOver final : runtime::IterationHook {
+    explicit TurnOver(runtime::Shard& s) : IterationHook(Phase::kSockets), shard(s) {}
+    void on_iteration_end() override {
       shard.post([this] { done.set_value(); });
     }
     runtime::Shard& shard;

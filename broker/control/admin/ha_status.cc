@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "broker/control/replication/group_members.h"
+#include "broker/control/replication/membership_manager.h"
 
 namespace gantry::broker {
 namespace {

@@ -145,7 +145,7 @@ void move_to(BrokerContext& context, const MoveOffsets& move, const std::vector<
   if (broadcasts || (!context.config.use_server_side_reset_offset && !pops)) {
     return tell_clients(context, move, std::move(body), std::move(done));
   }
-  if (const auto admitted = context.storage.offsets().room_for(entries); !admitted) {
+  if (const auto admitted = context.storage.offsets().admit(entries); !admitted) {
     return done(std::unexpected(refusal_of(admitted.error())));
   }
   find_or_create_group(context, move.group);

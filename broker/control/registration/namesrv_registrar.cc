@@ -32,7 +32,7 @@ constexpr std::array kTroubles{reason::kNameServerUnresolvable, reason::kNameSer
 }  // namespace
 
 NamesrvRegistrar::NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard)
-    : TurnHook(Phase::kCommit),
+    : IterationHook(Phase::kCommit),
       context_(context),
       client_(shard, nullptr, context.member_security),
       address_server_(context.config, shard, [this](const auto& found) { set_addresses(found); }) {
@@ -134,7 +134,7 @@ void NamesrvRegistrar::on_reload() {
   context_.loop.schedule(*this);
 }
 
-void NamesrvRegistrar::on_turn_end() {
+void NamesrvRegistrar::on_iteration_end() {
   std::multiset<std::string> responses;
   const auto add_those_in_flight = [&] {
     for (const auto& [address, namesrv] : namesrvs_) {

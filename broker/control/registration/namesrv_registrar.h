@@ -28,7 +28,8 @@
 
 namespace gantry::broker {
 
-class NamesrvRegistrar final : private state::StateMachine::Listener, private runtime::TurnHook {
+class NamesrvRegistrar final : private state::StateMachine::Listener,
+                               private runtime::IterationHook {
  public:
   NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard);
   ~NamesrvRegistrar() override;
@@ -99,7 +100,7 @@ class NamesrvRegistrar final : private state::StateMachine::Listener, private ru
   };
   void on_topics_changed(std::span<const std::string> names) override;
   void on_reload() override;
-  void on_turn_end() override;
+  void on_iteration_end() override;
   // brokerId: 0 for the leader, its number for any other member; nullopt: there is nothing to say
   // yet.
   std::optional<std::int64_t> broker_id() const;

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "broker/control/replication/group_peers.h"
+#include "broker/control/replication/raft_peers.h"
 #include "logging/log.h"
 
 namespace gantry::broker {
@@ -11,7 +11,7 @@ namespace {
 constexpr Logger kLog("group");
 }  // namespace
 
-FeatureLevel::FeatureLevel(storage::Storage& storage, GroupPeers& peers)
+FeatureLevel::FeatureLevel(storage::Storage& storage, RaftPeers& peers)
     : storage_(storage), peers_(peers) {
   storage_.add_role_observer(*this);
   peers_.watch(this, [this] { raise_if_possible(); });
@@ -23,7 +23,7 @@ FeatureLevel::~FeatureLevel() {
 }
 
 void FeatureLevel::on_leading(Term /*term*/) { raise_if_possible(); }
-void FeatureLevel::on_group_changed() { raise_if_possible(); }
+void FeatureLevel::on_raft_changed() { raise_if_possible(); }
 
 std::int32_t FeatureLevel::supported_by_all() const {
   const raft::Core& core = storage_.replica().core();

@@ -12,22 +12,22 @@
 
 namespace gantry::broker {
 
-class GroupPeers;
+class RaftPeers;
 
 class FeatureLevel final : private storage::RoleObserver {
  public:
-  FeatureLevel(storage::Storage& storage, GroupPeers& peers);
+  FeatureLevel(storage::Storage& storage, RaftPeers& peers);
   ~FeatureLevel() override;
 
  private:
   void on_leading(Term term) override;
-  void on_group_changed() override;
+  void on_raft_changed() override;
   // The highest level that all members support; 0: a member is not connected.
   std::int32_t supported_by_all() const;
   void raise_if_possible();
 
   storage::Storage& storage_;
-  GroupPeers& peers_;
+  RaftPeers& peers_;
   bool raising_ = false;
   Lifetime lifetime_;
 };

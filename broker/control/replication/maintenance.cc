@@ -19,7 +19,7 @@ constexpr std::chrono::microseconds kSuccessorWaitMax{std::chrono::seconds(10)};
 
 }  // namespace
 
-Maintenance::Maintenance(BrokerContext& context, GroupMembers& members)
+Maintenance::Maintenance(BrokerContext& context, MembershipManager& members)
     : context_(context), members_(members) {
   context_.storage.add_role_observer(*this);
 }

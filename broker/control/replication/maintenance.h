@@ -10,13 +10,13 @@
 #include <string>
 
 #include "broker/control/context.h"
-#include "broker/control/replication/group_members.h"
+#include "broker/control/replication/membership_manager.h"
 
 namespace gantry::broker {
 
 class Maintenance final : private storage::RoleObserver {
  public:
-  Maintenance(BrokerContext& context, GroupMembers& members);
+  Maintenance(BrokerContext& context, MembershipManager& members);
   ~Maintenance() override;
 
   void begin();
@@ -35,7 +35,7 @@ class Maintenance final : private storage::RoleObserver {
   void refuse_messages(bool refuse);
 
   BrokerContext& context_;
-  GroupMembers& members_;
+  MembershipManager& members_;
   bool on_ = false;
   std::string obstacle_;
   std::int64_t obstacle_since_us_ = 0;

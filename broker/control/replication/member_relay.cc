@@ -8,7 +8,7 @@
 #include <cctype>
 #include <utility>
 
-#include "broker/control/replication/group_peers.h"
+#include "broker/control/replication/raft_peers.h"
 #include "http/http_client.h"
 
 namespace gantry::broker {
@@ -35,7 +35,7 @@ constexpr auto kRoutes = std::to_array<Route>({
     {"POST", "/v1/raft/transfer?target=", true},
 });
 
-bool is_passed_on(std::string_view method, std::string_view path) {
+bool is_forwarded(std::string_view method, std::string_view path) {
   return std::ranges::any_of(kRoutes, [&](const Route& route) {
     if (method != route.method || !path.starts_with(route.begin)) return false;
     std::string_view rest = path.substr(route.begin.size());
@@ -55,7 +55,7 @@ Result<void> check_request(const protocol::AskMemberHeader& asked, std::string_v
   if (std::ranges::any_of(asked.token, [](unsigned char c) { return std::iscntrl(c) != 0; })) {
     return make_error(ErrorCode::kInvalidArgument, "the token has a control character");
   }
-  if (is_passed_on(asked.method, asked.path)) return {};
+  if (is_forwarded(asked.method, asked.path)) return {};
   return make_error(
       ErrorCode::kInvalidArgument,
       "only requests that show or change the membership, or transfer leadership, are forwarded");

@@ -16,11 +16,11 @@
 
 namespace gantry::broker {
 
-class GroupPeers;
+class RaftPeers;
 
 class MemberRelay {
  public:
-  MemberRelay(BrokerContext& context, const GroupPeers& peers) : context_(context), peers_(peers) {}
+  MemberRelay(BrokerContext& context, const RaftPeers& peers) : context_(context), peers_(peers) {}
   ~MemberRelay();
 
   // kInvalidArgument: that is no connected member, or not a request about members or leadership.
@@ -32,7 +32,7 @@ class MemberRelay {
   bool is_member(std::string_view http_address) const;
 
   BrokerContext& context_;
-  const GroupPeers& peers_;
+  const RaftPeers& peers_;
   int under_way_ = 0;
   std::atomic<bool> is_ending_{false};
   Lifetime lifetime_;

@@ -15,7 +15,7 @@ struct Voters {
   std::vector<std::string> missing;
 };
 
-Voters look(const raft::Core& core, const GroupPeers& peers) {
+Voters look(const raft::Core& core, const RaftPeers& peers) {
   Voters voters;
   for (const raft::Member& member : core.membership().members) {
     if (!member.voter) continue;
@@ -36,7 +36,7 @@ Voters look(const raft::Core& core, const GroupPeers& peers) {
 
 }  // namespace
 
-std::string why_no_leader(const raft::Core& core, const GroupPeers& peers) {
+std::string why_no_leader(const raft::Core& core, const RaftPeers& peers) {
   const raft::Membership& group = core.membership();
   const Voters voters = look(core, peers);
   std::string text = "the broker set has no leader at the moment";

@@ -4,11 +4,11 @@
 
 #include <string>
 
-#include "broker/control/replication/group_peers.h"
+#include "broker/control/replication/raft_peers.h"
 
 namespace gantry::broker {
 
 // For people: which voters are missing, whether the others can do without them, and what to do.
-std::string why_no_leader(const raft::Core& core, const GroupPeers& peers);
+std::string why_no_leader(const raft::Core& core, const RaftPeers& peers);
 
 }  // namespace gantry::broker

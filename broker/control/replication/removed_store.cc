@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "broker/control/replication/group_peers.h"
+#include "broker/control/replication/raft_peers.h"
 #include "logging/log.h"
 #include "raft_transport/removal.h"
 
@@ -36,7 +36,7 @@ void log_that_it_stays(const Error& why) {
 
 }  // namespace
 
-RemovalWatch::RemovalWatch(BrokerContext& context, GroupPeers& peers,
+RemovalWatch::RemovalWatch(BrokerContext& context, RaftPeers& peers,
                            std::function<void(std::string path)> removed)
     : context_(context), peers_(peers), removed_(std::move(removed)) {
   peers_.watch(this, [this] { look(); });
@@ -54,7 +54,8 @@ void RemovalWatch::look() {
   if (!group) return;
   const auto removed = std::exchange(removed_, nullptr);
   const std::string store = without_last_slash(context_.config.store_path_root_dir);
-  for (const Result<void>& check : {check_way_back(*group), check_directory(store), check_room()}) {
+  for (const Result<void>& check :
+       {check_way_back(*group), check_directory(store), check_capacity()}) {
     if (!check) return log_that_it_stays(check.error());
   }
   removed(store + ".removed-" + core.self());
@@ -76,7 +77,7 @@ Result<void> RemovalWatch::check_way_back(const raft::Membership& group) const {
 }
 
 // A member whose disk is too full would delete messages early as soon as it leads.
-Result<void> RemovalWatch::check_room() const {
+Result<void> RemovalWatch::check_capacity() const {
   const auto space = context_.files.space(context_.config.store_path_commit_log);
   if (!space) return std::unexpected(space.error());
   const replog::Log& log = context_.storage.log();

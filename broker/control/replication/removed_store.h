@@ -11,24 +11,24 @@
 
 namespace gantry::broker {
 
-class GroupPeers;
+class RaftPeers;
 
 // Log shard only.
 class RemovalWatch {
  public:
   // `removed` runs at most once, with the path that the store is to get. If it is empty, nothing is
   // watched.
-  RemovalWatch(BrokerContext& context, GroupPeers& peers,
+  RemovalWatch(BrokerContext& context, RaftPeers& peers,
                std::function<void(std::string path)> removed);
   ~RemovalWatch();
 
  private:
   void look();
   Result<void> check_way_back(const raft::Membership& group) const;
-  Result<void> check_room() const;
+  Result<void> check_capacity() const;
 
   BrokerContext& context_;
-  GroupPeers& peers_;
+  RaftPeers& peers_;
   std::function<void(std::string path)> removed_;
 };
 

@@ -68,8 +68,8 @@ Result<Security> Security::read(const config::BrokerConfig& config) {
   GANTRY_TRY(put(http::follow_tokens(config.http_token_file), security.http_tokens));
   if (const std::string& path = config.raft_secret_file; !path.empty()) {
     const auto read = [path] { return read_raft_secrets(path); };
-    GANTRY_TRY(
-        put(secrets::Renewed<raft_transport::Secrets>::from({path}, read), security.raft_secrets));
+    GANTRY_TRY(put(secrets::Reloadable<raft_transport::Secrets>::from({path}, read),
+                   security.raft_secrets));
   }
   GANTRY_TRY(read_certificates(config, security));
   return security;

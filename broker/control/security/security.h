@@ -17,7 +17,7 @@ struct Security {
   access::LiveCredentials first_user;  // initAuthenticationUser
   access::LiveCredentials member;      // innerClientAuthenticationCredentials
   http::Tokens http_tokens;
-  secrets::Renewed<raft_transport::Secrets> raft_secrets;
+  secrets::Reloadable<raft_transport::Secrets> raft_secrets;
   tls::Context server_tls;  // for clients, over remoting and HTTP
   tls::Context grpc_tls;    // without a configured certificate, one that is made at the start
   tls::Context client_tls;  // towards NameServers, and for requests that are passed on

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "config/option.h"
 #include "net/connection.h"
 

@@ -79,16 +79,17 @@ std::int64_t meant_ms(const Service& service, const Call& call, const Held& held
 void make_visible(Service& service, const CallPtr& call, const std::vector<Held>& all) {
   const auto pending = std::make_shared<std::size_t>(all.size());
   for (const Held& held : all) {
-    service.context.pops->hide(held.of, held.receipt.delivery, 0, true,
-                               service.guard([&service, call, pending](const auto& hidden) {
-                                 if (*pending == 0) return;
-                                 if (!hidden) {
-                                   *pending = 0;
-                                   service.fail(call, hidden.error());
-                                 } else if (--*pending == 0) {
-                                   call->succeed();
-                                 }
-                               }));
+    service.context.pops->change_invisible_time(
+        held.of, held.receipt.delivery, 0, true,
+        service.guard([&service, call, pending](const auto& hidden) {
+          if (*pending == 0) return;
+          if (!hidden) {
+            *pending = 0;
+            service.fail(call, hidden.error());
+          } else if (--*pending == 0) {
+            call->succeed();
+          }
+        }));
   }
 }
 
@@ -122,8 +123,8 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
     }
   }
   if (!receipts.empty() && !service.relay.stays_here(call, topic, its_set)) return;
-  std::vector<PopService::Finished> all;
-  std::vector<std::pair<int, PopService::Finished>> to_verify;
+  std::vector<PopService::Acks> all;
+  std::vector<std::pair<int, PopService::Acks>> to_verify;
   for (const auto& [index, receipt] : receipts) {
     wire::Status& status = *response.mutable_results(index)->mutable_status();
     if (has_expired(service, receipt)) {
@@ -137,22 +138,20 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
     if (receipt.expires_ms == 0) to_verify.emplace_back(index, all.back());
   }
   PopService& pops = *service.context.pops;
-  pops.finish(std::move(all),
-              service.guard(
-                  [&service, &pops, call, to_verify = std::move(to_verify),
-                   response = std::move(response)](const std::optional<Refusal>& refusal) mutable {
-                    if (refusal) return service.fail(call, *refusal);
-                    for (const auto& [index, one] : to_verify) {
-                      if (pops.standing(one.of, one.deliveries.front()) == Standing::kFinished)
-                        continue;
-                      set(*response.mutable_results(index)->mutable_status(), outdated());
-                    }
-                    sum_up(response);
-                    call->answer(response);
-                  }));
+  pops.ack(std::move(all), service.guard([&service, &pops, call, to_verify = std::move(to_verify),
+                                          response = std::move(response)](
+                                             const std::optional<Refusal>& refusal) mutable {
+    if (refusal) return service.fail(call, *refusal);
+    for (const auto& [index, one] : to_verify) {
+      if (pops.standing(one.of, one.deliveries.front()) == Standing::kFinished) continue;
+      set(*response.mutable_results(index)->mutable_status(), outdated());
+    }
+    sum_up(response);
+    call->answer(response);
+  }));
 }
 
-void on_hide(Service& service, const CallPtr& call, wire::HideRequest& request) {
+void on_hide(Service& service, const CallPtr& call, wire::InvisibleTimeRequest& request) {
   const std::int64_t invisible_ms = to_ms(request.invisible());
   if (const auto problem = check_invisible(invisible_ms, 0)) return call->refuse(*problem);
   const auto held = find(service, call, request);
@@ -164,15 +163,15 @@ void on_hide(Service& service, const CallPtr& call, wire::HideRequest& request) 
   if (next.expires_ms != 0)
     next.expires_ms = service.context.storage.store_time().passed_ms() + hidden_ms;
   PopService& pops = *service.context.pops;
-  pops.hide(held->of, held->receipt.delivery, hidden_ms, request.suspend(),
-            service.guard([&service, &pops, call, of = held->of,
-                           receipt = next](const auto& popped_ms) mutable {
-              if (!popped_ms) return service.fail(call, popped_ms.error());
-              receipt.delivery.popped_ms = *popped_ms;
-              if (pops.standing(of, receipt.delivery) != Standing::kHeld)
-                return call->refuse(outdated());
-              call->succeed(receipt.text());
-            }));
+  pops.change_invisible_time(held->of, held->receipt.delivery, hidden_ms, request.suspend(),
+                             service.guard([&service, &pops, call, of = held->of,
+                                            receipt = next](const auto& popped_ms) mutable {
+                               if (!popped_ms) return service.fail(call, popped_ms.error());
+                               receipt.delivery.popped_ms = *popped_ms;
+                               if (pops.standing(of, receipt.delivery) != Standing::kHeld)
+                                 return call->refuse(outdated());
+                               call->succeed(receipt.text());
+                             }));
 }
 
 void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterRequest& request) {
@@ -185,8 +184,8 @@ void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterReque
   if (!held) return;
   // Clients repeat this call until it succeeds. Whoever has the message now decides about it.
   if (held->standing != Standing::kHeld) return call->succeed();
-  service.context.pops->give_up(held->of, held->receipt.delivery, held->receipt.position,
-                                service.answer_later(call));
+  service.context.pops->dead_letter(held->of, held->receipt.delivery, held->receipt.position,
+                                    service.answer_later(call));
 }
 
 void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) {

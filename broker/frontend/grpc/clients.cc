@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/frontend/grpc/methods.h"
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
@@ -27,7 +27,7 @@ constexpr std::size_t kLeftMax = 4096;
 // Clients send a heartbeat every 10 s, Rust's every 30 s.
 constexpr std::int64_t kSilentMaxMs = 75'000;
 
-Problem no_room() {
+Problem no_capacity() {
   return {wire::TOO_MANY_REQUESTS, "the broker's memory budget for gRPC clients is exhausted"};
 }
 
@@ -61,7 +61,7 @@ protocol::HeartbeatData heartbeat_of(const Session& session) {
 
 Clients::Clients(Service& service)
     : service_(service),
-      bytes_max_(grpc_share_bytes(runtime::process_limits().memory_bytes)),
+      bytes_max_(grpc_budget_bytes(runtime::process_limits().memory_bytes)),
       last_id_(kFirstId) {
   const BrokerContext& context = service.context;
   // Heartbeats may go to another broker for a while, behind a proxy. A stream keeps its session.
@@ -83,8 +83,8 @@ std::shared_ptr<Session> Clients::find(std::string_view key) const {
 std::shared_ptr<Session> Clients::find_or_add(Call& call) {
   std::string key = call.caller.key();
   if (auto known = find(key)) return known;
-  if (!ceiling_.has_room(bytes_max_, bytes_)) {
-    call.refuse(no_room());
+  if (!pressure_limit_.has_capacity(bytes_max_, bytes_)) {
+    call.refuse(no_capacity());
     return nullptr;
   }
   auto session = std::make_shared<Session>(service_.context, ++last_id_, call.caller);
@@ -110,8 +110,8 @@ std::optional<Problem> Clients::set_settings(const std::shared_ptr<Session>& ses
         fmt::format("the settings of a client may have {} bytes at most", kSettingsBytesMax)};
   }
   const std::size_t memory = memory_of(session->caller, settings);
-  if (memory > session->memory && bytes_ + memory > ceiling_.of(bytes_max_, bytes_))
-    return no_room();
+  if (memory > session->memory && bytes_ + memory > pressure_limit_.of(bytes_max_, bytes_))
+    return no_capacity();
   bytes_ += memory - std::exchange(session->memory, memory);
   const bool stays_in_group =
       settings.has_consuming() &&

@@ -11,7 +11,7 @@
 
 #include "base/string_hash.h"
 #include "broker/frontend/grpc/session.h"
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 
 namespace gantry::broker::grpc {
 
@@ -57,7 +57,7 @@ class Clients {
 
   Service& service_;
   const std::size_t bytes_max_;
-  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
+  memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t bytes_ = 0;
   std::size_t lookups_ = 0;  // of routes, for which announcements wait
   SessionId last_id_;

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/frontend/grpc/handles.h"
 #include "broker/frontend/grpc/service.h"
 #include "logging/log.h"
@@ -50,7 +50,7 @@ StringMap<std::string> messages_in(std::string_view frames) {
 
 Leases::Leases(Service& service)
     : service_(service),
-      count_max_(grpc_share_bytes(runtime::process_limits().memory_bytes) / kLeaseBytes) {}
+      count_max_(grpc_budget_bytes(runtime::process_limits().memory_bytes) / kLeaseBytes) {}
 
 void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
   if (std::exchange(call.is_watched, true)) return;
@@ -119,7 +119,7 @@ void Leases::confirm_if(const Call& call, const std::function<bool(const Batch&)
 }
 
 void Leases::add(const BatchPtr& batch, std::int64_t asked_us) {
-  if (!ceiling_.has_room(count_max_, count_)) {
+  if (!pressure_limit_.has_capacity(count_max_, count_)) {
     static RateLimit limit(10000);
     kLog.warn(limit,
               "push consumers hold {} messages; further messages are not renewed and are "

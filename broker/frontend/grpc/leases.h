@@ -16,7 +16,7 @@
 #include "base/lifetime.h"
 #include "base/string_hash.h"
 #include "broker/frontend/grpc/call.h"
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 #include "runtime/loop.h"
 
 namespace gantry::broker::grpc {
@@ -79,7 +79,7 @@ class Leases {
 
   Service& service_;
   const std::size_t count_max_;
-  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
+  memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t count_ = 0;
   StringMap<ByReceipt> consumers_;            // by group and client
   StringMap<std::weak_ptr<Holder>> holders_;  // by client

@@ -179,7 +179,7 @@ void serve(Service& service, const CallPtr& call) {
                      call->method.name)});
   }
   // Java clients take the handle of the answer before they look at its status.
-  if constexpr (std::is_same_v<Request, wire::HideRequest>)
+  if constexpr (std::is_same_v<Request, wire::InvisibleTimeRequest>)
     call->text_of_refusals = request.receipt();
   Names names(service.context);
   Name(request, names);
@@ -200,7 +200,7 @@ constexpr auto kMethods = std::to_array<Method>({
     {"SendMessage", serve<wire::SendRequest, on_send, sends>},
     {"AckMessage", serve<wire::AckRequest, on_ack, consumes>},
     {"ReceiveMessage", serve<wire::ReceiveRequest, on_receive, receives>},
-    {"ChangeInvisibleDuration", serve<wire::HideRequest, on_hide, consumes>},
+    {"ChangeInvisibleDuration", serve<wire::InvisibleTimeRequest, on_hide, consumes>},
     {"ForwardMessageToDeadLetterQueue", serve<wire::DeadLetterRequest, on_dead_letter, consumes>},
     {"EndTransaction", serve<wire::EndRequest, on_end_transaction, publishes>},
     {"RecallMessage", serve<wire::RecallRequest, on_recall, publishes>},

@@ -75,7 +75,7 @@ void Port::close() {
   listener_.reset();
 }
 
-void Port::on_group_changed() {
+void Port::on_raft_changed() {
   const raft::MemberId& leader = context_.storage.replica().core().leader();
   if (std::exchange(leader_, leader) != leader && !leader.empty()) {
     service_->clients.on_leader_changed();

@@ -33,7 +33,7 @@ class Port {
   // Ends all calls and connections.
   void close();
 
-  void on_group_changed();
+  void on_raft_changed();
   void on_remoting_closed(net::ConnectionId id);
 
  private:

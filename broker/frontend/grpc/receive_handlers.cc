@@ -74,11 +74,11 @@ bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey
   if (!asked.tags.empty() &&
       !asked.tags.contains(
           protocol::find_property(record.properties, protocol::property::kTags).value_or(""))) {
-    pops.finish({{of, {receipt.delivery}}}, left_out.add());
+    pops.ack({{of, {receipt.delivery}}}, left_out.add());
     return false;
   }
   if (!must_dead_letter(of.topic, record.reconsume_times, asked.retries_max)) return true;
-  pops.give_up(of, receipt.delivery, receipt.position, left_out.add());
+  pops.dead_letter(of, receipt.delivery, receipt.position, left_out.add());
   return false;
 }
 
@@ -130,7 +130,7 @@ std::size_t append_messages(Service& service, const Caller& caller, const Asked&
   return count;
 }
 
-void answer(Service& service, const CallPtr& call, Asked asked, const PopAnswer& popped) {
+void answer(Service& service, const CallPtr& call, Asked asked, const PopResponse& popped) {
   if (popped.code == ResponseCode::kPollingTimeout && popped.remark == "NO_MESSAGE_IN_QUEUE") {
     return service.fail(call, {popped.code, Cause::kUnavailable, nothing_there().why});
   }
@@ -205,7 +205,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   asked.receipts_expire = !request.auto_renew() && context.storage.proposals().feature_level() >=
                                                        state::kExpiringReceiptsLevel;
   if (filter.type() != wire::SQL) asked.expression = filter.expression();
-  auto take = service.guard([&service, call, asked = std::move(asked)](const PopAnswer& popped) {
+  auto take = service.guard([&service, call, asked = std::move(asked)](const PopResponse& popped) {
     answer(service, call, asked, popped);
   });
   MessageCheck may_read;
@@ -217,7 +217,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   return context.pops->pop(
       std::move(wanted), type_of(filter), filter.expression(),
       [call, take = std::move(take),
-       may_read = std::move(may_read)](const PopAnswer& popped) mutable {
+       may_read = std::move(may_read)](const PopResponse& popped) mutable {
         if (call->is_cancelled()) return false;
         if (may_read && popped.batch != nullptr) {
           if (const auto refusal = refuses_records(popped.batch->records, may_read)) {

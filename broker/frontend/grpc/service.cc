@@ -7,7 +7,7 @@
 #include <cassert>
 
 #include "access/signature.h"
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/common/stats.h"
 #include "broker/messaging/quota/quotas.h"
 #include "runtime/process_limits.h"
@@ -26,7 +26,7 @@ constexpr std::int64_t kTimeoutMaxMs = 30'000, kOwnTimeoutMs = 3000;
 Service::Service(BrokerContext& broker, runtime::Shard& shard, const LeaderRoute& leader_route)
     : context(broker),
       relay(*this, shard, leader_route),
-      call_bytes_max_(grpc_share_bytes(runtime::process_limits().memory_bytes)) {}
+      call_bytes_max_(grpc_budget_bytes(runtime::process_limits().memory_bytes)) {}
 
 void Service::on_stream(const std::shared_ptr<GrpcStream>& stream) {
   const std::string_view path = stream->header(":path");
@@ -106,7 +106,7 @@ void Service::start(const CallPtr& call) {
   // Those who wait for messages leave room for those who bring and acknowledge them.
   const bool waits = call->method.name == "ReceiveMessage";
   const std::size_t of_others = *call_bytes_ - call->request.size();
-  if (of_others <= ceiling_.of(waits ? call_bytes_max_ / 4 * 3 : call_bytes_max_, of_others))
+  if (of_others <= pressure_limit_.of(waits ? call_bytes_max_ / 4 * 3 : call_bytes_max_, of_others))
     return serve(call);
   call->refuse(
       {wire::TOO_MANY_REQUESTS,

@@ -12,7 +12,7 @@
 #include "broker/frontend/grpc/methods.h"
 #include "broker/frontend/grpc/relay.h"
 #include "broker/frontend/grpc/routes.h"
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 
 namespace gantry::broker::grpc {
 
@@ -64,7 +64,7 @@ class Service {
   const std::shared_ptr<bool> short_calls_ = std::make_shared<bool>();  // each holds a copy
   std::vector<std::weak_ptr<Call>> receives_;
   const std::size_t call_bytes_max_;
-  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
+  memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   const CallBytes call_bytes_ = std::make_shared<std::size_t>(0);
   // Protobuf would write a line for each malformed request.
   const google::protobuf::LogSilencer silencer_;

@@ -13,13 +13,13 @@
 #include "broker/frontend/http/broker_metrics.h"
 #include "broker/frontend/http/exporter_metrics.h"
 #include "broker/frontend/http/external_address_http.h"
-#include "broker/frontend/http/group_http.h"
-#include "broker/frontend/http/group_status.h"
 #include "broker/frontend/http/lag_http.h"
 #include "broker/frontend/http/leadership_http.h"
+#include "broker/frontend/http/membership_http.h"
 #include "broker/frontend/http/metric_exporters.h"
 #include "broker/frontend/http/metrics_path.h"
 #include "broker/frontend/http/node_status.h"
+#include "broker/frontend/http/raft_status.h"
 #include "http/health.h"
 #include "http/http_server.h"
 #include "http/metrics_endpoint.h"
@@ -132,7 +132,7 @@ class BrokerHttp::Impl {
   http::HealthChecks health_;
   MetricsPath metrics_, exporter_;
   http::HttpServer server_;
-  GroupHttp group_{shard_, server_};
+  MembershipHttp group_{shard_, server_};
   LeadershipHttp leadership_{shard_, server_};
   ExternalAddressHttp external_address_{shard_, server_};
   LagHttp lag_{shard_, server_, sources_};
@@ -158,7 +158,7 @@ Result<void> BrokerHttp::listen() {
 
 std::uint16_t BrokerHttp::port() const { return impl_->port_; }
 
-void BrokerHttp::attach(const MetricSources& sources, const GroupSources& group) {
+void BrokerHttp::attach(const MetricSources& sources, const ReplicationSources& group) {
   impl_->sources_.emplace(sources);
   impl_->group_.attach(group);
   impl_->leadership_.attach(sources.context.storage);

@@ -14,7 +14,7 @@
 
 namespace gantry::broker {
 
-struct GroupSources;
+struct ReplicationSources;
 struct MetricSources;
 struct Security;
 
@@ -30,7 +30,7 @@ class BrokerHttp {
   Result<void> listen();
   std::uint16_t port() const;
   // Shard only: from here on requests see the broker / no longer do.
-  void attach(const MetricSources& sources, const GroupSources& group);
+  void attach(const MetricSources& sources, const ReplicationSources& group);
   void detach();
 
  private:

@@ -20,13 +20,13 @@ std::int64_t messages_behind(std::span<const QueueLag> queues) {
   return behind;
 }
 
-ConsumerLag consumer_lag(const ScrapeTurn& turn, const std::string& topic,
+ConsumerLag consumer_lag(const ScrapeStep& step, const std::string& topic,
                          std::span<const QueueLag> queues) {
-  BrokerContext& context = turn.sources.context;
+  BrokerContext& context = step.sources.context;
   const std::int64_t now_ms = context.clock.wall_ms();
   const auto age_ms = [&](std::int32_t id, std::optional<QueueOffset> offset) -> std::int64_t {
     if (!offset) return 0;
-    return now_ms - store_time_at(context, turn.lookup, topic, id, *offset).value_or(now_ms);
+    return now_ms - store_time_at(context, step.lookup, topic, id, *offset).value_or(now_ms);
   };
   ConsumerLag lag{.behind = messages_behind(queues)};
   for (std::int32_t id = 0; const QueueLag& queue : queues) {

@@ -27,7 +27,7 @@ bool has_lag(const MetricSources& sources, const std::string& group);
 std::int64_t messages_behind(std::span<const QueueLag> queues);
 
 // Means nothing until the turn's lookup is complete.
-ConsumerLag consumer_lag(const ScrapeTurn& turn, const std::string& topic,
+ConsumerLag consumer_lag(const ScrapeStep& step, const std::string& topic,
                          std::span<const QueueLag> queues);
 
 }  // namespace gantry::broker

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "broker/common/stats.h"
-#include "broker/control/replication/group_peers.h"
+#include "broker/control/replication/raft_peers.h"
 #include "broker/frontend/http/consumer_lag.h"
 #include "broker/frontend/http/samples.h"
 #include "broker/messaging/client/client_manager.h"
@@ -24,45 +24,45 @@ using metrics::MetricSpec;
 constexpr std::size_t kJoinedMax = 1000;
 
 // cluster and broker: also where the exporter has none, as each broker shows its own part.
-Labels with_broker(const ScrapeTurn& turn, Labels labels) {
-  labels.emplace_back("cluster", turn.sources.context.config.broker_cluster_name);
-  labels.emplace_back("broker", turn.sources.context.config.broker_name);
+Labels with_broker(const ScrapeStep& step, Labels labels) {
+  labels.emplace_back("cluster", step.sources.context.config.broker_cluster_name);
+  labels.emplace_back("broker", step.sources.context.config.broker_name);
   return labels;
 }
 
 // Events a second over the last minute; nothing where nothing was counted.
-void sample_rate(const ScrapeTurn& turn, const MetricSpec& spec, StatName name,
+void sample_rate(const ScrapeStep& step, const MetricSpec& spec, StatName name,
                  const std::string& key, const Labels& labels) {
-  const BrokerStats& stats = turn.sources.context.stats;
-  if (stats.has_item(name, key)) turn.sink.sample(spec, labels, stats.item(name, key).minute().tps);
+  const BrokerStats& stats = step.sources.context.stats;
+  if (stats.has_item(name, key)) step.sink.sample(spec, labels, stats.item(name, key).minute().tps);
 }
 
-void collect_followers(const ScrapeTurn& turn) {
+void collect_followers(const ScrapeStep& step) {
   static constexpr MetricSpec kDiff{.name = "rocketmq_broker_commitlog_diff",
                                     .help = "Replication lag of a follower in bytes"};
-  const raft::Core& core = turn.sources.context.storage.replica().core();
+  const raft::Core& core = step.sources.context.storage.replica().core();
   for (const auto& [id, progress] : core.progress()) {
-    const auto hello = turn.sources.peers.hello_of(id);
+    const auto hello = step.sources.peers.hello_of(id);
     if (!hello || hello->client_address.empty()) continue;
-    turn.sink.sample(kDiff, with_broker(turn, {{"brokerIP", hello->client_address}}),
+    step.sink.sample(kDiff, with_broker(step, {{"brokerIP", hello->client_address}}),
                      number(core.end() - progress.written()));
   }
 }
 
-void export_broker(const ScrapeTurn& turn) {
+void export_broker(const ScrapeStep& step) {
   static constexpr MetricSpec kPuts{.name = "rocketmq_broker_tps",
                                     .help = "Messages stored per second"};
   static constexpr MetricSpec kGets{.name = "rocketmq_broker_qps",
                                     .help = "Messages delivered per second"};
-  const BrokerContext& context = turn.sources.context;
+  const BrokerContext& context = step.sources.context;
   if (!context.storage.leading()) return;
-  turn.sources.reports.refresh();  // for the next scrape
-  const Labels labels = with_broker(turn, {{"brokerIP", context.address}});
+  step.sources.reports.refresh();  // for the next scrape
+  const Labels labels = with_broker(step, {{"brokerIP", context.address}});
   const std::string& cluster = context.config.broker_cluster_name;
-  sample_rate(turn, kPuts, StatName::kBrokerPutNums, cluster, labels);
-  sample_rate(turn, kGets, StatName::kBrokerGetNums, cluster, labels);
-  collect_followers(turn);
-  collect_exporter_runtime(turn);
+  sample_rate(step, kPuts, StatName::kBrokerPutNums, cluster, labels);
+  sample_rate(step, kGets, StatName::kBrokerGetNums, cluster, labels);
+  collect_followers(step);
+  collect_exporter_runtime(step);
 }
 
 void append(std::string& list, std::string_view item) {
@@ -71,7 +71,7 @@ void append(std::string& list, std::string_view item) {
   list += item;
 }
 
-void collect_reports(const ScrapeTurn& turn, const std::string& group, const ClientChannel& client,
+void collect_reports(const ScrapeStep& step, const std::string& group, const ClientChannel& client,
                      const ConsumerReports::Topics& topics) {
   static constexpr MetricSpec kFailed{
       .name = "rocketmq_client_consume_fail_msg_count",
@@ -93,24 +93,24 @@ void collect_reports(const ScrapeTurn& turn, const std::string& group, const Cli
                            {"clientId", client.client_id},
                            {"group", group},
                            {"topic", topic}};
-    turn.sink.sample(kFailed, labels, number(status.consume_failed_messages));
-    turn.sink.sample(kFailedRate, labels, status.consume_failed_tps);
-    turn.sink.sample(kRate, labels, status.consume_ok_tps);
-    turn.sink.sample(kTime, labels, status.consume_rt);
-    turn.sink.sample(kPullTime, labels, status.pull_rt);
-    turn.sink.sample(kPullRate, labels, status.pull_tps);
+    step.sink.sample(kFailed, labels, number(status.consume_failed_messages));
+    step.sink.sample(kFailedRate, labels, status.consume_failed_tps);
+    step.sink.sample(kRate, labels, status.consume_ok_tps);
+    step.sink.sample(kTime, labels, status.consume_rt);
+    step.sink.sample(kPullTime, labels, status.pull_rt);
+    step.sink.sample(kPullRate, labels, status.pull_tps);
   }
 }
 
-void export_group(const ScrapeTurn& turn, const std::string& name) {
+void export_group(const ScrapeStep& step, const std::string& name) {
   static constexpr MetricSpec kProducers{.name = "rocketmq_producer_count",
                                          .help = "Connected producers of a group"};
   static constexpr MetricSpec kConsumers{.name = "rocketmq_group_count",
                                          .help = "Connected consumers of a group"};
-  const MetricSources& sources = turn.sources;
+  const MetricSources& sources = step.sources;
   if (!sources.context.storage.leading()) return;
   if (const ProducerGroup* group = sources.clients.producers(name)) {
-    turn.sink.sample(kProducers, with_broker(turn, {{"group", name}}),
+    step.sink.sample(kProducers, with_broker(step, {{"group", name}}),
                      number(group->channels.size()));
   }
   const ConsumerGroup* group = sources.clients.consumers(name);
@@ -120,16 +120,16 @@ void export_group(const ScrapeTurn& turn, const std::string& name) {
     append(addresses, client.address);
     append(client_ids, client.client_id);
     if (const auto* topics = sources.reports.find(name, id)) {
-      collect_reports(turn, name, client, *topics);
+      collect_reports(step, name, client, *topics);
     }
   }
-  turn.sink.sample(
+  step.sink.sample(
       kConsumers,
-      with_broker(turn, {{"caddr", addresses}, {"localaddr", client_ids}, {"group", name}}),
+      with_broker(step, {{"caddr", addresses}, {"localaddr", client_ids}, {"group", name}}),
       number(group->channels.size()));
 }
 
-void export_deliveries(const ScrapeTurn& turn, const std::string& group, const std::string& topic,
+void export_deliveries(const ScrapeStep& step, const std::string& group, const std::string& topic,
                        const Labels& labels) {
   static constexpr MetricSpec kMessages{.name = "rocketmq_consumer_tps",
                                         .help = "Messages delivered to a group per second"};
@@ -140,20 +140,20 @@ void export_deliveries(const ScrapeTurn& turn, const std::string& group, const s
   static constexpr MetricSpec kSentBack{
       .name = "rocketmq_send_back_nums",
       .help = "Messages that a group sent back for redelivery in the last minute"};
-  const BrokerStats& stats = turn.sources.context.stats;
+  const BrokerStats& stats = step.sources.context.stats;
   const std::string key = BrokerStats::group_topic_key(topic, group);
-  sample_rate(turn, kMessages, StatName::kGroupGetNums, key, labels);
-  sample_rate(turn, kSameMessages, StatName::kGroupGetNums, key, labels);
-  sample_rate(turn, kBytes, StatName::kGroupGetSize, key, labels);
+  sample_rate(step, kMessages, StatName::kGroupGetNums, key, labels);
+  sample_rate(step, kSameMessages, StatName::kGroupGetNums, key, labels);
+  sample_rate(step, kBytes, StatName::kGroupGetSize, key, labels);
   if (stats.has_item(StatName::kSendBackPutNums, key)) {
-    turn.sink.sample(kSentBack, labels,
+    step.sink.sample(kSentBack, labels,
                      number(stats.item(StatName::kSendBackPutNums, key).minute().sum));
   }
 }
 
-Labels labels_of_diff(const ScrapeTurn& turn, const std::string& group, const std::string& topic) {
-  const ConsumerGroup* online = turn.sources.clients.consumers(group);
-  Labels labels = with_broker(turn, {{"topic", topic}, {"group", group}});
+Labels labels_of_diff(const ScrapeStep& step, const std::string& group, const std::string& topic) {
+  const ConsumerGroup* online = step.sources.clients.consumers(group);
+  Labels labels = with_broker(step, {{"topic", topic}, {"group", group}});
   labels.emplace_back("countOfOnlineConsumers",
                       std::to_string(online != nullptr ? online->channels.size() : 0));
   labels.emplace_back("msgModel",
@@ -162,7 +162,7 @@ Labels labels_of_diff(const ScrapeTurn& turn, const std::string& group, const st
 }
 
 // Where consumers keep their offsets themselves, nothing is known of their lag.
-void export_group_topic(const ScrapeTurn& turn, const std::string& group,
+void export_group_topic(const ScrapeStep& step, const std::string& group,
                         const std::string& topic) {
   static constexpr MetricSpec kOffset{
       .name = "rocketmq_consumer_offset",
@@ -177,29 +177,29 @@ void export_group_topic(const ScrapeTurn& turn, const std::string& group,
   static constexpr MetricSpec kRetryDiff{
       .name = "rocketmq_group_retrydiff",
       .help = "Consumer lag of a group on its retry topic in messages"};
-  const MetricSources& sources = turn.sources;
+  const MetricSources& sources = step.sources;
   if (!sources.context.storage.leading() || state::is_dlq_topic(topic)) return;
-  const Labels labels = with_broker(turn, {{"topic", topic}, {"group", group}});
+  const Labels labels = with_broker(step, {{"topic", topic}, {"group", group}});
   const bool retry = state::is_retry_topic(topic);
-  if (!retry) export_deliveries(turn, group, topic, labels);
+  if (!retry) export_deliveries(step, group, topic, labels);
   if (!has_lag(sources, group)) return;
   const std::vector<QueueLag> queues = sources.context.lag->unfiltered_lag(group, topic);
   if (queues.empty()) return;
-  const ConsumerLag lag = consumer_lag(turn, topic, queues);
+  const ConsumerLag lag = consumer_lag(step, topic, queues);
   std::int64_t committed = 0;
   for (std::int32_t id = 0; id < std::ssize(queues); ++id) {
     const auto queue = queue_bounds(sources.context, topic, id);
     const auto offset = sources.context.storage.offsets().query(group, topic, id);
     if (queue) committed += std::max(queue->min, offset.value_or(queue->min)).v;
   }
-  turn.sink.sample(kOffset, labels, number(committed));
-  turn.sink.sample(kSameOffset, labels, number(committed));
-  turn.sink.sample(kAge, labels, number(lag.oldest_unacknowledged_ms));
-  turn.sink.sample(retry ? kRetryDiff : kDiff, labels_of_diff(turn, group, topic),
+  step.sink.sample(kOffset, labels, number(committed));
+  step.sink.sample(kSameOffset, labels, number(committed));
+  step.sink.sample(kAge, labels, number(lag.oldest_unacknowledged_ms));
+  step.sink.sample(retry ? kRetryDiff : kDiff, labels_of_diff(step, group, topic),
                    number(lag.behind));
 }
 
-void export_topic(const ScrapeTurn& turn, const std::string& topic) {
+void export_topic(const ScrapeStep& step, const std::string& topic) {
   static constexpr MetricSpec kOffset{.name = "rocketmq_producer_offset",
                                       .help = "Maximum offsets of a topic's queues, summed"};
   static constexpr MetricSpec kRetryOffset{
@@ -215,22 +215,22 @@ void export_topic(const ScrapeTurn& turn, const std::string& topic) {
                                         .help = "Messages stored per second"};
   static constexpr MetricSpec kBytes{.name = "rocketmq_producer_message_size",
                                      .help = "Bytes stored per second"};
-  BrokerContext& context = turn.sources.context;
+  BrokerContext& context = step.sources.context;
   const auto named = resolve_queue(context, topic);
   if (!context.storage.leading() || !named || named->is_linked()) return;
   std::int64_t end = 0;
   for (std::int32_t id = 0; id < named->queue_count(); ++id) end += named->bounds(id).max.v;
   if (state::is_dlq_topic(topic)) {
     const std::string group = topic.substr(state::kDlqTopicPrefix.size());
-    turn.sink.sample(kDlqDiff, labels_of_diff(turn, group, topic),
+    step.sink.sample(kDlqDiff, labels_of_diff(step, group, topic),
                      number(messages_behind(context.lag->unfiltered_lag(group, topic))));
-    return turn.sink.sample(kDlqOffset, with_broker(turn, {{"group", group}}), number(end));
+    return step.sink.sample(kDlqOffset, with_broker(step, {{"group", group}}), number(end));
   }
-  const Labels labels = with_broker(turn, {{"topic", topic}});
-  if (state::is_retry_topic(topic)) return turn.sink.sample(kRetryOffset, labels, number(end));
-  turn.sink.sample(kOffset, labels, number(end));
-  sample_rate(turn, kMessages, StatName::kTopicPutNums, topic, labels);
-  sample_rate(turn, kBytes, StatName::kTopicPutSize, topic, labels);
+  const Labels labels = with_broker(step, {{"topic", topic}});
+  if (state::is_retry_topic(topic)) return step.sink.sample(kRetryOffset, labels, number(end));
+  step.sink.sample(kOffset, labels, number(end));
+  sample_rate(step, kMessages, StatName::kTopicPutNums, topic, labels);
+  sample_rate(step, kBytes, StatName::kTopicPutSize, topic, labels);
 }
 
 }  // namespace

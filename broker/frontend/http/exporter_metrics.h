@@ -11,6 +11,6 @@ namespace gantry::broker {
 extern const MetricSet kExporterMetrics;
 
 // Those named rocketmq_brokeruntime_…: what code 28 answers, as far as it means something here.
-void collect_exporter_runtime(const ScrapeTurn& turn);
+void collect_exporter_runtime(const ScrapeStep& step);
 
 }  // namespace gantry::broker

@@ -139,7 +139,7 @@ constexpr auto kAlwaysZero = std::to_array<MetricSpec>({
     {.name = "rocketmq_brokeruntime_pagecache_lock_time_mills", .help = kNoneHelp},
 });
 
-void export_log(const ScrapeTurn& turn, const Labels& labels) {
+void export_log(const ScrapeStep& step, const Labels& labels) {
   static constexpr MetricSpec kMax{.name = "rocketmq_brokeruntime_commitlog_maxoffset",
                                    .help = "Commit position of the log"};
   static constexpr MetricSpec kMin{.name = "rocketmq_brokeruntime_commitlog_minoffset",
@@ -154,19 +154,19 @@ void export_log(const ScrapeTurn& turn, const Labels& labels) {
   static constexpr MetricSpec kAccepts{
       .name = "rocketmq_brokeruntime_start_accept_sendrequest_time",
       .help = "Time from which messages are accepted, in Unix time in milliseconds"};
-  const BrokerContext& context = turn.sources.context;
+  const BrokerContext& context = step.sources.context;
   const replog::Log& log = context.storage.log();
-  turn.sink.sample(kMax, labels, number(log.committed().v));
-  turn.sink.sample(kMin, labels, number(log.begin().v));
-  turn.sink.sample(kToFlush, labels, number(log.written() - log.durable()));
-  turn.sink.sample(kBehind, labels, number(log.committed() - context.storage.state().applied()));
-  turn.sink.sample(kAccepts, labels, number(context.config.start_accept_send_request_time_stamp));
-  if (const auto earliest = turn.lookup.store_time_ms(log.begin())) {
-    turn.sink.sample(kEarliest, labels, number(*earliest));
+  step.sink.sample(kMax, labels, number(log.committed().v));
+  step.sink.sample(kMin, labels, number(log.begin().v));
+  step.sink.sample(kToFlush, labels, number(log.written() - log.durable()));
+  step.sink.sample(kBehind, labels, number(log.committed() - context.storage.state().applied()));
+  step.sink.sample(kAccepts, labels, number(context.config.start_accept_send_request_time_stamp));
+  if (const auto earliest = step.lookup.store_time_ms(log.begin())) {
+    step.sink.sample(kEarliest, labels, number(*earliest));
   }
 }
 
-void collect_disks(const ScrapeTurn& turn, const Labels& labels) {
+void collect_disks(const ScrapeStep& step, const Labels& labels) {
   static constexpr MetricSpec kTotal{.name = "rocketmq_brokeruntime_commitlogdir_capacity_total",
                                      .help = "Size of the file system of the log in bytes"};
   static constexpr MetricSpec kFree{
@@ -178,25 +178,25 @@ void collect_disks(const ScrapeTurn& turn, const Labels& labels) {
   static constexpr MetricSpec kQueueRatio{
       .name = "rocketmq_brokeruntime_consumequeue_disk_ratio",
       .help = "Used fraction of the file system of the consume queues, 0 to 1"};
-  const BrokerContext& context = turn.sources.context;
+  const BrokerContext& context = step.sources.context;
   const auto used = [](const io::DiskSpace& space) {
     return space.total_bytes <= 0 ? 0
                                   : 1 - number(space.available_bytes) / number(space.total_bytes);
   };
   if (const auto space = context.files.space(context.config.store_path_commit_log)) {
-    turn.sink.sample(kTotal, labels, number(space->total_bytes));
-    turn.sink.sample(kFree, labels, number(space->available_bytes));
-    turn.sink.sample(kLogRatio, labels, used(*space));
+    step.sink.sample(kTotal, labels, number(space->total_bytes));
+    step.sink.sample(kFree, labels, number(space->available_bytes));
+    step.sink.sample(kLogRatio, labels, used(*space));
   }
   if (const auto space = context.files.space(context.config.store_path_root_dir)) {
-    turn.sink.sample(kQueueRatio, labels, used(*space));
+    step.sink.sample(kQueueRatio, labels, used(*space));
   }
 }
 
 }  // namespace
 
-void collect_exporter_runtime(const ScrapeTurn& turn) {
-  const BrokerContext& context = turn.sources.context;
+void collect_exporter_runtime(const ScrapeStep& step) {
+  const BrokerContext& context = step.sources.context;
   const BrokerStats& stats = context.stats;
   const Labels labels = {{"cluster", context.config.broker_cluster_name},
                          {"brokerIP", context.address},
@@ -205,22 +205,22 @@ void collect_exporter_runtime(const ScrapeTurn& turn) {
                          {"boottime", std::to_string(context.started_ms)},
                          {"broker_version", std::to_string(protocol::kVersion)}};
   for (std::size_t i = 0; i < kPutTimes.size(); ++i) {
-    turn.sink.sample(kPutTimes[i], labels, number(stats.put_latency[i]));
+    step.sink.sample(kPutTimes[i], labels, number(stats.put_latency[i]));
   }
   for (const Counted& counted : kCounted) {
-    turn.sink.sample(counted.spec, labels, counted.value(stats));
+    step.sink.sample(counted.spec, labels, counted.value(stats));
   }
   for (const Rates& rates : kRates) {
     for (std::size_t i = 0; i < kRateSeconds.size(); ++i) {
-      turn.sink.sample(rates.specs[i], labels, rates.value(stats, kRateSeconds[i]));
+      step.sink.sample(rates.specs[i], labels, rates.value(stats, kRateSeconds[i]));
     }
   }
   for (const MetricSpec& wait : kWaits) {
-    turn.sink.sample(wait, labels, number(turn.waited_us) / 1000);
+    step.sink.sample(wait, labels, number(step.waited_us) / 1000);
   }
-  for (const MetricSpec& none : kAlwaysZero) turn.sink.sample(none, labels, 0);
-  export_log(turn, labels);
-  collect_disks(turn, labels);
+  for (const MetricSpec& none : kAlwaysZero) step.sink.sample(none, labels, 0);
+  export_log(step, labels);
+  collect_disks(step, labels);
 }
 
 }  // namespace gantry::broker

@@ -17,10 +17,10 @@ namespace {
 
 constexpr metrics::MetricSpec kBehind{.name = "behind", .help = "Consumer lag in messages"};
 
-void nothing(const ScrapeTurn&) {}
-void nothing(const ScrapeTurn&, const std::string&) {}
+void nothing(const ScrapeStep&) {}
+void nothing(const ScrapeStep&, const std::string&) {}
 
-void count(const ScrapeTurn& turn, const std::string& group, const std::string& topic) {
+void count(const ScrapeStep& turn, const std::string& group, const std::string& topic) {
   if (state::is_system_group(group) || state::is_dlq_topic(topic)) return;
   LagService& lags = *turn.sources.context.lag;
   if (!has_lag(turn.sources, group) || lags.has_left(group, topic)) return;

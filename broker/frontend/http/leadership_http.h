@@ -7,7 +7,7 @@
 
 #include <cstddef>
 
-#include "broker/frontend/http/leadership_board.h"
+#include "broker/frontend/http/leadership_cache.h"
 #include "http/http_server.h"
 #include "runtime/shard.h"
 #include "storage/storage.h"
@@ -31,12 +31,12 @@ class LeadershipHttp final : private storage::RoleObserver {
  private:
   void on_leading(Term) override { publish(); }
   void on_following() override { publish(); }
-  void on_group_changed() override { publish(); }
+  void on_raft_changed() override { publish(); }
   void publish();
   http::Response answer(const http::Request& request);
 
   runtime::Shard& shard_;
-  LeadershipBoard board_{kWaitingMax};
+  LeadershipCache board_{kWaitingMax};
   storage::Storage* storage_ = nullptr;  // shard only
 };
 

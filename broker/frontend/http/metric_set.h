@@ -19,8 +19,8 @@ namespace gantry::broker {
 
 class ClientManager;
 class ConsumerReports;
-class GroupPeers;
-class LeaderGate;
+class RaftPeers;
+class LeaderForwarder;
 class PullService;
 class StateComparison;
 class TransactionEnder;
@@ -31,15 +31,15 @@ struct MetricSources {
   const PullService& pulls;
   const ClientManager& clients;
   ConsumerReports& reports;
-  const GroupPeers& peers;
-  const LeaderGate& gate;
+  const RaftPeers& peers;
+  const LeaderForwarder& forwarder;
   const StateComparison& comparison;
   const TransactionEnder& transactions;
 };
 
 // One turn of the shard for a scrape. A pass of look_up(): what `sink` got means nothing until
 // `lookup` is complete.
-struct ScrapeTurn {
+struct ScrapeStep {
   const MetricSources& sources;
   LogLookup& lookup;
   metrics::Sink& sink;
@@ -48,11 +48,11 @@ struct ScrapeTurn {
 
 // All run on the shard. `topic` may be null: topics are left out.
 struct MetricSet {
-  void (*broker)(const ScrapeTurn& turn);
+  void (*broker)(const ScrapeStep& step);
   // Of producers or consumers; it need not exist any more.
-  void (*group)(const ScrapeTurn& turn, const std::string& group);
-  void (*group_topic)(const ScrapeTurn& turn, const std::string& group, const std::string& topic);
-  void (*topic)(const ScrapeTurn& turn, const std::string& topic);
+  void (*group)(const ScrapeStep& step, const std::string& group);
+  void (*group_topic)(const ScrapeStep& step, const std::string& group, const std::string& topic);
+  void (*topic)(const ScrapeStep& step, const std::string& topic);
 };
 
 }  // namespace gantry::broker

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "broker/frontend/http/metric_set.h"
-#include "logging/news.h"
+#include "logging/log_deduplicator.h"
 #include "metrics/metrics.h"
 #include "runtime/shard.h"
 
@@ -37,7 +37,7 @@ class MetricsPath {
   runtime::Shard& shard_;
   const std::optional<MetricSources>& sources_;
   metrics::Registry registry_;
-  News news_;                        // of the scrape that runs: there is one at a time
+  LogDeduplicator news_;             // of the scrape that runs: there is one at a time
   std::shared_ptr<void> collector_;  // goes first
 };
 

@@ -35,12 +35,13 @@ class TurnBudget {
  public:
   void spend() { ++items_; }
   bool used_up() const {
-    return items_ >= Scrape::kItemsPerTurn || (items_ > 0 && system_clock().steady_us() >= end_us_);
+    return items_ >= Scrape::kItemsPerIteration ||
+           (items_ > 0 && system_clock().steady_us() >= end_us_);
   }
 
  private:
   std::size_t items_ = 0;
-  const std::int64_t end_us_ = system_clock().steady_us() + Scrape::kTurnUs;
+  const std::int64_t end_us_ = system_clock().steady_us() + Scrape::kIterationUs;
 };
 
 }  // namespace
@@ -119,7 +120,7 @@ void Scrape::list(const MetricSources& sources, Harvest& harvest) {
 
 ScrapeResult Scrape::run() {
   ScrapeResult result;
-  auto first = ask([&set = set_](const ScrapeTurn& turn, Harvest& harvest) {
+  auto first = ask([&set = set_](const ScrapeStep& turn, Harvest& harvest) {
     set.broker(turn);
     list(turn.sources, harvest);
   });
@@ -142,11 +143,11 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
   std::size_t left = groups.size();
   std::vector<Group> work;
   while (left > 0 && !sink_.reached()) {
-    while (work.size() < kItemsPerTurn && !groups.empty()) {
+    while (work.size() < kItemsPerIteration && !groups.empty()) {
       auto next = groups.extract(groups.begin());
       work.push_back({std::move(next.key()), std::move(next.mapped())});
     }
-    auto harvest = ask([&set = set_, work](const ScrapeTurn& turn, Harvest& out) {
+    auto harvest = ask([&set = set_, work](const ScrapeStep& turn, Harvest& out) {
       collect(set, turn, work, out);
     });
     if (!harvest) break;
@@ -165,7 +166,7 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
   return left;
 }
 
-void Scrape::collect(const MetricSet& set, const ScrapeTurn& turn, std::vector<Group> groups,
+void Scrape::collect(const MetricSet& set, const ScrapeStep& turn, std::vector<Group> groups,
                      Harvest& harvest) {
   harvest.samples.clear();
   TurnBudget budget;
@@ -174,7 +175,7 @@ void Scrape::collect(const MetricSet& set, const ScrapeTurn& turn, std::vector<G
       harvest.rest.push_back(std::move(group));
       continue;
     }
-    const ScrapeTurn own{turn.sources, turn.lookup, harvest.samples.emplace_back(), turn.waited_us};
+    const ScrapeStep own{turn.sources, turn.lookup, harvest.samples.emplace_back(), turn.waited_us};
     if (!std::exchange(group.begun, true)) {
       set.group(own, group.name);
       group.topics = topics_of(turn.sources, group.name, std::move(group.topics));
@@ -190,7 +191,7 @@ void Scrape::collect(const MetricSet& set, const ScrapeTurn& turn, std::vector<G
   }
 }
 
-void Scrape::collect(const MetricSet& set, const ScrapeTurn& turn,
+void Scrape::collect(const MetricSet& set, const ScrapeStep& turn,
                      const std::vector<std::string>& topics, Harvest& harvest) {
   harvest.samples.clear();
   TurnBudget budget;
@@ -206,9 +207,9 @@ std::size_t Scrape::topics_left_out(std::vector<std::string> topics) {
   std::size_t done = 0;
   while (done < topics.size() && !sink_.reached()) {
     const auto begin = topics.begin() + static_cast<std::ptrdiff_t>(done);
-    const std::size_t count = std::min(topics.size() - done, kItemsPerTurn);
+    const std::size_t count = std::min(topics.size() - done, kItemsPerIteration);
     const std::vector<std::string> part(begin, begin + static_cast<std::ptrdiff_t>(count));
-    auto harvest = ask([&set = set_, part](const ScrapeTurn& turn, Harvest& out) {
+    auto harvest = ask([&set = set_, part](const ScrapeStep& turn, Harvest& out) {
       collect(set, turn, part, out);
     });
     if (!harvest) break;

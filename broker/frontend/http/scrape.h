@@ -30,8 +30,8 @@ struct ScrapeResult {
 
 class Scrape {
  public:
-  static constexpr std::size_t kItemsPerTurn = 25;
-  static constexpr std::int64_t kTurnUs =
+  static constexpr std::size_t kItemsPerIteration = 25;
+  static constexpr std::int64_t kIterationUs =
       2000;  // and no more are begun after it: topics of many queues
   static constexpr std::chrono::milliseconds kTimeMax{8000};  // Prometheus waits for ten seconds
 
@@ -55,15 +55,15 @@ class Scrape {
     std::vector<Group> rest;                                // what was too much for the turn
     std::vector<std::string> groups, group_topics, topics;  // names; `topic@group`
   };
-  using Pass = std::function<void(const ScrapeTurn& turn, Harvest& harvest)>;
+  using Pass = std::function<void(const ScrapeStep& turn, Harvest& harvest)>;
   class Delivery;
 
   // nullopt: the broker does not serve, or there was no time left.
   std::optional<Harvest> ask(Pass pass);
   static void list(const MetricSources& sources, Harvest& harvest);
-  static void collect(const MetricSet& set, const ScrapeTurn& turn, std::vector<Group> groups,
+  static void collect(const MetricSet& set, const ScrapeStep& turn, std::vector<Group> groups,
                       Harvest& harvest);
-  static void collect(const MetricSet& set, const ScrapeTurn& turn,
+  static void collect(const MetricSet& set, const ScrapeStep& turn,
                       const std::vector<std::string>& topics, Harvest& harvest);
   std::size_t groups_left_out(std::map<std::string, std::vector<std::string>> groups);
   std::size_t topics_left_out(std::vector<std::string> topics);

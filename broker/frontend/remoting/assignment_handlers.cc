@@ -155,7 +155,7 @@ void on_set_mode(BrokerContext& context, Exchange& exchange) {
                                       state::kLightModesLevel));
   }
   if (context.storage.proposals().find_group(mode->consumer_group) == nullptr) {
-    const auto admitted = context.storage.proposals().room_for_request_mode();
+    const auto admitted = context.storage.proposals().admit_request_mode();
     if (!admitted) return reply(exchange, refusal_of(admitted.error()));
   }
   if (find_or_create_group(context, mode->consumer_group) == nullptr) {

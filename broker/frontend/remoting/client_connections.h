@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <unordered_map>
 
-#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "net/connection.h"
 
 namespace gantry::broker {

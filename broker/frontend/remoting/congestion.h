@@ -4,7 +4,7 @@
 
 #include <cstddef>
 
-#include "broker/common/backlog.h"
+#include "broker/common/backlog_scheduler.h"
 #include "broker/frontend/remoting/connection_directory.h"
 #include "broker/frontend/remoting/requests.h"
 

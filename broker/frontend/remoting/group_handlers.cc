@@ -9,7 +9,7 @@
 #include "broker/control/admin/group_admin.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/deletion_limit.h"
-#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/table_page.h"
 #include "broker/messaging/client/client_manager.h"

@@ -44,7 +44,7 @@ std::string returns_of(const PopBatch& batch) {
   return text;
 }
 
-bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopAnswer& answer) {
+bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopResponse& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return false;
   static const PopBatch kNothing;
@@ -101,7 +101,7 @@ void on_lite_pop(BrokerContext& context, Exchange& exchange,
       .lite_consumer = std::string(has_all_lites(*group) ? kEveryLite : header.client_id),
       .congested = congestion_of<kOutputForPops>(context, exchange)};
   const auto popped = [&context, late = exchange.late(), invisible_ms = header.invisible_ms,
-                       began_us = context.clock.steady_us()](const PopAnswer& answer) {
+                       began_us = context.clock.steady_us()](const PopResponse& answer) {
     context.stats.rpc.record(
         {protocol::to_int(RequestCode::kPopLiteMessage), protocol::to_int(answer.code),
          answer.was_held, RpcLatency::Result::kSuccess},

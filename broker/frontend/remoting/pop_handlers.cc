@@ -104,7 +104,7 @@ struct Asked {
 };
 
 // The fields are there in every answer: without them, clients fail.
-bool write_pop(const LateReply& late, const Asked& asked, const PopAnswer& answer) {
+bool write_pop(const LateReply& late, const Asked& asked, const PopResponse& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return false;
   if (answer.batch != nullptr) merge_queues(answer.batch->queues);
@@ -134,7 +134,7 @@ OnPopped if_readable(const BrokerContext& context, Exchange& exchange, std::stri
   MessageCheck may_read = context.access->message_check(exchange, topic);
   if (!may_read) return popped;
   return [popped = std::move(popped), late = exchange.late(),
-          may_read = std::move(may_read)](const PopAnswer& answer) mutable {
+          may_read = std::move(may_read)](const PopResponse& answer) mutable {
     auto refusal =
         answer.batch == nullptr ? std::nullopt : refuses_records(answer.batch->records, may_read);
     if (!refusal) return popped(answer);
@@ -169,7 +169,7 @@ void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeade
   request.congested = congestion_of<kOutputForPops>(context, exchange);
   const auto popped = [&context, late = exchange.late(), code = exchange.request().code,
                        asked = Asked{header.invisible_ms, wanted.in_order},
-                       began_us = context.clock.steady_us()](const PopAnswer& answer) {
+                       began_us = context.clock.steady_us()](const PopResponse& answer) {
     context.stats.rpc.record(
         {code, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
         context.clock.steady_us() - began_us);
@@ -200,7 +200,7 @@ void on_notification(BrokerContext& context, Exchange& exchange,
   }
   const auto accepted = context.pops->pop(
       std::move(request), header.expression_type, header.expression,
-      [late = exchange.late()](const PopAnswer& answer) {
+      [late = exchange.late()](const PopResponse& answer) {
         late.reply(
             body_response({})
                 .with("hasMsg", answer.code == ResponseCode::kSuccess ? "true" : "false")
@@ -215,7 +215,7 @@ void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHea
   request.messages_max =
       static_cast<std::uint32_t>(std::clamp(header.messages_max, 1, kPopMessagesMax));
   request.only_asks = true;
-  const auto peeked = [late = exchange.late()](const PopAnswer& answer) {
+  const auto peeked = [late = exchange.late()](const PopResponse& answer) {
     if (answer.batch != nullptr && answer.batch->messages > 0)
       return write_pop(late, {.is_peek = true}, answer);
     late.reply(ResponseCode::kPullNotFound, Cause::kNoMessage, "there is no message to peek");
@@ -279,9 +279,9 @@ void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeade
   state::QueueKey of = queue_of(header);
   const QueueOffset offset(header.offset);
   if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
-  std::vector<PopService::Finished> one;  // a list in braces would be copied
+  std::vector<PopService::Acks> one;  // a list in braces would be copied
   one.push_back({std::move(of), {{offset, receipt->popped_ms}}});
-  context.pops->finish(std::move(one), reply_later(exchange));
+  context.pops->ack(std::move(one), reply_later(exchange));
 }
 
 void on_batch_ack(BrokerContext& context, Exchange& exchange) {
@@ -293,7 +293,7 @@ void on_batch_ack(BrokerContext& context, Exchange& exchange) {
   if (!body)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           body.error().message);
-  std::vector<PopService::Finished> all;
+  std::vector<PopService::Acks> all;
   std::size_t messages = 0;
   for (const protocol::BatchAck& ack : body->acks) {
     const auto offsets = ack.offsets();
@@ -304,7 +304,7 @@ void on_batch_ack(BrokerContext& context, Exchange& exchange) {
                         : ack.retry == "2"
                             ? state::pop_retry_topic_v2(ack.consumer_group, ack.topic)
                             : ack.topic;
-    PopService::Finished finished{{ack.consumer_group, std::move(topic), ack.queue_id}, {}};
+    PopService::Acks finished{{ack.consumer_group, std::move(topic), ack.queue_id}, {}};
     for (const std::int64_t offset : *offsets) {
       finished.deliveries.push_back({QueueOffset(offset), ack.popped_ms});
     }
@@ -316,7 +316,7 @@ void on_batch_ack(BrokerContext& context, Exchange& exchange) {
     }
     all.push_back(std::move(finished));
   }
-  context.pops->finish(std::move(all), reply_later(exchange));
+  context.pops->ack(std::move(all), reply_later(exchange));
 }
 
 void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
@@ -330,7 +330,7 @@ void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
   if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
   const std::int64_t invisible_ms =
       std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs);
-  context.pops->hide(
+  context.pops->change_invisible_time(
       of, {offset, receipt->popped_ms}, invisible_ms, header.suspend,
       [late = exchange.late(), invisible_ms,
        revive_queue = receipt->revive_queue_id](std::expected<std::int64_t, Refusal> popped_ms) {

@@ -40,7 +40,7 @@ PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exc
           .can_go_away = request.version > kVersionBeforeGoAway};
 }
 
-void write_pull(const LateReply& late, const PullAnswer& answer) {
+void write_pull(const LateReply& late, const PullResponse& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return;
   std::string& out = connection->output();
@@ -66,12 +66,12 @@ void write_pull(const LateReply& late, const PullAnswer& answer) {
 OnPulled with_message_check(OnPulled pulled, const LateReply& late, MessageCheck may_read,
                             bool is_tool) {
   return [pulled = std::move(pulled), late, may_read = std::move(may_read),
-          is_tool](const PullAnswer& answer) mutable {
+          is_tool](const PullResponse& answer) mutable {
     auto refusal = refuses_records(answer.result.records, may_read);
     if (!refusal) return pulled(answer);
     if (!is_tool) return late.reply(response_of(*std::move(refusal)));
     const std::string readable = readable_records(answer.result.records, may_read);
-    PullAnswer part = answer;
+    PullResponse part = answer;
     part.result.records = readable;
     part.result.block = {};
     if (readable.empty()) {
@@ -84,7 +84,7 @@ OnPulled with_message_check(OnPulled pulled, const LateReply& late, MessageCheck
 
 void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHeader& header) {
   OnPulled pulled = [&context, late = exchange.late(), code = exchange.request().code,
-                     began_us = context.clock.steady_us()](const PullAnswer& answer) {
+                     began_us = context.clock.steady_us()](const PullResponse& answer) {
     context.stats.rpc.record(
         {code, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
         context.clock.steady_us() - began_us);

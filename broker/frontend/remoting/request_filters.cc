@@ -9,7 +9,7 @@
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/connection_directory.h"
-#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "broker/messaging/quota/quotas.h"
 #include "remoting/size_limits.h"
 
@@ -59,7 +59,7 @@ bool within_connection_quota(BrokerContext& context, const Row& row, Exchange& e
 }
 
 bool may_decide(BrokerContext& context, const Row& row, Exchange& exchange) {
-  return context.gate->admit(row, exchange);
+  return context.forwarder->admit(row, exchange);
 }
 
 constexpr std::array<RequestTable::Filter, 5> kFilters = {

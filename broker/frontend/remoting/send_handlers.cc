@@ -4,16 +4,16 @@
 #include <array>
 #include <utility>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
-#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/send_fields.h"
 #include "broker/frontend/remoting/static_queues.h"
-#include "broker/messaging/send/message_returns.h"
 #include "broker/messaging/send/message_sender.h"
 #include "broker/messaging/send/reply.h"
+#include "broker/messaging/send/retry_service.h"
 #include "protocol/request_headers.h"
 #include "runtime/process_limits.h"
 
@@ -62,7 +62,7 @@ bool SendHandlers::send_again_after(const replog::Log::Missing& missing, const E
       missing.position, missing.size,
       lifetime_.guard([this, request = std::move(request), late = exchange.late(),
                        claim = std::move(claim)]() mutable {
-        if (context_.gate->serve_again(std::move(request), late)) return;
+        if (context_.forwarder->serve_again(std::move(request), late)) return;
         late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
                    "service not available now: the leader has changed");
       }));
@@ -144,11 +144,11 @@ void SendHandlers::on_send_back(Exchange& exchange) {
   if (!header)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           header.error().message);
-  GivenBack message{.group = std::string(header->group),
-                    .position = LogPosition(header->position),
-                    .delay_level = header->delay_level,
-                    .unit_mode = header->unit_mode,
-                    .check = context_.access->topic_check(exchange)};
+  SendBackRequest message{.group = std::string(header->group),
+                          .position = LogPosition(header->position),
+                          .delay_level = header->delay_level,
+                          .unit_mode = header->unit_mode,
+                          .check = context_.access->topic_check(exchange)};
   message.may_read = context_.access->message_check(exchange, {});
   if (exchange.request().version >= kVersionMaxReconsume) {
     message.max_reconsume_times = header->max_reconsume_times;

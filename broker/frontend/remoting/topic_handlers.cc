@@ -12,7 +12,7 @@
 #include "broker/control/admin/topic_admin.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/deletion_limit.h"
-#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/table_page.h"
 #include "broker/messaging/queue/named_queue.h"

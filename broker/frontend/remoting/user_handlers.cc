@@ -7,7 +7,7 @@
 #include "broker/control/admin/user_admin.h"
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
-#include "broker/frontend/remoting/leader_gate.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "broker/frontend/remoting/requests.h"
 
 namespace gantry::broker {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "memory/estimates.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "state/footprint.h"
 
 namespace gantry::broker {

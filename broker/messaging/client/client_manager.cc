@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/client/client_footprint.h"
 #include "broker/messaging/client/groups.h"
 #include "broker/messaging/send/topic_resolver.h"
@@ -33,7 +33,7 @@ constexpr std::int64_t kWakeIntervalUs = 35'000'000;
 // Of a heartbeat, in subscriptions: a new group costs as much as many of them, because the group
 // and its retry topic are made.
 constexpr std::size_t kWorkPerGroup = 30;
-constexpr std::size_t kWorkPerTurn = 1000;
+constexpr std::size_t kWorkPerIteration = 1000;
 
 std::size_t work_of(const protocol::ConsumerData& data) {
   return kWorkPerGroup + data.subscriptions.size();
@@ -90,10 +90,11 @@ ClientManager::ClientManager(MessagingContext& context)
     : context_(context),
       start_ms_(context.clock.wall_ms() - context.clock.steady_us() / 1000),
       may_wake_us_(context.clock.steady_us() + kWakeIntervalUs),
-      share_("clients and their subscriptions",
-             client_bytes(runtime::process_limits().memory_bytes), memory::Holds::kOfConnections),
-      waiting_share_("heartbeats waiting to be processed", share_.bytes_max(),
-                     memory::Holds::kOfConnections) {
+      memory_budget_("clients and their subscriptions",
+                     client_bytes(runtime::process_limits().memory_bytes),
+                     memory::Holds::kOfConnections),
+      waiting_budget_("heartbeats waiting to be processed", memory_budget_.bytes_max(),
+                      memory::Holds::kOfConnections) {
   context_.storage.add_role_observer(*this);
   expiry_timer_ = context_.loop.every(kExpiryPeriod, [this] { expire(); });
   keeper_timer_ = context_.loop.every(kKeeperPeriod, [this] {
@@ -105,11 +106,11 @@ ClientManager::ClientManager(MessagingContext& context)
 
 ClientManager::~ClientManager() { context_.storage.remove_role_observer(*this); }
 
-SubscriptionKeeper& ClientManager::keeper() {
+SubscriptionReplicator& ClientManager::keeper() {
   if (!keeper_) {
     storage::Storage& storage = context_.storage;
-    keeper_ =
-        std::make_unique<SubscriptionKeeper>(storage.state(), storage.proposals(), context_.clock);
+    keeper_ = std::make_unique<SubscriptionReplicator>(storage.state(), storage.proposals(),
+                                                       context_.clock);
   }
   return *keeper_;
 }
@@ -203,12 +204,12 @@ std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client,
 
 Result<void> ClientManager::admit(Heartbeat& heartbeat) {
   heartbeat.growth = growth_by(*this, heartbeat.channel, heartbeat.data);
-  GANTRY_TRY(share_.admit(bytes_, heartbeat.growth));
+  GANTRY_TRY(memory_budget_.admit(bytes_, heartbeat.growth));
   std::size_t work = 0;
   for (const protocol::ConsumerData& data : heartbeat.data.consumers) work += work_of(data);
-  if (work < kWorkPerTurn) return {};  // it does not wait
+  if (work < kWorkPerIteration) return {};  // it does not wait
   heartbeat.bytes = footprint(heartbeat.data);
-  return waiting_share_.admit(waiting_bytes_, heartbeat.bytes);
+  return waiting_budget_.admit(waiting_bytes_, heartbeat.bytes);
 }
 
 // The client stays what it was before its heartbeat was refused.
@@ -254,7 +255,7 @@ bool ClientManager::take_part(Heartbeat& heartbeat) {
   const std::vector<protocol::ConsumerData>& consumers = heartbeat.data.consumers;
   std::size_t work = 0;
   while (heartbeat.next < consumers.size()) {
-    if (work >= kWorkPerTurn) return false;
+    if (work >= kWorkPerIteration) return false;
     const protocol::ConsumerData& data = consumers[heartbeat.next++];
     work += work_of(data);
     take_consumer(heartbeat, data);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who is connected: producers and consumers by group, as their heartbeats say, and what consumers
 // subscribe to. In memory, rebuilt by reconnecting clients; what groups subscribe to is replicated
-// as well (SubscriptionKeeper). Tells a group's consumers to rebalance when it changes. Log shard
-// only.
+// as well (SubscriptionReplicator). Tells a group's consumers to rebalance when it changes. Log
+// shard only.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +19,9 @@
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
 #include "broker/messaging/client/client_session.h"
-#include "broker/messaging/client/subscription_keeper.h"
+#include "broker/messaging/client/subscription_replicator.h"
 #include "broker/messaging/context.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "protocol/client_connection.h"
 #include "protocol/heartbeat.h"
 
@@ -108,7 +108,7 @@ class ClientManager final : private storage::RoleObserver {
 
  private:
   // Made when first asked for: the proposals are there once the storage has started.
-  SubscriptionKeeper& keeper();
+  SubscriptionReplicator& keeper();
   void on_leading(Term term) override;
   void on_following() override;
   // A heartbeat under way. One of many groups is taken a part at a time, so that others are served
@@ -160,9 +160,9 @@ class ClientManager final : private storage::RoleObserver {
   std::unordered_map<SessionId, std::set<std::string>> producer_groups_of_;
   StringMap<ClientChannel> producer_clients_;  // by client id, the newest connection of each
   std::unordered_map<SessionId, std::string> client_id_of_;
-  std::unique_ptr<SubscriptionKeeper> keeper_;
+  std::unique_ptr<SubscriptionReplicator> keeper_;
   std::deque<Heartbeat> long_heartbeats_;  // the first one is under way
-  memory::Share share_, waiting_share_;
+  memory::MemoryBudget memory_budget_, waiting_budget_;
   std::size_t bytes_ = 0;          // of the tables, with the growth by long_heartbeats_
   std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
   std::set<std::string> groups_to_notify_;

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/client/client_manager.h"
 #include "memory/estimates.h"
 #include "runtime/process_limits.h"
@@ -13,7 +13,8 @@ namespace gantry::broker {
 
 ConsumerReports::ConsumerReports(MessagingContext& context)
     : context_(context),
-      share_("reports of consumers", report_bytes(runtime::process_limits().memory_bytes)) {}
+      memory_budget_("reports of consumers", report_bytes(runtime::process_limits().memory_bytes)) {
+}
 
 void ConsumerReports::refresh() {
   const std::int64_t now_us = context_.clock.steady_us();
@@ -61,7 +62,7 @@ void ConsumerReports::take(const Key& key, Result<protocol::ConsumerRunningInfo>
     Topics topics = own_topics(*std::move(report));
     std::size_t bytes = 0;
     for (const auto& [topic, status] : topics) bytes += memory::key_bytes(topic) + sizeof(status);
-    if (share_.admit(round_->bytes, bytes)) {
+    if (memory_budget_.admit(round_->bytes, bytes)) {
       round_->bytes += bytes;
       round_->answers.emplace(key, std::move(topics));
     }

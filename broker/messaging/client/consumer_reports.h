@@ -16,7 +16,7 @@
 #include "base/lifetime.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/context.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "protocol/consumer_running_info.h"
 
 namespace gantry::broker {
@@ -62,7 +62,7 @@ class ConsumerReports {
   Topics own_topics(protocol::ConsumerRunningInfo info) const;
 
   MessagingContext& context_;
-  memory::Share share_;  // for each round
+  memory::MemoryBudget memory_budget_;  // for each round
   std::optional<Round> round_;
   std::map<Key, Topics> reports_;
   std::optional<std::int64_t> begun_us_;

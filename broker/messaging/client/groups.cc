@@ -39,8 +39,8 @@ const protocol::SubscriptionGroupConfig* preview_group(MessagingContext& context
   if (!is_created_on_use(context, group)) return nullptr;
   static thread_local protocol::SubscriptionGroupConfig defaults;
   defaults = default_group(group);
-  const bool is_refused = context.storage.leading() && (!proposals.room_for({&defaults, 1}) ||
-                                                        refuses_creation(context, defaults));
+  const bool is_refused = context.storage.leading() &&
+                          (!proposals.admit({&defaults, 1}) || refuses_creation(context, defaults));
   return is_refused ? nullptr : &defaults;
 }
 
@@ -51,8 +51,7 @@ std::optional<Refusal> create_groups(MessagingContext& context,
   Quotas& quotas = *context.quotas;
   std::vector<protocol::SubscriptionGroupConfig> groups;
   for (const std::string& name : names) groups.push_back(default_group(name));
-  if (const auto admitted = proposals.room_for(groups); !admitted)
-    return refusal_of(admitted.error());
+  if (const auto admitted = proposals.admit(groups); !admitted) return refusal_of(admitted.error());
   if (auto refusal = quotas.creations.refuses(quotas.user(), protocol::QuotaKind::kGroup, names))
     return refusal;
   for (const std::string& name : names) kLog.info("creating subscription group {}", name);
@@ -79,8 +78,8 @@ Refusal no_group(MessagingContext& context, std::string_view group, std::string 
                   std::move(remark)};
   if (!is_created_on_use(context, group)) return refusal;
   const protocol::SubscriptionGroupConfig config = default_group(group);
-  if (const auto admitted = context.storage.proposals().room_for({&config, 1}); !admitted) {
-    refusal.cause = Cause::kNoRoom;
+  if (const auto admitted = context.storage.proposals().admit({&config, 1}); !admitted) {
+    refusal.cause = Cause::kNoCapacity;
     refusal.remark += ": " + admitted.error().message;
   } else if (const auto by_quota = refuses_creation(context, config)) {
     refusal.cause = by_quota->cause;

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/lite/lite_rules.h"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"
 #include "runtime/process_limits.h"

@@ -60,7 +60,7 @@ void LiteLeases::forget_finished() {
   for (const Lease& lease : leases) found_.insert(earlier.extract({lease.of.topic, lease.offset}));
 }
 
-void LiteLeases::make_way_in(std::string_view topic, LogPosition limit,
+void LiteLeases::relocate_in(std::string_view topic, LogPosition limit,
                              std::move_only_function<void()> done) {
   forget_finished();
   Round round{std::string(topic), limit, maybe_before(topic, limit), 0, std::move(done)};
@@ -105,12 +105,12 @@ void LiteLeases::go_on(Round round) {
       lifetime_.guard([this, round = std::move(round)](const std::optional<Refusal>&) mutable {
         go_on_later(std::move(round));  // after a refusal the lease stays, and keeps its file
       });
-  if (is_gone) return context_.pops->finish({{next.of, {delivery}}}, std::move(then));
+  if (is_gone) return context_.pops->ack({{next.of, {delivery}}}, std::move(then));
   relocate_leased(context_, next.of, record->position, lease->returns,
                   lifetime_.guard([this, of = next.of, delivery,
                                    then = std::move(then)](std::optional<Refusal> refusal) mutable {
                     if (refusal) return then(std::move(refusal));
-                    context_.pops->finish({{of, {delivery}}}, std::move(then));
+                    context_.pops->ack({{of, {delivery}}}, std::move(then));
                   }));
 }
 

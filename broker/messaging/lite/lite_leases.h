@@ -12,12 +12,12 @@
 #include "base/lifetime.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_reader.h"
-#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/retention/retention_hold.h"
 #include "state/pop_steps.h"
 
 namespace gantry::broker {
 
-class LiteLeases final : public LogUser {
+class LiteLeases final : public RetentionHold {
  public:
   explicit LiteLeases(MessagingContext& context) : context_(context), reader_(context) {}
 
@@ -25,11 +25,11 @@ class LiteLeases final : public LogUser {
     return "unacknowledged messages of lite topics and light message queues";
   }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
-  void make_way(LogPosition limit, std::move_only_function<void()> done) override {
-    make_way_in({}, limit, std::move(done));
+  void relocate(LogPosition limit, std::move_only_function<void()> done) override {
+    relocate_in({}, limit, std::move(done));
   }
   // The same for one topic, whose messages before `limit` are about to expire.
-  void make_way_in(std::string_view topic, LogPosition limit, std::move_only_function<void()> done);
+  void relocate_in(std::string_view topic, LogPosition limit, std::move_only_function<void()> done);
   bool needs_before(std::string_view topic, LogPosition limit) const;
 
  private:

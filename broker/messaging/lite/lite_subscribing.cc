@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/client/groups.h"
 #include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/pop/pop_service.h"
@@ -98,7 +98,7 @@ struct LiteSubscribing::Plan {
   std::set<std::string> new_groups;
 };
 
-LiteSubscribing::LiteSubscribing(MessagingContext& context, LiteNews& news)
+LiteSubscribing::LiteSubscribing(MessagingContext& context, LiteEvents& news)
     : context_(context), news_(news) {
   timer_ = context_.loop.every(kSilencePeriod, [this] { forget_silent(); });
 }
@@ -124,16 +124,16 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
     note_alive(client);
   }
   const std::size_t now = context_.storage.state().lite_subscriptions().size();
-  const std::size_t max =
-      std::min(static_cast<std::size_t>(context_.config.max_lite_subscription_count),
-               subscription_ceiling_.of(lites_max(runtime::process_limits().memory_bytes), now));
+  const std::size_t max = std::min(
+      static_cast<std::size_t>(context_.config.max_lite_subscription_count),
+      subscription_pressure_limit_.of(lites_max(runtime::process_limits().memory_bytes), now));
   if (plan.added > 0 && now + plan.added > max) {
     return done(Refusal{ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
                         fmt::format("{} subscriptions to lite topics and {} new ones: at most {} "
                                     "are allowed (maxLiteSubscriptionCount)",
                                     now, plan.added, max)});
   }
-  if (const auto admitted = context_.storage.offsets().room_for(plan.offsets); !admitted) {
+  if (const auto admitted = context_.storage.offsets().admit(plan.offsets); !admitted) {
     return done(refusal_of(admitted.error()));
   }
   const std::vector<std::string> new_groups(plan.new_groups.begin(), plan.new_groups.end());
@@ -146,7 +146,8 @@ std::optional<Refusal> LiteSubscribing::refuse_consumer(
   constexpr std::size_t kLitesPerConsumer = 16;
   static const std::size_t max =
       lites_max(runtime::process_limits().memory_bytes) / kLitesPerConsumer;
-  if (consumer_ceiling_.has_room(max, alive_.size()) || wanted.action == LiteAction::kRemoveAll ||
+  if (consumer_pressure_limit_.has_capacity(max, alive_.size()) ||
+      wanted.action == LiteAction::kRemoveAll ||
       alive_.contains({wanted.group, wanted.client_id})) {
     return std::nullopt;
   }

@@ -13,15 +13,15 @@
 #include "broker/common/refusal.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/lite/lite_news.h"
-#include "memory/shortage.h"
+#include "broker/messaging/lite/lite_events.h"
+#include "memory/memory_pressure.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker {
 
 class LiteSubscribing {
  public:
-  LiteSubscribing(MessagingContext& context, LiteNews& news);
+  LiteSubscribing(MessagingContext& context, LiteEvents& news);
 
   // `session`: through which the client hears that another one has taken a lite topic over.
   void change(const std::vector<protocol::LiteSubscription>& wanted,
@@ -51,9 +51,10 @@ class LiteSubscribing {
   void forget_silent();
 
   MessagingContext& context_;
-  LiteNews& news_;
+  LiteEvents& news_;
   std::map<LiteConsumer, Alive> alive_;
-  memory::Ceiling subscription_ceiling_, consumer_ceiling_{memory::Holds::kOfConnections};
+  memory::PressureLimit subscription_pressure_limit_,
+      consumer_pressure_limit_{memory::Holds::kOfConnections};
   std::int64_t began_us_ = 0;  // of this term
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;

@@ -5,9 +5,9 @@
 
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/light_queue_sweep.h"
+#include "broker/messaging/lite/lite_events.h"
 #include "broker/messaging/lite/lite_expiry.h"
 #include "broker/messaging/lite/lite_lags.h"
-#include "broker/messaging/lite/lite_news.h"
 #include "broker/messaging/lite/lite_places.h"
 #include "broker/messaging/lite/lite_subscribing.h"
 
@@ -29,7 +29,7 @@ struct Lites {
   }
 
   LitePlaces places;
-  LiteNews news;
+  LiteEvents news;
   LiteSubscribing subscribing;
   LiteExpiry expiry;
   LightQueueSweep sweep;

@@ -52,7 +52,7 @@ std::vector<protocol::MessageQueue> QueueLocks::lock(
   std::vector<protocol::MessageQueue> held;
   for (const protocol::MessageQueue& queue : wanted) {
     const state::LockedQueue key = locked_queue(queue);
-    if (!ceiling_.has_room(kMax, count_) && !it->second.contains(key)) continue;
+    if (!pressure_limit_.has_capacity(kMax, count_) && !it->second.contains(key)) continue;
     const auto [place, added] = it->second.try_emplace(key);
     count_ += added ? 1 : 0;
     Owner& owner = place->second;

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 #include "protocol/message_queue.h"
 #include "state/lock_table.h"
 
@@ -58,7 +58,7 @@ class QueueLocks {
   const std::int64_t lease_ms_;
   std::map<std::string, Queues, std::less<>> groups_;
   std::size_t count_ = 0;  // of queues in them
-  memory::Ceiling ceiling_;
+  memory::PressureLimit pressure_limit_;
   std::int64_t last_stamp_ms_ = 0;
   std::int64_t void_before_ms_ = 0;
   std::int64_t swept_ms_ = 0;  // when that was found out

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <optional>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/groups.h"
-#include "broker/messaging/client/subscription_keeper.h"
+#include "broker/messaging/client/subscription_replicator.h"
 #include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/queue/named_queue.h"
@@ -97,7 +97,7 @@ std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, LogLo
     return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
                   "Not found, do not set to zero, maybe this group boot first");
   // A group should not begin where its progress cannot be kept.
-  if (const auto admitted = context.storage.offsets().room_for(group, topic, queue_id); !admitted) {
+  if (const auto admitted = context.storage.offsets().admit(group, topic, queue_id); !admitted) {
     return std::unexpected(refusal_of(admitted.error()));
   }
   if (first_message_in_memory(context, topic, queue_id)) return QueueOffset(0);
@@ -138,7 +138,7 @@ std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const
         fmt::format("offset {} of topic {}, queue {}, is negative", offset.v, topic, queue_id));
   }
   if (context.storage.proposals().find_group(group) == nullptr) {
-    const auto admitted = context.storage.offsets().room_for(group, topic, queue_id);
+    const auto admitted = context.storage.offsets().admit(group, topic, queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
     if (find_or_create_group(context, group) == nullptr) return no_such_group();
   }
@@ -149,9 +149,9 @@ std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const
       return Committed::kStored;
     case state::OffsetManager::CommitResult::kPendingReset:
       return Committed::kResetMeanwhile;
-    case state::OffsetManager::CommitResult::kNoRoom:
+    case state::OffsetManager::CommitResult::kNoCapacity:
       return std::unexpected(
-          refusal_of(context.storage.offsets().room_for(group, topic, queue_id).error()));
+          refusal_of(context.storage.offsets().admit(group, topic, queue_id).error()));
     case state::OffsetManager::CommitResult::kNotLeading:
       break;
   }

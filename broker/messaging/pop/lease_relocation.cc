@@ -43,13 +43,13 @@ void relocate_leased(MessagingContext& context, const state::QueueKey& of, LogPo
       (is_light && context.storage.state().feature_level() < state::kLightRetentionLevel)) {
     return context.returns->dead_letter_old(of.group, position, std::move(done));
   }
-  GivenBack message{.group = of.group,
-                    .position = position,
-                    .delay_level = kFirstLevel,
-                    .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
-                    .relocates = true,
-                    .returns = returns,
-                    .light_queue = is_light ? of.topic : std::string()};
+  SendBackRequest message{.group = of.group,
+                          .position = position,
+                          .delay_level = kFirstLevel,
+                          .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
+                          .relocates = true,
+                          .returns = returns,
+                          .light_queue = is_light ? of.topic : std::string()};
   const std::string_view topic = protocol::popped_topic(of.group, of.topic);
   if (!reads_retry_topic(context, of.group) && !protocol::is_retry_topic(topic)) {
     message.popped_topic = topic;

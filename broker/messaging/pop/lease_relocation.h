@@ -3,7 +3,7 @@
 // only.
 #pragma once
 
-#include "broker/messaging/send/message_returns.h"
+#include "broker/messaging/send/retry_service.h"
 #include "state/pop_steps.h"
 
 namespace gantry::broker {

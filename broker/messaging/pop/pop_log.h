@@ -12,18 +12,18 @@
 
 namespace gantry::broker {
 
-class PopLog final : private runtime::TurnHook {
+class PopLog final : private runtime::IterationHook {
  public:
   // When the steps are applied, or with an error when they never will be.
   using Done = std::move_only_function<void(const Result<void>&)>;
 
-  explicit PopLog(MessagingContext& context) : TurnHook(Phase::kAppend), context_(context) {}
+  explicit PopLog(MessagingContext& context) : IterationHook(Phase::kAppend), context_(context) {}
   ~PopLog() override { context_.loop.unschedule(*this); }
 
   void add(std::vector<state::PopStep> steps, Done done);
 
  private:
-  void on_turn_end() override { write(); }
+  void on_iteration_end() override { write(); }
   void write();
 
   MessagingContext& context_;

@@ -9,7 +9,7 @@
 #include "base/bytes.h"
 #include "base/rare_branch.h"
 #include "base/saturating.h"
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lite/lites.h"
@@ -74,16 +74,16 @@ struct PopReader::Pass {
   std::int64_t bytes_max;
   bool skips_cold = request.skips_cold;
   bool has_skipped_cold = false;
-  bool has_displaced_new = false;    // redeliveries have kept a queue's new messages out
-  const Source* served = nullptr;    // the first one with messages, or else the last one read
-  std::optional<Missing> failing{};  // the last queue needs this from a bucket that fails
-  bool missed = false;               // the last queue needs something that is not in memory
-  const Source* last = nullptr;      // that was read
-  const Source* replayed = nullptr;  // the last one whose new messages are in the bucket
-  bool keeps_turn = false;           // `replayed` is read first by the next pop
-  bool has_unforeseen_miss = false;  // of a piece that was not read ahead
-  std::size_t finished_turns = 0;    // of offloaded queues
-  std::size_t queues = 0;            // that take turns
+  bool has_displaced_new = false;       // redeliveries have kept a queue's new messages out
+  const Source* served = nullptr;       // the first one with messages, or else the last one read
+  std::optional<Missing> failing{};     // the last queue needs this from a bucket that fails
+  bool missed = false;                  // the last queue needs something that is not in memory
+  const Source* last = nullptr;         // that was read
+  const Source* replayed = nullptr;     // the last one whose new messages are in the bucket
+  bool keeps_turn = false;              // `replayed` is read first by the next pop
+  bool has_unforeseen_miss = false;     // of a piece that was not read ahead
+  std::size_t finished_iterations = 0;  // of offloaded queues
+  std::size_t queues = 0;               // that take turns
   FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
@@ -102,7 +102,7 @@ struct PopReader::Pass {
     replayed = last;
     keeps_turn =
         is_first_read && !read.has_finished_block && (missed || is_crowded || last != served);
-    if (!keeps_turn) ++finished_turns;
+    if (!keeps_turn) ++finished_iterations;
   }
   // What is found before what is missing goes out first.
   void miss(const Missing& missing, tier::FetchCache& cache) {
@@ -253,10 +253,11 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
                            Pass& pass) {
   if (pass.request.only_asks) return;
   tier::History& history = *context_.history;
-  tier::ReadWindow window = history.cache().windows().note_read(reader, pass.finished_turns > 0);
+  tier::ReadWindow window =
+      history.cache().windows().note_read(reader, pass.finished_iterations > 0);
   std::uint8_t& until = pass.outcome.rotation.turns_until_read_ahead;
-  until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_turns));
-  if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_turns == 0)) return;
+  until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_iterations));
+  if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_iterations == 0)) return;
 
   std::vector<std::pair<const Source*, QueueOffset>> coming;
   for (std::size_t i = 0;
@@ -303,7 +304,7 @@ void PopReader::read_by_priority(std::span<Source> retries, std::span<Source> ow
 }
 
 void PopReader::read_lites(Pass& pass) {
-  LiteNews& news = context_.lites->news;
+  LiteEvents& news = context_.lites->news;
   const LiteConsumer consumer = consumer_of(pass.request);
   std::vector<Source> sources;
   for (std::string& queue : news.take(consumer, kLitesAtOnce)) {
@@ -440,15 +441,15 @@ tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const Po
 
 // The second half of the room for leases is for those who hold few, so that a group which never
 // acknowledges does not stop the others.
-bool PopReader::has_room(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass) {
+bool PopReader::has_capacity(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass) {
   constexpr std::size_t kFew = 64;
   const bool holds_many = view.window != nullptr && view.window->leases().size() >= kFew;
   const std::size_t all = context_.storage.state().pops().leases();
-  if (!ceiling_.has_room(holds_many ? leases_max_ / 2 : leases_max_, all)) {
+  if (!pressure_limit_.has_capacity(holds_many ? leases_max_ / 2 : leases_max_, all)) {
     static constexpr Logger kLog("pop");
     static RateLimit rate(60'000);
     kLog.warn(rate, "{} group={} topic={} unacknowledged_of_all_groups={}",
-              numbered(Cause::kNoRoom,
+              numbered(Cause::kNoCapacity,
                        "the memory budget for unacknowledged POP messages is exhausted, so "
                        "consumers wait until some are acknowledged"),
               queue.of.group, queue.of.topic, all);
@@ -456,9 +457,9 @@ bool PopReader::has_room(const PopQueues::View& view, const PoppedQueue& queue, 
   }
   if (view.from) return true;
   const auto& [group, topic, queue_id] = queue.of;
-  auto admitted = context_.storage.offsets().room_for(group, topic, queue_id);
+  auto admitted = context_.storage.offsets().admit(group, topic, queue_id);
   if (admitted) return true;
-  pass.outcome.no_room = std::move(admitted).error();
+  pass.outcome.no_capacity = std::move(admitted).error();
   return false;
 }
 
@@ -470,7 +471,7 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
   const std::size_t held = view.window == nullptr ? 0 : view.window->leases().size();
   if (held >= static_cast<std::size_t>(context_.config.pop_inflight_message_threshold))
     return false;
-  if (!has_room(view, queue, pass)) {
+  if (!has_capacity(view, queue, pass)) {
     if (!pass.request.lite_consumer.empty())
       context_.lites->news.left_out(consumer_of(pass.request));
     return false;

@@ -15,7 +15,7 @@
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/queue_reader.h"
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 
 namespace gantry::broker {
 
@@ -33,7 +33,7 @@ class PopReader {
     // Those that cannot be read any more.
     std::vector<state::PopStep> gone;
     // A queue was left out, because the group has no offset there and cannot get one.
-    std::optional<Error> no_room;
+    std::optional<Error> no_capacity;
     // For advance(): the group's rotation after this read, and where to resume after a fetch.
     std::uint64_t rotation_key = 0;
     PopRotation rotation;
@@ -68,14 +68,14 @@ class PopReader {
   void read_queue(const Source& source, Wanted wanted, Pass& pass);
   bool read_again(const PopQueues::View& view, PoppedQueue& queue, Pass& pass);
   bool read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass& pass);
-  bool has_room(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass);
+  bool has_capacity(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass);
   tier::Found<QueueOffset> begin_of(const PopRequest& request, const PoppedQueue& queue);
 
   MessagingContext& context_;
   const PopQueues& queues_;
   QueueReader reader_;
   const std::size_t leases_max_;  // of all groups and queues
-  memory::Ceiling ceiling_;
+  memory::PressureLimit pressure_limit_;
   RecentTable<PopRotation> rotations_;
 };
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/common/backlog.h"
+#include "broker/common/backlog_scheduler.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/pop/pop_rotation.h"
 #include "protocol/codes.h"
@@ -72,7 +72,7 @@ struct PopBatch {
   bool is_cold = false;       // see PullResult::lagging
 };
 
-struct PopAnswer {
+struct PopResponse {
   protocol::ResponseCode code;
   std::string remark{};
   // With kSuccess. Empty: there may be messages, but whoever only asks cannot find out.
@@ -81,6 +81,6 @@ struct PopAnswer {
   bool was_held = false;
 };
 // Whether the consumer has got it. If not, the messages are there for others at once.
-using OnPopped = std::move_only_function<bool(const PopAnswer&)>;
+using OnPopped = std::move_only_function<bool(const PopResponse&)>;
 
 }  // namespace gantry::broker

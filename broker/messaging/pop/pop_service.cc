@@ -14,7 +14,7 @@
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pull/pull_rules.h"
 #include "broker/messaging/quota/quotas.h"
-#include "broker/messaging/send/message_returns.h"
+#include "broker/messaging/send/retry_service.h"
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
 
@@ -60,7 +60,7 @@ PopService::PopService(MessagingContext& context, Scheduler& scheduler)
       queues_(context),
       reader_(context, queues_),
       log_(context),
-      alarms_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
+      redelivery_timers_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
       polls_(context.loop, context.clock, [this](HeldPop pop) { execute(std::move(pop)); }),
       backlog_(
           context.loop, context.clock, [this](const HeldPop& pop) { return must_wait(pop); },
@@ -83,8 +83,7 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
   auto filter = filter_for(context_, pull);
   if (!filter) return std::unexpected<Refusal>(std::move(filter).error());
   if (allowed->is_new_group) {
-    const auto admitted =
-        context_.storage.offsets().room_for(pull.group, pull.topic, pull.queue_id);
+    const auto admitted = context_.storage.offsets().admit(pull.group, pull.topic, pull.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
     find_or_create_group(context_, request.group);
   }
@@ -129,10 +128,10 @@ void PopService::take_turn(HeldPop pop) {
 
 // Answers that wait for their commit will need the buffers of connections too. They get a quarter,
 // so that a slow disk does not make the broker close connections.
-bool PopService::has_room_for(std::size_t bytes) const {
+bool PopService::has_capacity_for(std::size_t bytes) const {
   if (context_.buffers == nullptr) return true;
   return uncommitted_.bytes() < context_.buffers->bytes_max() / 4 &&
-         context_.buffers->make_room(uncommitted_.bytes() + bytes);
+         context_.buffers->ensure_capacity(uncommitted_.bytes() + bytes);
 }
 
 PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance, HeldPop& pop,
@@ -212,7 +211,7 @@ void PopService::execute(HeldPop pop) {
     return;
   }
   // Consumers have not taken enough of their earlier answers.
-  if (batch.records.size() > kSmallPopResponseBytes && !has_room_for(batch.records.size())) {
+  if (batch.records.size() > kSmallPopResponseBytes && !has_capacity_for(batch.records.size())) {
     reader_.put_back(pop.request, batch);
     return hold(std::move(pop), true);
   }
@@ -230,7 +229,7 @@ void PopService::execute(HeldPop pop) {
                     }));
   }
   note_progress(std::move(found.gone), std::move(batch), [] {});
-  if (found.no_room) return answer(pop, ResponseCode::kSystemError, found.no_room->message);
+  if (found.no_capacity) return answer(pop, ResponseCode::kSystemError, found.no_capacity->message);
   hold(std::move(pop), found.more);
 }
 
@@ -297,7 +296,7 @@ bool PopService::may_stall(HeldPop& pop) {
 }
 
 void PopService::run_soon() {
-  if (!has_room_for(kSmallPopResponseBytes)) {
+  if (!has_capacity_for(kSmallPopResponseBytes)) {
     soon_timer_ = context_.loop.after(kPopBackpressurePeriod, [this] { run_soon(); });
     return;
   }
@@ -316,7 +315,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
   bool whole = true;
   for (const PoppedQueue& queue : batch.queues) {
     whole = queues_.landed(queue.of, queue.take, batch.term) && whole;
-    alarms_.set(queue.of);
+    redelivery_timers_.set(queue.of);
   }
   if (!applied) {
     const bool led = applied.error().code == ErrorCode::kUnavailable;  // the next leader has them
@@ -378,7 +377,8 @@ void PopService::give_back(const PopBatch& batch) {
   for (const PoppedQueue& queue : batch.queues) {
     for (const PoppedMessage& message : queue.messages) {
       note_rare<"a POP response cannot be delivered">();
-      hide(queue.of, {message.offset, batch.popped_ms}, 0, true, [](const auto&) {});
+      change_invisible_time(queue.of, {message.offset, batch.popped_ms}, 0, true,
+                            [](const auto&) {});
     }
   }
 }
@@ -389,10 +389,10 @@ void PopService::answer(HeldPop& pop, ResponseCode code, std::string remark) {
 
 // --- finishing -----------------------------------------------------------------------------------
 
-void PopService::finish(std::vector<Finished> all, WhenDone done) {
+void PopService::ack(std::vector<Acks> all, WhenDone done) {
   std::vector<state::PopStep> steps;
   std::vector<state::QueueKey> queues;
-  for (Finished& finished : all) {
+  for (Acks& finished : all) {
     std::erase_if(finished.deliveries, [&](const state::PopFinish::Delivery& delivery) {
       return standing(finished.of, delivery) != Standing::kHeld;
     });
@@ -408,15 +408,16 @@ void PopService::finish(std::vector<Finished> all, WhenDone done) {
                                const Result<void>& applied) mutable {
              for (const state::QueueKey& of : queues) {
                // There are many lite topics, and most of them are finished at once.
-               if (of.topic.starts_with(protocol::kLightPrefix)) alarms_.set(of);
+               if (of.topic.starts_with(protocol::kLightPrefix)) redelivery_timers_.set(of);
                wake(of);
              }
              done(applied);
            }));
 }
 
-void PopService::hide(const state::QueueKey& of, state::PopFinish::Delivery delivery,
-                      std::int64_t invisible_ms, bool suspend, WhenHidden done) {
+void PopService::change_invisible_time(const state::QueueKey& of,
+                                       state::PopFinish::Delivery delivery,
+                                       std::int64_t invisible_ms, bool suspend, WhenHidden done) {
   const state::PopHide hidden{
       .delivery = delivery,
       .popped_ms = std::max(context_.clock.wall_ms(), saturating_add(delivery.popped_ms, 1)),
@@ -425,7 +426,7 @@ void PopService::hide(const state::QueueKey& of, state::PopFinish::Delivery deli
   log_.add({{of, hidden}}, lifetime_.guard([this, of, popped_ms = hidden.popped_ms,
                                             at_once = invisible_ms <= 0, done = std::move(done)](
                                                const Result<void>& applied) mutable {
-    alarms_.set(of);
+    redelivery_timers_.set(of);
     if (at_once) wake(of);
     if (applied) return done(popped_ms);
     done(refuse(ResponseCode::kSystemError, cause_of(applied.error()), applied.error().message));
@@ -440,23 +441,23 @@ void PopService::renew(const state::QueueKey& of, state::PopFinish::Delivery del
       .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms};
   log_.add({{of, hidden}}, lifetime_.guard([this, of, done = when_applied(std::move(done))](
                                                const Result<void>& applied) mutable {
-    alarms_.set(of);
+    redelivery_timers_.set(of);
     done(applied);
   }));
 }
 
-void PopService::give_up(const state::QueueKey& of, state::PopFinish::Delivery delivery,
-                         LogPosition position, WhenDone done) {
+void PopService::dead_letter(const state::QueueKey& of, state::PopFinish::Delivery delivery,
+                             LogPosition position, WhenDone done) {
   const auto lite = protocol::split_lite_queue(of.topic);
   // The position comes from the consumer.
   auto is_its_topic = [own = std::string(lite ? lite->topic : of.topic)](
                           std::string_view topic, access::Actions) { return topic == own; };
-  context_.returns->bury(of.group, position, std::move(is_its_topic),
-                         lifetime_.guard([this, of, delivery, done = std::move(done)](
-                                             std::optional<Refusal> refusal) mutable {
-                           if (refusal) return done(std::move(refusal));
-                           finish({{of, {delivery}}}, std::move(done));
-                         }));
+  context_.returns->dead_letter(of.group, position, std::move(is_its_topic),
+                                lifetime_.guard([this, of, delivery, done = std::move(done)](
+                                                    std::optional<Refusal> refusal) mutable {
+                                  if (refusal) return done(std::move(refusal));
+                                  ack({{of, {delivery}}}, std::move(done));
+                                }));
 }
 
 PopService::Standing PopService::standing(const state::QueueKey& of,

@@ -12,17 +12,17 @@
 #include <vector>
 
 #include "base/lifetime.h"
-#include "broker/common/backlog.h"
+#include "broker/common/backlog_scheduler.h"
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/lite/lite_news.h"
+#include "broker/messaging/lite/lite_events.h"
 #include "broker/messaging/pop/held_pops.h"
 #include "broker/messaging/pop/pop_ages.h"
-#include "broker/messaging/pop/pop_alarms.h"
 #include "broker/messaging/pop/pop_log.h"
 #include "broker/messaging/pop/pop_queues.h"
 #include "broker/messaging/pop/pop_reader.h"
 #include "broker/messaging/pop/pop_request.h"
+#include "broker/messaging/pop/redelivery_timers.h"
 #include "broker/messaging/pop/uncommitted_answers.h"
 #include "broker/messaging/pull/long_polls.h"
 
@@ -46,23 +46,23 @@ class PopService final : private storage::CommitObserver {
   }
 
   // Messages that a consumer has finished. What it does not have any more is left alone.
-  struct Finished {
+  struct Acks {
     state::QueueKey of;
     std::vector<state::PopFinish::Delivery> deliveries;
   };
-  void finish(std::vector<Finished> all, WhenDone done);
+  void ack(std::vector<Acks> all, WhenDone done);
   // Nobody else gets the message for `invisible_ms` from now on. `done` gets what names the
   // delivery then. `suspend`: its next delivery does not count as one more.
   using WhenHidden = std::move_only_function<void(std::expected<std::int64_t, Refusal>)>;
-  void hide(const state::QueueKey& of, state::PopFinish::Delivery delivery,
-            std::int64_t invisible_ms, bool suspend, WhenHidden done);
+  void change_invisible_time(const state::QueueKey& of, state::PopFinish::Delivery delivery,
+                             std::int64_t invisible_ms, bool suspend, WhenHidden done);
 
   // The same, but the delivery keeps its name: the consumer does not learn of it.
   void renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,
              std::int64_t invisible_ms, WhenDone done);
   // The message becomes a dead letter, and is finished then. `position`: where its record is.
-  void give_up(const state::QueueKey& of, state::PopFinish::Delivery delivery, LogPosition position,
-               WhenDone done);
+  void dead_letter(const state::QueueKey& of, state::PopFinish::Delivery delivery,
+                   LogPosition position, WhenDone done);
 
   enum class Standing : std::uint8_t {
     kHeld,        // it is the newest delivery of a message that is not finished
@@ -90,7 +90,7 @@ class PopService final : private storage::CommitObserver {
   PopReader::Outcome read_within(const ReadQuota::Allowance& allowance, HeldPop& pop,
                                  PopBatch& batch);
   void wait_for_quota(HeldPop pop, const ReadQuota::Line& line);
-  bool has_room_for(std::size_t bytes) const;
+  bool has_capacity_for(std::size_t bytes) const;
   // Adds a step for each queue of the batch.
   std::vector<state::PopStep> begin_takes(std::vector<state::PopStep> steps, const PopBatch& batch);
   void note_progress(std::vector<state::PopStep> gone, PopBatch batch,
@@ -117,10 +117,10 @@ class PopService final : private storage::CommitObserver {
   PopQueues queues_;
   PopReader reader_;
   PopLog log_;
-  PopAlarms alarms_;
+  RedeliveryTimers redelivery_timers_;
   PopAges ages_;
   LongPolls<HeldPop, HeldPops> polls_;
-  Backlog<HeldPop> backlog_;
+  BacklogScheduler<HeldPop> backlog_;
   UncommittedAnswers uncommitted_;
   std::vector<HeldPop> soon_;  // to look again
   std::unique_ptr<runtime::Timer> soon_timer_;

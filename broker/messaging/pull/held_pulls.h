@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/string_hash.h"
-#include "broker/common/backlog.h"
+#include "broker/common/backlog_scheduler.h"
 #include "broker/messaging/pull/held_requests.h"
 #include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/pull/pull_request.h"
@@ -23,7 +23,7 @@
 
 namespace gantry::broker {
 
-struct PullAnswer {
+struct PullResponse {
   protocol::ResponseCode code;
   PullResult result{};         // its records are gone when the callback returns
   std::int64_t next_from = 0;  // the brokerId to pull from the next time
@@ -31,7 +31,7 @@ struct PullAnswer {
   bool was_held = false;
   const Error* failure = nullptr;  // of the bucket, with kSystemBusy
 };
-using OnPulled = std::move_only_function<void(const PullAnswer&)>;
+using OnPulled = std::move_only_function<void(const PullResponse&)>;
 
 struct HeldPull {
   PullRequest request;

@@ -8,7 +8,7 @@
 
 #include "broker/common/session_id.h"
 #include "broker/messaging/pull/filter_budget.h"
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 
 namespace gantry::broker {
 
@@ -18,7 +18,7 @@ class HeldRequests {
   explicit HeldRequests(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
   // False: the budget is used up, and a request must be answered now.
-  bool has_room() const { return ceiling_.has_room(bytes_max_, bytes_); }
+  bool has_capacity() const { return pressure_limit_.has_capacity(bytes_max_, bytes_); }
   void renew_budget() { budget_ = FilterBudget::for_commit(); }
   // Its requests are never taken out. Finding them needs a walk over all, so they count in size()
   // until take_expired() makes that walk anyway.
@@ -43,7 +43,7 @@ class HeldRequests {
 
  private:
   const std::size_t bytes_max_;
-  memory::Ceiling ceiling_{memory::Holds::kOfConnections};
+  memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t bytes_ = 0, size_ = 0;
   FilterBudget budget_ = FilterBudget::for_commit();
   std::unordered_set<SessionId> ended_;

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/common/session_id.h"
-#include "broker/common/woken.h"
+#include "broker/common/wakeup_queue.h"
 #include "memory/pool.h"
 #include "runtime/process_limits.h"
 
@@ -36,7 +36,7 @@ class LongPolls {
   Index& index() { return index_; }
   const Index& index() const { return index_; }
 
-  bool has_capacity() const { return index_.has_room() && !woken_.crowded(); }
+  bool has_capacity() const { return index_.has_capacity() && !woken_.backpressured(); }
   // Until it is woken, or until its deadline.
   void hold(Request request) {
     request.was_held = true;
@@ -55,7 +55,7 @@ class LongPolls {
     if (index_.size() == 0) return false;
     const std::size_t before = woken_.added().size();
     take(index_, woken_.added());
-    woken_.run_after_turn();
+    woken_.run_after_iteration();
     return woken_.added().size() > before;
   }
   // The same, but the first of them resume at once.
@@ -80,7 +80,7 @@ class LongPolls {
   const Clock& clock_;
   Index index_;
   memory::Pool stalled_;
-  Woken<Request> woken_;
+  WakeupQueue<Request> woken_;
   const std::unique_ptr<runtime::Timer> timeout_timer_;
 };
 

@@ -20,7 +20,7 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
-constexpr std::chrono::milliseconds kCrowdedPeriod{5};
+constexpr std::chrono::milliseconds kBackpressurePeriod{5};
 constexpr std::size_t kSmallAnswerBytes = 64 << 10;
 constexpr std::int64_t kBacklogMessages = 256;  // in one queue
 constexpr std::int64_t kQuotaWaitMinMs = 1000;  // also for a pull that does not want to wait
@@ -80,7 +80,7 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
     // Otherwise the consumer would go on without knowing that its progress is not kept.
     const auto admitted =
-        context_.storage.offsets().room_for(request.group, request.topic, request.queue_id);
+        context_.storage.offsets().admit(request.group, request.topic, request.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
   }
   auto filter = filter_for(context_, request);
@@ -234,11 +234,12 @@ void PullService::execute(HeldPull pull, Pass pass) {
     polls_.hold(std::move(pull));
     return;
   }
-  if (!has_room_for(result)) {
+  if (!has_capacity_for(result)) {
     if (!may_stall(pull)) return;
-    crowded_.push_back(std::move(pull));
-    if (!crowded_timer_) {
-      crowded_timer_ = context_.loop.every(kCrowdedPeriod, [this] { serve_crowded(); });
+    backpressured_.push_back(std::move(pull));
+    if (!backpressure_timer_) {
+      backpressure_timer_ =
+          context_.loop.every(kBackpressurePeriod, [this] { serve_backpressured(); });
     }
     return;
   }
@@ -262,28 +263,29 @@ bool PullService::may_stall(HeldPull& pull) {
 
 // Small answers go at once, whoever crowds the memory. Large ones would close connections of others
 // that read as fast as they can.
-bool PullService::has_room_for(const PullResult& result) const {
+bool PullService::has_capacity_for(const PullResult& result) const {
   return result.records.size() <= kSmallAnswerBytes || context_.buffers == nullptr ||
-         context_.buffers->make_room(reader_.memory_of(result));
+         context_.buffers->ensure_capacity(reader_.memory_of(result));
 }
 
-void PullService::serve_crowded() {
-  const std::int64_t end_us = context_.clock.steady_us() + Woken<HeldPull>::kTurnUs;
-  for (std::size_t left = crowded_.size(); left > 0; left = crowded_.size()) {
-    if (!context_.buffers->make_room(kSmallAnswerBytes)) return;
-    HeldPull pull = std::move(crowded_.front());
-    crowded_.pop_front();
+void PullService::serve_backpressured() {
+  const std::int64_t end_us = context_.clock.steady_us() + WakeupQueue<HeldPull>::kIterationUs;
+  for (std::size_t left = backpressured_.size(); left > 0; left = backpressured_.size()) {
+    if (!context_.buffers->ensure_capacity(kSmallAnswerBytes)) return;
+    HeldPull pull = std::move(backpressured_.front());
+    backpressured_.pop_front();
     execute(std::move(pull), Pass::kWoken);
-    if (crowded_.size() == left) return;  // it is back: no room for it yet
+    if (backpressured_.size() == left) return;  // it is back: no room for it yet
     if (context_.clock.steady_us() >= end_us) return;
   }
-  crowded_timer_.reset();
+  backpressure_timer_.reset();
 }
 
 void PullService::on_session_ended(SessionId session) {
   polls_.index().drop_session(session);
   backlog_.drop_session(session);
-  std::erase_if(crowded_, [&](const HeldPull& pull) { return pull.request.session == session; });
+  std::erase_if(backpressured_,
+                [&](const HeldPull& pull) { return pull.request.session == session; });
 }
 
 // The brokerId of the follower to which consumers are sent that read what has left the memory: the

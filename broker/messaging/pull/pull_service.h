@@ -7,7 +7,7 @@
 #include <expected>
 #include <memory>
 
-#include "broker/common/backlog.h"
+#include "broker/common/backlog_scheduler.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/pull/held_pulls.h"
 #include "broker/messaging/pull/long_polls.h"
@@ -53,17 +53,17 @@ class PullService final : private storage::CommitObserver {
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_committed(LogPosition /*position*/) override { polls_.index().renew_budget(); }
   bool may_stall(HeldPull& pull);
-  bool has_room_for(const PullResult& result) const;
-  void serve_crowded();
+  bool has_capacity_for(const PullResult& result) const;
+  void serve_backpressured();
   void sweep_advanced();
 
   MessagingContext& context_;
   QueueReader reader_;
   LongPolls<HeldPull, HeldPulls> polls_;
-  Backlog<HeldPull> backlog_;
+  BacklogScheduler<HeldPull> backlog_;
   // Their answers are large, and clients have not taken enough of the earlier ones.
-  std::deque<HeldPull> crowded_;
-  std::unique_ptr<runtime::Timer> crowded_timer_;
+  std::deque<HeldPull> backpressured_;
+  std::unique_ptr<runtime::Timer> backpressure_timer_;
   std::unique_ptr<runtime::Timer> advanced_timer_;
 };
 

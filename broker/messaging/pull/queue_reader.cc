@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/pull/intact_log.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "logging/log.h"

@@ -5,7 +5,7 @@
 
 #include <limits>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "protocol/lite.h"
 #include "runtime/process_limits.h"

@@ -163,8 +163,8 @@ void Retention::finish(LogPosition keep, const Round& round) {
   ask_users(0, keep, round);
 }
 
-std::vector<LogUser*> Retention::users() const {
-  std::vector<LogUser*> all = users_.waiting;
+std::vector<RetentionHold*> Retention::users() const {
+  std::vector<RetentionHold*> all = users_.waiting;
   if (!context_.storage.state().tier().is_enabled()) {
     all.insert(all.end(), users_.leases.begin(), users_.leases.end());
   }
@@ -184,7 +184,8 @@ LogPosition Retention::end_of_forced_trim() const {
 }
 
 // Transactions and delay levels soon end by themselves, so they move only for lack of space.
-LogPosition Retention::relocation_limit(const LogUser& user, LogPosition keep, const Round& round) {
+LogPosition Retention::relocation_limit(const RetentionHold& user, LogPosition keep,
+                                        const Round& round) {
   if (!round.is_early) return keep;
   const replog::Log& log = context_.storage.log();
   if (&user != users_.timers && !is_disk_nearly_full_ && !is_over_local_bytes(log.begin())) {
@@ -195,11 +196,11 @@ LogPosition Retention::relocation_limit(const LogUser& user, LogPosition keep, c
 }
 
 void Retention::ask_users(std::size_t first, LogPosition keep, const Round& round) {
-  const std::vector<LogUser*> all = users();
+  const std::vector<RetentionHold*> all = users();
   for (std::size_t i = first; i < all.size(); ++i) {
     const LogPosition limit = relocation_limit(*all[i], keep, round);
     if (!all[i]->needed_before(limit)) continue;
-    return all[i]->make_way(limit, [this, i, keep, round, end = context_.storage.log().end()] {
+    return all[i]->relocate(limit, [this, i, keep, round, end = context_.storage.log().end()] {
       budget_.spend(context_.storage.log().end() - end);
       ask_users(i + 1, keep, round);
     });
@@ -217,7 +218,7 @@ void Retention::ask_users(std::size_t first, LogPosition keep, const Round& roun
 LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const {
   const replog::Log& log = context_.storage.log();
   LogPosition allowed = keep;
-  for (const LogUser* user : users()) {
+  for (const RetentionHold* user : users()) {
     const auto oldest = user->needed_before(keep);
     if (!oldest) continue;
     if (round.reach == Reach::kOldest) {

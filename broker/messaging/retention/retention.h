@@ -3,9 +3,9 @@
 // deleteWhen (or at any hour when the disk is fuller than diskMaxUsedSpaceRatio), regardless of age
 // above diskSpaceCleanForciblyRatio; above diskSpaceWarningLevelRatio messages are refused. A file
 // is old when its last message is; the file that is being written, and the one before if the log
-// goes on in an empty one, always stay. Whoever needs something in what goes (log_user.h) is asked
-// to make way before. The decision is a replicated trim; files are deleted when it is applied.
-// With tiered storage, only offloaded files go, and nothing is given up. They also go by
+// goes on in an empty one, always stay. Whoever needs something in what goes (retention_hold.h) is
+// asked to make way before. The decision is a replicated trim; files are deleted when it is
+// applied. With tiered storage, only offloaded files go, and nothing is given up. They also go by
 // tierLocalTime, by tierLocalBytes and when the disk is nearly full. Leader only, log shard only;
 // never waits for the disk.
 #pragma once
@@ -18,8 +18,8 @@
 
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/log_user.h"
 #include "broker/messaging/retention/relocation_budget.h"
+#include "broker/messaging/retention/retention_hold.h"
 #include "broker/messaging/retention/retention_rules.h"
 
 namespace gantry::broker {
@@ -27,9 +27,9 @@ namespace gantry::broker {
 class Retention {
  public:
   struct Users {
-    std::vector<LogUser*> waiting;  // their messages are never offloaded
-    LogUser* timers = nullptr;      // one of them
-    std::vector<LogUser*> leases;   // they can read offloaded messages
+    std::vector<RetentionHold*> waiting;  // their messages are never offloaded
+    RetentionHold* timers = nullptr;      // one of them
+    std::vector<RetentionHold*> leases;   // they can read offloaded messages
   };
   Retention(MessagingContext& context, Users users) : context_(context), users_(std::move(users)) {}
   void start();
@@ -52,12 +52,12 @@ class Retention {
   };
   void begin_round(const Round& round);
   void begin_early_round();
-  std::vector<LogUser*> users() const;
+  std::vector<RetentionHold*> users() const;
   bool is_over_local_bytes(LogPosition begin) const;
   // How far the log may go for lack of disk space.
   LogPosition end_of_forced_trim() const;
   // Up to where `user` is asked to make way.
-  LogPosition relocation_limit(const LogUser& user, LogPosition keep, const Round& round);
+  LogPosition relocation_limit(const RetentionHold& user, LogPosition keep, const Round& round);
   // Whether the record at `position` has been stored for longer than is reserved.
   bool old(LogPosition position, std::int64_t store_ms, const Round& round) const;
   void refuse_messages_if_full(double used_percent);

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/retention/retention_hold.h"
 #include "broker/messaging/schedule/delay_level.h"
 
 namespace gantry::broker {
 
-class DelayDelivery final : private storage::CommitObserver, public LogUser {
+class DelayDelivery final : private storage::CommitObserver, public RetentionHold {
  public:
   DelayDelivery(MessagingContext& context, Scheduler& scheduler);
   ~DelayDelivery() override;
@@ -23,10 +23,10 @@ class DelayDelivery final : private storage::CommitObserver, public LogUser {
   };
   std::vector<LevelStatus> status() const;  // levels that have a queue
 
-  // LogUser: messages that wait. They become timers.
+  // RetentionHold: messages that wait. They become timers.
   std::string_view needs() const override { return "delayed messages and retries"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
-  void make_way(LogPosition limit, std::move_only_function<void()> done) override {
+  void relocate(LogPosition limit, std::move_only_function<void()> done) override {
     relocate_from(0, limit, std::move(done));
   }
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "broker/common/log_lookup.h"
-#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/retention/retention_hold.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/send/destination.h"
 #include "broker/messaging/send/message_appender.h"

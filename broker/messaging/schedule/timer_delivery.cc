@@ -35,7 +35,7 @@ constexpr std::size_t kHandedOverMax = 10'000;
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
 // The sender sees to that. Timers of earlier releases and of Apache RocketMQ may have none.
-bool has_room_for_notes(std::string_view properties) {
+bool has_capacity_for_notes(std::string_view properties) {
   constexpr std::size_t kNotesBytes = 80;
   return properties.size() + kNotesBytes + protocol::kCrcPropertyBytes <=
          protocol::kPropertiesBytesMax;
@@ -236,7 +236,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
 std::int64_t TimerDelivery::too_early_ms(const protocol::RecordView& stored) const {
   storage::Storage& storage = context_.storage;
   if (storage.proposals().feature_level() < state::kPostponedTimersLevel ||
-      !has_room_for_notes(stored.properties)) {
+      !has_capacity_for_notes(stored.properties)) {
     return 0;
   }
   return ms_until_time_of_day(stored.properties, storage.log().store_clock());
@@ -257,7 +257,7 @@ Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
     edited.erase(property::kTimerPostponedMs);
     properties = edited.text();
   }
-  if (has_room_for_notes(properties)) {
+  if (has_capacity_for_notes(properties)) {
     protocol::append_property(properties, property::kTimerEnqueueMs,
                               std::to_string(stored.store_timestamp_ms));
     protocol::append_property(properties, property::kTimerDequeueMs,
@@ -355,7 +355,7 @@ std::optional<LogPosition> TimerDelivery::needed_before(LogPosition limit) const
   return next->empty() ? std::nullopt : std::optional(next->front().timer.key.position);
 }
 
-void TimerDelivery::make_way(LogPosition limit, std::move_only_function<void()> done) {
+void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> done) {
   auto next = next_stored(limit, kMovesAtOnce);
   if (!next || next->empty() || !active()) return done();
   look_up(context_.storage.log(), [this, limit, next = *std::move(next),
@@ -376,7 +376,7 @@ void TimerDelivery::make_way(LogPosition limit, std::move_only_function<void()> 
     }
     move_timer_ = context_.loop.after(
         pause_after(bytes),
-        [this, limit, done = std::move(done)]() mutable { make_way(limit, std::move(done)); });
+        [this, limit, done = std::move(done)]() mutable { relocate(limit, std::move(done)); });
   });
 }
 

@@ -18,7 +18,7 @@
 #include "base/string_hash.h"
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/retention/retention_hold.h"
 #include "broker/messaging/schedule/scheduler.h"
 #include "broker/messaging/schedule/timer_census.h"
 #include "broker/messaging/schedule/timer_window.h"
@@ -37,7 +37,7 @@ struct StoredTimer {
 
 class TimerDelivery final : private Scheduler::Source,
                             private storage::CommitObserver,
-                            public LogUser {
+                            public RetentionHold {
  public:
   TimerDelivery(MessagingContext& context, Scheduler& scheduler);
   ~TimerDelivery() override;
@@ -78,10 +78,10 @@ class TimerDelivery final : private Scheduler::Source,
   Result<std::vector<StoredTimer>> next_stored(QueueOffset& from, LogPosition limit,
                                                std::size_t max, std::int64_t entries_max) const;
 
-  // LogUser: those that wait.
+  // RetentionHold: those that wait.
   std::string_view needs() const override { return "pending timer messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
-  void make_way(LogPosition limit, std::move_only_function<void()> done) override;
+  void relocate(LogPosition limit, std::move_only_function<void()> done) override;
 
  private:
   Next begin() override;

@@ -8,7 +8,7 @@
 #include <random>
 
 #include "base/rare_branch.h"
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/client/groups.h"
 #include "broker/messaging/lite/light_queues.h"
@@ -38,7 +38,7 @@ void edit(std::string& properties, const auto& change) {
 
 // The broker adds properties when it delivers a timer, or a message to its lite topic. A message
 // without room for them would stop all that wait behind it.
-std::optional<Refusal> refuses_for_room(std::string_view properties, std::size_t name_bytes) {
+std::optional<Refusal> refuses_for_capacity(std::string_view properties, std::size_t name_bytes) {
   constexpr std::size_t kAddedBytes = 256;
   constexpr std::size_t kRoom = protocol::kPropertiesBytesMax - kAddedBytes;
   const std::size_t most = kRoom - std::min(name_bytes, kRoom);
@@ -84,10 +84,10 @@ std::int32_t MessageSender::choose_queue(const SendRequest& send,
 }
 
 std::optional<Refusal> MessageSender::refuses_all() const {
-  const std::int64_t gate = context_.config.start_accept_send_request_time_stamp;
-  if (gate > 0 && context_.clock.wall_ms() < gate) {
+  const std::int64_t forwarder = context_.config.start_accept_send_request_time_stamp;
+  if (forwarder > 0 && context_.clock.wall_ms() < forwarder) {
     return Refusal{ResponseCode::kSystemError, Cause::kNotWritable,
-                   fmt::format("broker unable to service, until {}", gate)};
+                   fmt::format("broker unable to service, until {}", forwarder)};
   }
   if (context_.refuses_messages) {
     return Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,
@@ -213,7 +213,7 @@ std::optional<Refusal> MessageSender::refuses_half() const {
                     state::kTransactionsLevel, level)};
   }
   const std::size_t open = context_.storage.state().transactions().all().size();
-  if (!transaction_ceiling_.has_room(open_transactions_max_, open)) {
+  if (!transaction_pressure_limit_.has_capacity(open_transactions_max_, open)) {
     return Refusal{ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
                    fmt::format("{} transactions are open, which is the limit", open)};
   }
@@ -237,7 +237,8 @@ std::optional<Refusal> MessageSender::refuses_lite(std::string_view topic,
                     state::kLiteLevel, level)};
   }
   const state::LiteTable& lites = context_.storage.state().lites();
-  if (lite_ceiling_.has_room(lites_max_, lites.size()) || lites.find(topic, lite) != nullptr)
+  if (lite_pressure_limit_.has_capacity(lites_max_, lites.size()) ||
+      lites.find(topic, lite) != nullptr)
     return std::nullopt;
   return Refusal{ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
                  fmt::format("there are {} lite topics, which exhausts the broker's memory budget "
@@ -278,7 +279,8 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
       return refuse(ResponseCode::kNoPermission, Cause::kNotAllowed,
                     fmt::format("the user may not publish to Topic:{}", name));
     }
-    if (lites.find_queue(name) == nullptr && !lite_ceiling_.has_room(lites_max_, lites.size())) {
+    if (lites.find_queue(name) == nullptr &&
+        !lite_pressure_limit_.has_capacity(lites_max_, lites.size())) {
       return refuse(ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
                     fmt::format("there are {} light message queues and lite topics, which exhausts "
                                 "the broker's memory budget for them",
@@ -403,7 +405,7 @@ std::expected<Sent, SendRefusal> MessageSender::store_single(
     protocol::append_property(properties_, protocol::property::kLiteQueue, *light_queues);
   }
   if (out_ms > 0 || (waits && lite_bytes > 0)) {
-    if (auto refusal = refuses_for_room(properties_, send.topic.size() + lite_bytes))
+    if (auto refusal = refuses_for_capacity(properties_, send.topic.size() + lite_bytes))
       return std::unexpected(*std::move(refusal));
   }
   const auto appended =

@@ -19,7 +19,7 @@
 #include "broker/messaging/send/send_request.h"
 #include "broker/messaging/send/target.h"
 #include "broker/messaging/send/topic_resolver.h"
-#include "memory/shortage.h"
+#include "memory/memory_pressure.h"
 #include "protocol/message_id.h"
 
 namespace gantry::broker {
@@ -102,7 +102,7 @@ class MessageSender {
   Deduplicator deduplicator_{context_};
   protocol::UniqueIdGenerator ids_;
   const std::size_t open_transactions_max_, lites_max_;
-  memory::Ceiling transaction_ceiling_, lite_ceiling_;
+  memory::PressureLimit transaction_pressure_limit_, lite_pressure_limit_;
   BrokerProperties broker_properties_;
   // Scratch of one send.
   std::string properties_, message_ids_, uniq_key_, dlq_topic_, recall_handle_;

@@ -31,8 +31,8 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config) {
   const std::string name = config.topic_name;
   std::vector<protocol::TopicConfig> all(drafts_.begin(), drafts_.end());
   all.push_back(config);
-  if (const auto admitted = context_.storage.proposals().room_for(all, whom_); !admitted) {
-    return refuse(ResponseCode::kTopicNotExist, Cause::kNoRoom,
+  if (const auto admitted = context_.storage.proposals().admit(all, whom_); !admitted) {
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoCapacity,
                   fmt::format("topic[{}] not exist: {}", name, admitted.error().message));
   }
   // It names a directory, and the name of a %LMQ% group may contain anything.

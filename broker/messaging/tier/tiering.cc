@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <mutex>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/messaging/tier/local_damage.h"
 #include "logging/log.h"
 #include "replog/log_repair.h"

@@ -44,9 +44,9 @@ bool was_just_restored(MessagingContext& context) {
 
 }  // namespace
 
-TopicExpiry::TopicExpiry(MessagingContext& context, PopLeftovers& leftovers,
+TopicExpiry::TopicExpiry(MessagingContext& context, StaleLeaseMover& leftovers,
                          LiteLeases& lite_leases)
-    : context_(context), leftovers_(leftovers), lite_leases_(lite_leases) {
+    : context_(context), stale_leases_(leftovers), lite_leases_(lite_leases) {
   timer_ = context_.loop.every(kExpiryCheckPeriod, [this] {
     if (context_.clock.steady_us() >= next_round_us_) run();
   });
@@ -141,12 +141,12 @@ state::TopicStart TopicExpiry::find_start(LogLookup& lookup, std::int64_t retent
 
 // A message that POP has delivered, and nobody has acknowledged, gets another chance.
 void TopicExpiry::move_leases(const state::TopicStart& start) {
-  leftovers_.move_before(topic_, start, lifetime_.guard([this, start](bool has_moved_all) {
+  stale_leases_.move_before(topic_, start, lifetime_.guard([this, start](bool has_moved_all) {
     if (!has_moved_all) return visit_later();
     const state::LiteTable& lites = context_.storage.state().lites();
     if (lites.of(topic_) == nullptr && lites.of(state::LiteTable::kLightQueues) == nullptr)
       return commit(start);
-    lite_leases_.make_way_in(topic_, start.position, lifetime_.guard([this, start] {
+    lite_leases_.relocate_in(topic_, start.position, lifetime_.guard([this, start] {
       lite_leases_.needs_before(topic_, start.position) ? visit_later() : commit(start);
     }));
   }));

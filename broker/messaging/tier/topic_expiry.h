@@ -11,13 +11,13 @@
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_leases.h"
-#include "broker/messaging/pop/pop_leftovers.h"
+#include "broker/messaging/pop/stale_lease_mover.h"
 
 namespace gantry::broker {
 
 class TopicExpiry {
  public:
-  TopicExpiry(MessagingContext& context, PopLeftovers& leftovers, LiteLeases& lite_leases);
+  TopicExpiry(MessagingContext& context, StaleLeaseMover& leftovers, LiteLeases& lite_leases);
 
   // Begins a round over all topics, now or when the running one has ended.
   void run();
@@ -35,7 +35,7 @@ class TopicExpiry {
   void commit(const state::TopicStart& start);
 
   MessagingContext& context_;
-  PopLeftovers& leftovers_;
+  StaleLeaseMover& stale_leases_;
   LiteLeases& lite_leases_;
   std::string topic_;  // that the round has reached
   bool is_running_ = false, is_asked_ = false;

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/retention/retention_hold.h"
 #include "broker/messaging/send/destination.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
@@ -88,11 +88,11 @@ void CheckService::read(Slice slice,
   });
 }
 
-void CheckService::make_way(LogPosition limit, std::move_only_function<void()> done) {
-  make_way_from(LogPosition(0), limit, std::move(done));
+void CheckService::relocate(LogPosition limit, std::move_only_function<void()> done) {
+  relocate_from(LogPosition(0), limit, std::move(done));
 }
 
-void CheckService::make_way_from(LogPosition from, LogPosition limit,
+void CheckService::relocate_from(LogPosition from, LogPosition limit,
                                  std::move_only_function<void()> done) {
   const auto& open = context_.storage.state().transactions().all();
   Slice slice;
@@ -120,10 +120,10 @@ void CheckService::make_way_from(LogPosition from, LogPosition limit,
            if (!relocates) give_up(*half);
            if (relocates && !ender_.relocate(*half)) return done();
          }
-         make_way_timer_ = context_.loop.after(
+         relocation_timer_ = context_.loop.after(
              pause_after(bytes),
              [this, next = due->back().half + 1, limit, done = std::move(done)]() mutable {
-               make_way_from(next, limit, std::move(done));
+               relocate_from(next, limit, std::move(done));
              });
        });
 }
@@ -150,8 +150,8 @@ void CheckService::act(const std::shared_ptr<Slice>& slice) {
 
 // In several turns if it takes long: for a gRPC producer, each message has to be unpacked.
 void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
-  constexpr std::int64_t kTurnUs = 5000;
-  const std::int64_t end_us = context_.clock.steady_us() + kTurnUs;
+  constexpr std::int64_t kIterationUs = 5000;
+  const std::int64_t end_us = context_.clock.steady_us() + kIterationUs;
   for (std::size_t i = first; i < slice->size(); ++i) {
     if (i > first && context_.clock.steady_us() >= end_us) {
       return context_.loop.post(guard([this, slice, i] { ask(slice, i); }));

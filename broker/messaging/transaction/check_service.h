@@ -28,7 +28,7 @@ class CheckService final : private Scheduler::Source {
 
   // The half messages before `limit` are about to be deleted. With tiered storage they are written
   // again; otherwise their transactions are given up. `done` when all of them have been tried.
-  void make_way(LogPosition limit, std::move_only_function<void()> done);
+  void relocate(LogPosition limit, std::move_only_function<void()> done);
 
   std::uint64_t asked() const { return asked_; }      // checks that a producer got
   std::uint64_t unheard() const { return unheard_; }  // no producer of the group was there
@@ -48,7 +48,7 @@ class CheckService final : private Scheduler::Source {
   Next end_round();
   // Calls `then` when the records of the slice are in it. Large records shorten the slice.
   void read(Slice slice, std::move_only_function<void(const std::shared_ptr<Slice>&)> then);
-  void make_way_from(LogPosition from, LogPosition limit, std::move_only_function<void()> done);
+  void relocate_from(LogPosition from, LogPosition limit, std::move_only_function<void()> done);
   void act(const std::shared_ptr<Slice>& slice);
   void ask(const std::shared_ptr<Slice>& slice, std::size_t first);
   bool has_lost_its_topic(LogPosition half) const;  // `half` is open
@@ -60,7 +60,7 @@ class CheckService final : private Scheduler::Source {
   TransactionEnder& ender_;
   LogPosition next_;  // where the round goes on; 0: a new one begins
   std::uint64_t asked_ = 0, unheard_ = 0;
-  std::unique_ptr<runtime::Timer> make_way_timer_;
+  std::unique_ptr<runtime::Timer> relocation_timer_;
 };
 
 }  // namespace gantry::broker

@@ -10,14 +10,14 @@
 #include <utility>
 
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/log_user.h"
+#include "broker/messaging/retention/retention_hold.h"
 #include "broker/messaging/transaction/check_service.h"
 #include "broker/messaging/transaction/end_requests.h"
 #include "broker/messaging/transaction/transaction_ender.h"
 
 namespace gantry::broker {
 
-class Transactions final : public LogUser {
+class Transactions final : public RetentionHold {
  public:
   Transactions(MessagingContext& context, Scheduler& scheduler);
 
@@ -33,11 +33,11 @@ class Transactions final : public LogUser {
   // Before the clean stop of the store.
   void leave();
 
-  // LogUser: those that are open.
+  // RetentionHold: those that are open.
   std::string_view needs() const override { return "open transactions"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
-  void make_way(LogPosition limit, std::move_only_function<void()> done) override {
-    checks_.make_way(limit, std::move(done));
+  void relocate(LogPosition limit, std::move_only_function<void()> done) override {
+    checks_.relocate(limit, std::move(done));
   }
 
   void keep_counts_only(const std::function<bool(std::string_view topic)>& exists) {

@@ -57,7 +57,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "The host name is not allowed, or the URL uses http although the console has a certificate.",
      "Use https, or allow the name with `gantry console --host` (chart value console.hosts).",
      "operations/console.md#for-several-people"},
-    {Cause::kNoRoom, "A memory budget is exhausted",
+    {Cause::kNoCapacity, "A memory budget is exhausted",
      "Topics, groups, offsets and other tables each have a memory budget. The reported table is "
      "full, or the process is under memory pressure. Existing entries keep working.",
      "Look for a client that keeps generating names, and delete unused entries. Otherwise raise "

@@ -54,8 +54,8 @@ MISTAKES = [
         "an append cuts what lies behind it",
         FOLLOWING,
         "«»if (append.to > end_) { output_.accept",
-        "if (append.from < append.to && append.to < end_) { output_.cut = end_ = append.to; epochs_.cut(end_);"
-        " written_ = std::min(written_, end_); durable_ = std::min(durable_, end_); memberships_.cut(end_); }",
+        "if (append.from < append.to && append.to < end_) { output_.truncate = end_ = append.to; epochs_.truncate(end_);"
+        " written_ = std::min(written_, end_); durable_ = std::min(durable_, end_); memberships_.truncate(end_); }",
         finder="scripts",
     ),
     Mistake("a cut leaves the old bytes behind it", "libs/replog/log_files.cc", "zero(from, «options_.file_bytes - from»)", "0"),
@@ -91,7 +91,7 @@ MISTAKES = [
         "quorum_reached(mode_, newest)",
         finder="core",
     ),
-    Mistake("a cut leaves the memberships", FOLLOWING, "epochs_.cut(at); «memberships_.cut(at);»", ""),
+    Mistake("a cut leaves the memberships", FOLLOWING, "epochs_.truncate(at); «memberships_.truncate(at);»", ""),
     Mistake("every refusal sends a whole window", "libs/raft/progress.cc", "window_ = 1;", ""),
     Mistake(
         "the directory of a new topic is not synced",

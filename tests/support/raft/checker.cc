@@ -41,7 +41,7 @@ void Checker::output(Member& member, const Output& output) {
   if (output.fault) return violate(member, "fault: " + *output.fault);
   if (of_before(member)) return;
   if (output.start_term) check_new_leader(member);
-  if (output.cut || output.accept || output.install) {
+  if (output.truncate || output.accept || output.install) {
     check_matching(member);
     check_epochs(member);
   }

@@ -9,7 +9,7 @@ Member& Group::add(const MemberId& id, Membership membership) {
   Member& member = members_[id];
   member.id = id;
   member.log.set_base(std::move(membership));
-  member.log.mistake_cut_undone = settings.mistakes.cut_undone;
+  member.log.mistake_cut_undone = settings.mistakes.truncation_undone;
   member.log.mistake_late_sync = settings.mistakes.late_sync;
   return member;
 }
@@ -199,7 +199,7 @@ bool Group::carry_out(Member& member, const Packet* packet) {
   if (!member.up() || member.fault) return false;
   Output output = member.core->take_output();
   if (impossible_) output.fault = std::exchange(impossible_, std::nullopt);
-  if (!output.save && !output.cut && !output.install && !output.accept && !output.start_term &&
+  if (!output.save && !output.truncate && !output.install && !output.accept && !output.start_term &&
       !output.role_changed && !output.commit_advanced && !output.recovered &&
       output.messages.empty() && !output.fault) {
     return false;
@@ -209,7 +209,7 @@ bool Group::carry_out(Member& member, const Packet* packet) {
     member.disk = *output.save;
     if (settings.mistakes.forgets_vote) member.disk.voted_for.clear();
   }
-  if (output.cut) member.log.cut(*output.cut);
+  if (output.truncate) member.log.truncate(*output.truncate);
   if (output.install) {
     member.log.install(*output.install);
     member.installing = true;

@@ -29,7 +29,7 @@ struct Packet {
 struct Mistakes {
   bool forgets_vote = false;       // the vote is not on the disk when it is given
   bool reports_unwritten = false;  // what was taken into memory is reported as written
-  bool cut_undone = false;         // what was cut off is there again after a crash
+  bool truncation_undone = false;  // what was cut off is there again after a crash
   bool late_sync = false;          // a sync that began before a cut is reported as it is
   bool never_recovering = false;   // a member that has lost bytes starts as if it had not
 };

@@ -22,7 +22,7 @@ void ModelLog::append(Record record) {
   records_.push_back(std::move(record));
 }
 
-void ModelLog::cut(LogPosition at) {
+void ModelLog::truncate(LogPosition at) {
   if (mistake_cut_undone) undone_ = range(at, written_);
   while (!records_.empty() && records_.back().start >= at) records_.pop_back();
   written_ = std::min(written_, at);

@@ -25,7 +25,7 @@ class ModelLog final : public RecordBounds {
   std::optional<LogPosition> bound(LogPosition from, std::int64_t bytes_max) override;
 
   void append(Record record);
-  void cut(LogPosition at);
+  void truncate(LogPosition at);
   // Two mistakes of a driver: a sync that was going on is reported as if there had been no cut; the
   // bytes behind the cut stay on the disk until others are written over them.
   bool mistake_late_sync = false;

@@ -100,7 +100,7 @@ std::string describe(const Member& member, const Output& output) {
               : (output.save->given_up ? " given up by " : " recovered as ") +
                     describe(output.save->recovered)));
   }
-  if (output.cut) line("cuts at " + text(*output.cut));
+  if (output.truncate) line("cuts at " + text(*output.truncate));
   if (output.install) line("installs begin=" + text(output.install->begin));
   if (output.accept) {
     line("takes [" + text(output.accept->from) + "," + text(output.accept->to) + ")");

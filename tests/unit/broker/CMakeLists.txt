@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-gantry_test(NAME broker_parts_test LABEL unit SRCS assignment_test.cc backlog_test.cc held_requests_test.cc leadership_board_test.cc parts_test.cc
-            scheduler_test.cc stats_test.cc subscription_keeper_test.cc timer_window_test.cc token_bucket_test.cc transaction_test.cc DEPS broker_app sim)
+gantry_test(NAME broker_parts_test LABEL unit SRCS assignment_test.cc backlog_test.cc held_requests_test.cc leadership_cache_test.cc parts_test.cc
+            scheduler_test.cc stats_test.cc subscription_replicator_test.cc timer_window_test.cc token_bucket_test.cc transaction_test.cc DEPS broker_app sim)
 
 gantry_test(NAME request_codes_test LABEL unit SRCS request_codes_test.cc
             DEPS broker_app namesrv_app config)
@@ -10,7 +10,7 @@ target_compile_definitions(request_codes_test PRIVATE
 gantry_test(NAME broker_rig_test LABEL unit
   SRCS access_test.cc bounded_requests_test.cc broker_rig.cc config_change_test.cc exporter_metrics_test.cc
        dedup_test.cc failed_start_test.cc metrics_test.cc
-       lite_test.cc new_group_test.cc passed_on_test.cc query_test.cc read_error_test.cc
+       lite_test.cc new_group_test.cc forwarded_connections_test.cc query_test.cc read_error_test.cc
        registrar_test.cc members_test.cc pop_test.cc replay_test.cc retention_test.cc search_by_time_test.cc store_host_test.cc
        subscriptions_test.cc timers_test.cc topic_expiry_test.cc
   DEPS access broker_app net protocol index)
@@ -21,6 +21,6 @@ target_compile_definitions(broker_rig_test PRIVATE
 gantry_test(NAME broker_clock_test LABEL unit SRCS broker_rig.cc clock_set_test.cc store_time_test.cc
             DEPS broker_app net protocol runtime)
 gantry_test(NAME broker_group_test LABEL unit
-            SRCS ha_status_test.cc leader_gate_test.cc state_comparison_test.cc
+            SRCS ha_status_test.cc leader_forwarder_test.cc state_comparison_test.cc
             DEPS broker_app net protocol runtime)
 set_tests_properties(broker_rig_test PROPERTIES COST 100)  # the longest, so it starts first

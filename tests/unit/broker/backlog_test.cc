@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // In which order the pulls of consumers that are far behind run, and what runs between them.
-#include "broker/common/backlog.h"
-
 #include <gtest/gtest.h>
 
 #include <set>
 #include <string>
 
+#include "broker/common/backlog_scheduler.h"
 #include "broker/messaging/pull/held_pulls.h"
 #include "sim/sim_loop.h"
 #include "sim/world.h"
@@ -48,11 +47,12 @@ class BacklogTest : public ::testing::Test, private Clock {
   std::set<char> congested_;
   sim::World world_{1};
   sim::SimLoop loop_{world_, [](const std::string& why) { ADD_FAILURE() << why; }};
-  Backlog<HeldPull> backlog_{loop_, *this, &HeldPull::is_congested, [this](const HeldPull& pull) {
-                               ran_ += static_cast<char>(pull.request.session);
-                               last_ = pull.request.offset;
-                               worked_us_ += Backlog<HeldPull>::kSliceUsMin;
-                             }};
+  BacklogScheduler<HeldPull> backlog_{loop_, *this, &HeldPull::is_congested,
+                                      [this](const HeldPull& pull) {
+                                        ran_ += static_cast<char>(pull.request.session);
+                                        last_ = pull.request.offset;
+                                        worked_us_ += BacklogScheduler<HeldPull>::kSliceUsMin;
+                                      }};
 };
 
 TEST_F(BacklogTest, SessionsTakeTurnsAndOthersRunInBetween) {
@@ -62,7 +62,7 @@ TEST_F(BacklogTest, SessionsTakeTurnsAndOthersRunInBetween) {
 }
 
 TEST_F(BacklogTest, TheyGetHalfOfABusyShard) {
-  other_work(3, 3 * Backlog<HeldPull>::kSliceUsMin);
+  other_work(3, 3 * BacklogScheduler<HeldPull>::kSliceUsMin);
   add("aaaaaaaaa");
   EXPECT_EQ(run(), ".aaa.aaa.aaa");
 }
@@ -76,7 +76,7 @@ TEST_F(BacklogTest, ASessionWaitsUntilItHasReadItsAnswers) {
 }
 
 TEST_F(BacklogTest, TheOldestMakeRoom) {
-  add(std::string(Backlog<HeldPull>::kPerSessionMax + 2, 'a') + "b");
+  add(std::string(BacklogScheduler<HeldPull>::kPerSessionMax + 2, 'a') + "b");
   EXPECT_EQ(ran_, "aa");
   EXPECT_EQ(last_, QueueOffset(1));
 }

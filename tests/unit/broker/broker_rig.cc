@@ -120,9 +120,9 @@ BrokerRig::~BrokerRig() {
 
 void BrokerRig::start() {
   app_ = std::make_unique<BrokerApp>(
-      config, BrokerSurroundings{.inputs = {.file = config_file, .overrides = config_overrides},
-                                 .files = &files,
-                                 .clock = &clock});
+      config, BrokerEnvironment{.inputs = {.file = config_file, .overrides = config_overrides},
+                                .files = &files,
+                                .clock = &clock});
   const auto started = app_->start();
   ASSERT_TRUE(started) << started.error().message;
   auto client =

@@ -157,7 +157,7 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
   }
 
   void on_leading(Term) override { leads_.set_value(); }
-  void on_group_changed() override {
+  void on_raft_changed() override {
     if (group_changed) group_changed();
   }
   void send(const raft::Member&, const raft::Message& sent, std::span<const io::Slice>) override {

@@ -238,8 +238,9 @@ TEST_F(LiteTest, MoreSilentConsumersThanFitIntoACommandAreForgotten) {
   for (int i = 0; i < 2500; ++i) ASSERT_EQ(say(LiteAction::kAdd, {"a"}, client(i)), 0) << i;
   EXPECT_NE(say(LiteAction::kAdd, {"a"}, "late"), 0);
   rig_.clock.move(4min);
-  const auto has_room = [&] { return say(LiteAction::kAdd, {"a"}, "late") == 0; };
-  EXPECT_TRUE(rig_.eventually(has_room) || rig_.eventually(has_room)) << "it looks every 10 s";
+  const auto has_capacity = [&] { return say(LiteAction::kAdd, {"a"}, "late") == 0; };
+  EXPECT_TRUE(rig_.eventually(has_capacity) || rig_.eventually(has_capacity))
+      << "it looks every 10 s";
 }
 
 TEST_F(LiteTest, TheyExpire) {

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "broker/common/memory_shares.h"
+#include "broker/common/memory_budgets.h"
 #include "broker/common/stats_item.h"
 #include "broker/frontend/remoting/send_fields.h"
 #include "broker/messaging/lock/queue_locks.h"

@@ -42,7 +42,7 @@ TEST(PopRequest, AsksAnyQueue) {
   EXPECT_EQ(request.find("bornTime"), "1234");
 }
 
-TEST(PopAnswer, EachMessageHasTheReceiptThatClientsPutTogether) {
+TEST(PopResponse, EachMessageHasTheReceiptThatClientsPutTogether) {
   const auto messages = parse(popped("0 2 10;1 0 4", "0 2 10,12;1 0 4"));
   ASSERT_TRUE(messages) << messages.error().message;
   ASSERT_EQ(messages->size(), 3U);
@@ -63,14 +63,14 @@ TEST(PopAnswer, EachMessageHasTheReceiptThatClientsPutTogether) {
   EXPECT_EQ(ack.find("extraInfo"), second.receipt);
 }
 
-TEST(PopAnswer, NothingToTakeIsNoError) {
+TEST(PopResponse, NothingToTakeIsNoError) {
   const auto nothing = parse(test::refuse(ResponseCode::kPollingTimeout));
   ASSERT_TRUE(nothing);
   EXPECT_TRUE(nothing->empty());
   EXPECT_FALSE(parse(test::refuse(ResponseCode::kPollingFull)));
 }
 
-TEST(PopAnswer, SaysWhichFieldMakesNoSense) {
+TEST(PopResponse, SaysWhichFieldMakesNoSense) {
   EXPECT_NE(parse(test::success()).error().message.find("popTime"), std::string::npos);
   for (const char* offsets : {"0 2 x", "0 3 10", "0 x 10", "1 2 10", "0 2 10,,"}) {
     const auto messages = parse(popped("0 2 10", offsets));

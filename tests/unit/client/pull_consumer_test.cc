@@ -51,8 +51,8 @@ TEST(PullRequest, FlagsTellWhatIsWanted) {
   EXPECT_EQ(pull_request(options, kFirstQueue, 7).find("sysFlag"), "4");
 }
 
-TEST(PullAnswer, FourCodesAreNormal) {
-  using Kind = PullAnswer::Kind;
+TEST(PullResponse, FourCodesAreNormal) {
+  using Kind = PullResponse::Kind;
   EXPECT_EQ(parse_pull_answer(pull_answer(ResponseCode::kSuccess, 1), "b")->kind, Kind::kFound);
   EXPECT_EQ(parse_pull_answer(pull_answer(ResponseCode::kPullNotFound, 1), "b")->kind,
             Kind::kNothingNew);

@@ -301,8 +301,8 @@ TEST(ApacheIndex, AnswersForTheOlderPartOfTheLog) {
   EXPECT_EQ((*index)->stats().entries, 31U);
 
   // A log that is shorter than what Apache indexed.
-  log.cut(LogPosition(1000));
-  ASSERT_TRUE((*index)->cut(log.end()).has_value());
+  log.truncate(LogPosition(1000));
+  ASSERT_TRUE((*index)->truncate(log.end()).has_value());
   EXPECT_EQ((*index)->feed_position(), log.end());
   log.append(kStart + 500, {"k1"});
   EXPECT_TRUE(log.feed(**index));

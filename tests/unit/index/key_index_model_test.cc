@@ -60,7 +60,7 @@ class World {
         reopen();
         break;
       case 10:
-        cut();
+        truncate();
         break;
       case 11:
         trim();
@@ -110,7 +110,7 @@ class World {
     const LogPosition durable = index_->durable_up_to();
     index_.reset();
     if (random_() % 4 == 0) rotten_ = flip() || rotten_;
-    if (random_() % 2 == 0 && !log_.records().empty()) log_.cut(some_position());
+    if (random_() % 2 == 0 && !log_.records().empty()) log_.truncate(some_position());
     open();
     if (!rotten_) {
       EXPECT_GE(index_->feed_position(), std::min(durable, log_.end()));
@@ -127,10 +127,10 @@ class World {
     }
   }
 
-  void cut() {
+  void truncate() {
     if (log_.records().empty()) return;
-    log_.cut(some_position());
-    ignore_result(index_->cut(log_.end()), "a run that cannot be shortened is dropped");
+    log_.truncate(some_position());
+    ignore_result(index_->truncate(log_.end()), "a run that cannot be shortened is dropped");
     EXPECT_LE(index_->feed_position(), log_.end());
     EXPECT_LE(index_->durable_up_to(), log_.end());
   }

@@ -493,8 +493,8 @@ void expect_cut_works(const TestDirectory& dir, const KeyIndexOptions& options, 
   if (at % 2 == 0) {
     ASSERT_TRUE(index->wait_idle(kWait).has_value());
   }
-  log.cut(LogPosition(100 * at));
-  ASSERT_TRUE(index->cut(log.end()).has_value());
+  log.truncate(LogPosition(100 * at));
+  ASSERT_TRUE(index->truncate(log.end()).has_value());
   EXPECT_LE(index->feed_position(), log.end());
   EXPECT_LE(index->durable_up_to(), log.end());
   EXPECT_LT(index->stats().last.position, log.end());
@@ -528,7 +528,7 @@ TEST_F(KeyIndexTest, CutsAtOpenToTheEndOfTheLog) {
     feed_all(log, *index);
     ASSERT_TRUE(index->flush(kWait).has_value());
   }
-  log.cut(LogPosition(5000));
+  log.truncate(LogPosition(5000));
   options_.log_end = log.end();
   const auto index = open_index(dir_, options_);
   EXPECT_EQ(index->feed_position(), log.end());
@@ -543,8 +543,8 @@ TEST_F(KeyIndexTest, ACutThatCannotShortenARunRemovesIt) {
   feed_all(log, *index);
   ASSERT_TRUE(index->flush(kWait).has_value());
   fs_.full = true;
-  log.cut(LogPosition(2000));
-  const auto done = index->cut(log.end());
+  log.truncate(LogPosition(2000));
+  const auto done = index->truncate(log.end());
   ASSERT_FALSE(done.has_value());
   EXPECT_EQ(done.error().code, ErrorCode::kDiskFull);
   fs_.full = false;

@@ -155,7 +155,7 @@ LogPosition TestLog::append(std::int64_t store_time_ms, std::vector<std::string>
   return position;
 }
 
-void TestLog::cut(LogPosition end) {
+void TestLog::truncate(LogPosition end) {
   std::erase_if(records_, [&](const LogRecord& r) { return r.position >= end; });
   end_ = end;
 }

@@ -100,7 +100,7 @@ class TestLog {
 
   LogPosition append(std::int64_t store_time_ms, std::vector<std::string> keys,
                      std::int64_t bytes = 100);
-  void cut(LogPosition end);
+  void truncate(LogPosition end);
   void trim(LogPosition begin);
 
   // Step 2 and 4 of the owner's protocol: feeds until the index has everything. At most

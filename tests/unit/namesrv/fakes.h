@@ -96,7 +96,7 @@ class ManualFileWriter final : public FileWriter {
 // Runs work at once, or when the test says so.
 class ManualWork final : public LongWork {
  public:
-  bool has_room_for(std::size_t /*bytes*/) const override { return !full; }
+  bool has_capacity_for(std::size_t /*bytes*/) const override { return !full; }
   void run(std::size_t /*bytes*/, Task work, Part done) override {
     pending.push_back([work = std::move(work), done = std::move(done)]() mutable {
       work();

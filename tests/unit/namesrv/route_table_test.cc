@@ -92,11 +92,12 @@ TEST_F(RouteTableTest, WithoutRoomNewTopicsAreLeftOutAndKnownOnesChange) {
   reset({.topic_bytes_max = table.stats().topic_bytes});
   const auto result = register_broker(table, {.version = version(2), .topics = {{"A"}, {"T", 4}}});
   EXPECT_EQ(result.outcome, RegisterOutcome::kAccepted);
-  EXPECT_TRUE(result.no_room);
+  EXPECT_TRUE(result.no_capacity);
   EXPECT_EQ(perm("A"), -1);
   EXPECT_EQ(perm("T"), 4);
   table.delete_topic("TBW102");
-  EXPECT_FALSE(register_broker(table, {.version = version(2), .topics = {{"A"}, {"T"}}}).no_room);
+  EXPECT_FALSE(
+      register_broker(table, {.version = version(2), .topics = {{"A"}, {"T"}}}).no_capacity);
   EXPECT_EQ(perm("A"), 6) << "it comes with the next registration, also of the same version";
 }
 
@@ -113,7 +114,7 @@ TEST_F(RouteTableTest, WithoutRoomAKnownFollowerStillBecomesTheMaster) {
   register_broker(table, {.id = 1});
   reset({.broker_bytes_max = 1});
   EXPECT_EQ(register_broker(table, {.id = 2, .addr = "10.0.0.2:10911", .channel = 2}).outcome,
-            RegisterOutcome::kNoRoom);
+            RegisterOutcome::kNoCapacity);
   EXPECT_EQ(register_broker(table, {}).outcome, RegisterOutcome::kAccepted);
   EXPECT_THAT(addrs(), ElementsAre(Pair(0, "10.0.0.1:10911")));
 }

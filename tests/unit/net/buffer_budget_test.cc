@@ -78,14 +78,14 @@ TEST(BufferBudget, RoomIsMadeAtTheCostOfThoseThatDoNotMove) {
   BufferBudget budget(1000);
   Holder moving(budget), stuck(budget);
   moving.hold(900, milliseconds(100));
-  EXPECT_TRUE(budget.make_room(100));
-  EXPECT_FALSE(budget.make_room(200)) << "it will go on";
+  EXPECT_TRUE(budget.ensure_capacity(100));
+  EXPECT_FALSE(budget.ensure_capacity(200)) << "it will go on";
   EXPECT_FALSE(moving.dropped);
   moving.hold(400, milliseconds(100));
   BufferBudget other(1000);
   Holder dead(other);
   dead.hold(900, milliseconds(5000));
-  EXPECT_TRUE(other.make_room(200));
+  EXPECT_TRUE(other.ensure_capacity(200));
   EXPECT_TRUE(dead.dropped);
 }
 

@@ -39,7 +39,7 @@ class ScalerTest : public ::testing::Test {
     return client->GetMetrics(&context, request, &response);
   }
 
-  LagBoard board;
+  LagCache board;
   Scaler scaler{board};
   std::unique_ptr<ExternalScaler::Stub> client;
   externalscaler::ScaledObjectRef ref;

@@ -38,13 +38,13 @@ TEST(EpochTable, AnEpochAtTheSameStartReplacesTheEmptyOne) {
 
 TEST(EpochTable, CutDropsWhatStartsAtOrBehindIt) {
   EpochTable t = table({epoch(1, 0), epoch(2, 100), epoch(3, 200)});
-  t.cut(at(200));
+  t.truncate(at(200));
   EXPECT_EQ(t.last_term(), Term(2));
-  t.cut(at(101));
+  t.truncate(at(101));
   EXPECT_EQ(t.last_term(), Term(2));
-  t.cut(at(100));
+  t.truncate(at(100));
   EXPECT_EQ(t.last_term(), Term(1));
-  t.cut(at(0));
+  t.truncate(at(0));
   EXPECT_EQ(t.last_term(), Term(0));
 }
 

@@ -124,11 +124,11 @@ TEST(MembershipLog, ACutBringsTheOlderOneBack) {
   log.reset({at(0), at(0), Membership{{voter("a", 1)}}});
   log.add(entry(100, {voter("a", 1), voter("b", 2)}));
   log.add(entry(200, {voter("a", 1), voter("b", 2), voter("c", 3)}));
-  log.cut(at(201));
+  log.truncate(at(201));
   EXPECT_EQ(log.current().voter_count(), 3U);
-  log.cut(at(200));
+  log.truncate(at(200));
   EXPECT_EQ(log.current().voter_count(), 2U);
-  log.cut(at(0));
+  log.truncate(at(0));
   EXPECT_EQ(log.current().voter_count(), 1U) << "the base stays";
 }
 

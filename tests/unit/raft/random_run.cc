@@ -50,9 +50,9 @@ RandomRun::RandomRun(const Plan& plan)
     if (plan_.trace) log(describe(member, output));
     checker_.output(member, output);
     if (output.install) ++outcome_.installs;
-    if (output.cut) ++outcome_.cuts;
+    if (output.truncate) ++outcome_.truncations;
     // Right behind a vote or a cut is where a crash hurts most.
-    if ((output.save && chance(10)) || (output.cut && chance(40))) crash_soon_ = member.id;
+    if ((output.save && chance(10)) || (output.truncate && chance(40))) crash_soon_ = member.id;
     if (member.up()) outcome_.terms = std::max(outcome_.terms, member.core->term().v);
   };
   group_.on_progress = [this](Member& member) { checker_.progress(member); };

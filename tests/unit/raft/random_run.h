@@ -25,7 +25,7 @@ class RandomRun {
     std::optional<std::string> violation;
     std::size_t committed = 0;  // records
     std::int64_t terms = 0;
-    int installs = 0, power_cuts = 0, changes = 0, transfers = 0, cuts = 0;
+    int installs = 0, power_cuts = 0, changes = 0, transfers = 0, truncations = 0;
   };
 
   explicit RandomRun(const Plan& plan);

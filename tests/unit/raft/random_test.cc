@@ -40,13 +40,13 @@ TEST(RandomRuns, HoldWhatRaftPromises) {
     sum.power_cuts += outcome.power_cuts;
     sum.changes += outcome.changes;
     sum.transfers += outcome.transfers;
-    sum.cuts += outcome.cuts;
+    sum.truncations += outcome.truncations;
   }
   std::printf(
       "%llu runs: %zu records committed, %lld terms, %d cuts, %d installs, %d power cuts, "
       "%d changes of membership, %d transfers\n",
       static_cast<unsigned long long>(last - first + 1), sum.committed,
-      static_cast<long long>(sum.terms), sum.cuts, sum.installs, sum.power_cuts, sum.changes,
+      static_cast<long long>(sum.terms), sum.truncations, sum.installs, sum.power_cuts, sum.changes,
       sum.transfers);
 }
 
@@ -77,7 +77,7 @@ INSTANTIATE_TEST_SUITE_P(Driver, PlantedMistake,
                          ::testing::Values(Planted{"ForgetsVote", &Mistakes::forgets_vote},
                                            Planted{"ReportsUnwritten",
                                                    &Mistakes::reports_unwritten},
-                                           Planted{"CutUndone", &Mistakes::cut_undone},
+                                           Planted{"CutUndone", &Mistakes::truncation_undone},
                                            Planted{"LateSync", &Mistakes::late_sync},
                                            Planted{"NeverRecovering", &Mistakes::never_recovering}),
                          [](const auto& planted) { return planted.param.name; });

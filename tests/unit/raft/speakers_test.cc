@@ -74,7 +74,7 @@ class SpeakersTest : public ::testing::Test {
         core.step({from, "1", Term(term), 1, 0, body});
         const Output output = core.take_output();
         const std::string what = "kind " + std::to_string(body.index());
-        EXPECT_FALSE(output.save || output.cut || output.install || output.accept) << what;
+        EXPECT_FALSE(output.save || output.truncate || output.install || output.accept) << what;
         EXPECT_FALSE(output.role_changed || output.commit_advanced || output.fault) << what;
         EXPECT_TRUE(output.messages.empty()) << what;
       }

@@ -134,7 +134,7 @@ class GroupMember final : public replog::LogListener, public replog::ReplicaList
   void on_following() override {
     board_.change([&] { leads = false; });
   }
-  void on_group_changed() override {}
+  void on_raft_changed() override {}
   void provide_snapshot(LogPosition, SnapshotDone) override {}
   io::Spool make_spool() override { return io::Spool(); }
   Result<void> install_snapshot(LogPosition, const io::Spool&) override { return {}; }

@@ -23,7 +23,7 @@ class CheckpointTest : public ::testing::Test {
     Checkpoint c;
     c.durable = LogPosition(durable);
     c.queues_applied = c.index_applied = LogPosition(300);
-    c.cuts = file_->cuts();
+    c.truncations = file_->truncations();
     return c;
   }
   std::int64_t durable_on_disk() {
@@ -37,14 +37,14 @@ class CheckpointTest : public ::testing::Test {
 
 TEST_F(CheckpointTest, WhatIsCutIsNotCalledDurableAnyMore) {
   ASSERT_TRUE(file_->save(made(1000)));
-  ASSERT_TRUE(file_->cut(LogPosition(400)));
+  ASSERT_TRUE(file_->truncate(LogPosition(400)));
   EXPECT_EQ(durable_on_disk(), 400);
   EXPECT_EQ(file_->value()->queues_applied, LogPosition(300));
 }
 
 TEST_F(CheckpointTest, ACutBehindItChangesNothing) {
   ASSERT_TRUE(file_->save(made(1000)));
-  ASSERT_TRUE(file_->cut(LogPosition(2000)));
+  ASSERT_TRUE(file_->truncate(LogPosition(2000)));
   EXPECT_EQ(durable_on_disk(), 1000);
 }
 
@@ -52,7 +52,7 @@ TEST_F(CheckpointTest, ACleanMarkDoesNotOutliveACut) {
   Checkpoint clean = made(1000);
   clean.clean = true;
   ASSERT_TRUE(file_->save(clean));
-  ASSERT_TRUE(file_->cut(LogPosition(400)));
+  ASSERT_TRUE(file_->truncate(LogPosition(400)));
   reopen();
   EXPECT_FALSE(file_->value()->clean);
 }
@@ -60,7 +60,7 @@ TEST_F(CheckpointTest, ACleanMarkDoesNotOutliveACut) {
 TEST_F(CheckpointTest, OneThatWasMadeBeforeACutDoesNotUndoIt) {
   ASSERT_TRUE(file_->save(made(1000)));
   const Checkpoint late = made(1500);
-  ASSERT_TRUE(file_->cut(LogPosition(400)));
+  ASSERT_TRUE(file_->truncate(LogPosition(400)));
   ASSERT_TRUE(file_->save(late));
   EXPECT_EQ(durable_on_disk(), 400);
   ASSERT_TRUE(file_->save(made(700)));
@@ -69,7 +69,7 @@ TEST_F(CheckpointTest, OneThatWasMadeBeforeACutDoesNotUndoIt) {
 
 TEST_F(CheckpointTest, OneThatWasMadeBeforeTheFirstCutVouchesForNothing) {
   const Checkpoint late = made(1500);
-  ASSERT_TRUE(file_->cut(LogPosition(400)));
+  ASSERT_TRUE(file_->truncate(LogPosition(400)));
   ASSERT_TRUE(file_->save(late));
   EXPECT_EQ(durable_on_disk(), 0);
 }

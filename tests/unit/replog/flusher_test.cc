@@ -42,8 +42,8 @@ class HandLoop final : public runtime::Loop {
   bool on_shard() const override { return true; }
   std::unique_ptr<runtime::Timer> after(std::chrono::milliseconds, Task) override { return {}; }
   std::unique_ptr<runtime::Timer> every(std::chrono::milliseconds, Task) override { return {}; }
-  void schedule(runtime::TurnHook&) override {}
-  void unschedule(runtime::TurnHook&) override {}
+  void schedule(runtime::IterationHook&) override {}
+  void unschedule(runtime::IterationHook&) override {}
   std::unique_ptr<runtime::TaskRunner> make_worker(const std::string& name) override {
     return std::make_unique<Runner>(threads, name);
   }

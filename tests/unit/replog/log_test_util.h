@@ -151,7 +151,7 @@ class LogRig : public ReplicaListener {
  private:
   void on_leading(Term) override { leads.set_value(); }
   void on_following() override {}
-  void on_group_changed() override {}
+  void on_raft_changed() override {}
   void provide_snapshot(LogPosition, SnapshotDone) override {}
   io::Spool make_spool() override { return io::Spool(); }
   Result<void> install_snapshot(LogPosition, const io::Spool&) override { return {}; }

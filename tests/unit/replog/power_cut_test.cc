@@ -200,7 +200,7 @@ TEST(PowerCut, WithAsyncFlushTheLogIsCutNamedAndGoesOn) {
 // Rule 1, with the power failing again while the start itself cuts: behind the end of the log there
 // are only zeros, on the disk and not only in the cache, before anything is appended.
 TEST(PowerCut, BehindACutOnlyZerosRemainOnTheDisk) {
-  std::size_t cuts = 0;
+  std::size_t truncations = 0;
   for (std::uint32_t seed = 1; seed <= 180; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random(seed);
@@ -226,7 +226,7 @@ TEST(PowerCut, BehindACutOnlyZerosRemainOnTheDisk) {
         const auto found =
             rig.log->recover(LogPosition(0), {}, std::move(alone), LogPosition(0), rig.seen);
         ASSERT_TRUE(found) << found.error().message;
-        cuts += found->scan.garbage_behind_end ? 1 : 0;
+        truncations += found->scan.garbage_behind_end ? 1 : 0;
         end = found->scan.end;
         recovered = disk->after_power_cut(cut_seed + 1);
       });
@@ -245,7 +245,7 @@ TEST(PowerCut, BehindACutOnlyZerosRemainOnTheDisk) {
       disk = std::move(interrupted);
     }
   }
-  EXPECT_GT(cuts, 20U);
+  EXPECT_GT(truncations, 20U);
 }
 
 }  // namespace

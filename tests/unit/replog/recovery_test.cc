@@ -146,7 +146,7 @@ TEST(EpochTable, KnowsWhoWroteWhat) {
   EXPECT_TRUE(t.apache_at(LogPosition(99)));
   EXPECT_FALSE(t.apache_at(LogPosition(100)));
   EXPECT_EQ(t.find(LogPosition(150))->term, Term(2));
-  t.cut(LogPosition(200));
+  t.truncate(LogPosition(200));
   EXPECT_EQ(t.last_term(), Term(2));
   t.trim(LogPosition(120));
   EXPECT_EQ(t.all().size(), 1U);

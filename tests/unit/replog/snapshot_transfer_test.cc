@@ -46,7 +46,7 @@ class Provider final : public ReplicaListener {
  public:
   void on_leading(Term) override {}
   void on_following() override {}
-  void on_group_changed() override {}
+  void on_raft_changed() override {}
   io::Spool make_spool() override { return io::Spool(); }
   Result<void> install_snapshot(LogPosition, const io::Spool&) override { return {}; }
   void provide_snapshot(LogPosition at_least, SnapshotDone done) override {

@@ -49,7 +49,7 @@ TEST(ZeroAhead, BehindACutTheyAreWrittenAnew) {
   ZeroAhead ahead;
   std::vector<io::Slice> slices;
   ahead.add(LogPosition(300), ahead.due(LogPosition(300), 300, kFileEnd), slices);
-  ahead.cut(LogPosition(200));
+  ahead.truncate(LogPosition(200));
   EXPECT_GT(ahead.due(LogPosition(250), 50, kFileEnd), 0);
 }
 

@@ -19,7 +19,7 @@
 namespace gantry::runtime {
 namespace {
 
-using Phase = TurnHook::Phase;
+using Phase = IterationHook::Phase;
 
 TEST(Shard, GoesOnBesideOffloadedWork) {
   std::promise<void> went_on;

@@ -32,11 +32,11 @@ class Event {
   bool set_ = false;
 };
 
-class FunctionHook final : public TurnHook {
+class FunctionHook final : public IterationHook {
  public:
   FunctionHook(Phase phase, std::function<void()> function)
-      : TurnHook(phase), function_(std::move(function)) {}
-  void on_turn_end() override { function_(); }
+      : IterationHook(phase), function_(std::move(function)) {}
+  void on_iteration_end() override { function_(); }
 
  private:
   std::function<void()> function_;

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-gantry_test(NAME secrets_test LABEL unit SRCS renewed_test.cc DEPS secrets)
+gantry_test(NAME secrets_test LABEL unit SRCS reloadable_test.cc DEPS secrets)

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "fakes.h"
-#include "memory/share.h"
+#include "memory/memory_budget.h"
 #include "random_log.h"
 #include "state/footprint.h"
 #include "state/proposals.h"
@@ -91,7 +91,7 @@ TEST_F(RoomTest, AnOffsetCountsOnceWhereverItIs) {
   EXPECT_EQ(commit("a", 2), kStored);
   log_.commit_all();
   EXPECT_EQ(commit("b", 1), kStored) << "the first is in the table, and newer in the leader's view";
-  EXPECT_EQ(commit("c", 1), kNoRoom);
+  EXPECT_EQ(commit("c", 1), kNoCapacity);
   EXPECT_EQ(commit("b", 2), kStored);
   offsets_.remove("b", "", {});
   log_.commit_all();
@@ -113,9 +113,9 @@ TEST_F(RoomTest, ClonesOnTheirWayCount) {
 TEST_F(RoomTest, OffsetsOfLiteTopicsHaveTheirOwnLimit) {
   offsets_.limit({.bytes = 0, .of_lites = 1});
   const std::string first = protocol::lite_queue("t", "a");
-  ASSERT_TRUE(offsets_.room_for("g", first, 0));
+  ASSERT_TRUE(offsets_.admit("g", first, 0));
   offsets_.reset({{"g", first, 0, QueueOffset(0)}}, PendingReset::kNo, {});
-  EXPECT_FALSE(offsets_.room_for("g", protocol::lite_queue("t", "b"), 0));
+  EXPECT_FALSE(offsets_.admit("g", protocol::lite_queue("t", "b"), 0));
 }
 
 TEST_F(RoomTest, AccessCanBeTakenAwayWhenThereIsNoRoom) {

@@ -19,7 +19,7 @@ using testing::DiskOperation;
 using testing::PowerCutFileSystem;
 
 TEST_F(StorageTest, ManyQueuesAreWrittenInSeveralTurnsAndAllBeforeTheCheckpoint) {
-  constexpr std::size_t kTopics = 4 * WriteBack::kQueuesPerTurn;
+  constexpr std::size_t kTopics = 4 * WriteBack::kQueuesPerIteration;
   PowerCutFileSystem disk;
   std::unique_ptr<PowerCutFileSystem> next;
   int messages = 0;  // in each topic
@@ -39,7 +39,7 @@ TEST_F(StorageTest, ManyQueuesAreWrittenInSeveralTurnsAndAllBeforeTheCheckpoint)
       rig.on_shard([&] {
         end = rig.storage->log().committed();
         rig.storage->checkpoints().take();
-        sliced = rig.storage->queues().dirty_count() == kTopics - WriteBack::kQueuesPerTurn;
+        sliced = rig.storage->queues().dirty_count() == kTopics - WriteBack::kQueuesPerIteration;
       });
       const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
       for (bool durable = false; !durable;) {

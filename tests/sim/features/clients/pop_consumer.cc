@@ -121,7 +121,7 @@ Lease grpc_lease(GrpcSession* session, const Group& group, const wire::SystemPro
   auto ack = naming<wire::AckRequest>(group);
   ack.add_acks()->set_receipt(system.receipt());
   ack.mutable_acks(0)->set_message_id(system.message_id());
-  auto hide = naming<wire::HideRequest>(group);
+  auto hide = naming<wire::InvisibleTimeRequest>(group);
   hide.set_receipt(system.receipt());
   const auto is_final = [](wire::Code code) {
     return code == wire::OK || code == wire::INVALID_RECEIPT_HANDLE;

@@ -64,8 +64,8 @@ Shard::~Shard() { stop(); }
 void Shard::stop() { impl_->loop.kill(); }
 void Shard::post(Task task) { impl_->loop.post(std::move(task)); }
 bool Shard::on_shard() const { return true; }
-void Shard::schedule(TurnHook& hook) { impl_->loop.schedule(hook); }
-void Shard::unschedule(TurnHook& hook) { impl_->loop.unschedule(hook); }
+void Shard::schedule(IterationHook& hook) { impl_->loop.schedule(hook); }
+void Shard::unschedule(IterationHook& hook) { impl_->loop.unschedule(hook); }
 void Shard::offload(Task work, Task done) { Loop::offload(std::move(work), std::move(done)); }
 
 std::unique_ptr<Timer> Shard::after(std::chrono::milliseconds delay, Task task) {

@@ -18,10 +18,10 @@ using featuresim::Pipe;
 using std::chrono::milliseconds;
 
 // Output waits until it has a pipe.
-class PipeConnection final : public Connection, private runtime::TurnHook {
+class PipeConnection final : public Connection, private runtime::IterationHook {
  public:
   PipeConnection(runtime::Shard& shard, ConnectionHandler& handler)
-      : TurnHook(Phase::kNet), shard_(shard), handler_(handler) {}
+      : IterationHook(Phase::kNet), shard_(shard), handler_(handler) {}
   ~PipeConnection() override {
     shard_.unschedule(*this);
     if (pipe_) pipe_->abandon();
@@ -84,7 +84,7 @@ class PipeConnection final : public Connection, private runtime::TurnHook {
     send(request);
   }
   void close(std::string_view /*reason*/) override {
-    on_turn_end();
+    on_iteration_end();
     if (pipe_) pipe_->close();
   }
 
@@ -94,7 +94,7 @@ class PipeConnection final : public Connection, private runtime::TurnHook {
     std::unique_ptr<runtime::Timer> timer;
   };
 
-  void on_turn_end() override {
+  void on_iteration_end() override {
     active_ms = featuresim::now_ms();
     if (pipe_) pipe_->write(std::exchange(output_, {}));
   }

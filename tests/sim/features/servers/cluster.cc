@@ -3,10 +3,10 @@
 
 #include <fmt/core.h>
 
-#include "broker/control/replication/group_members.h"
+#include "broker/control/replication/membership_manager.h"
 #include "broker/control/security/security.h"
-#include "broker/frontend/http/group_http.h"
-#include "broker/serving.h"
+#include "broker/frontend/http/membership_http.h"
+#include "broker/running_broker.h"
 #include "tests/sim/features/platform/fiber.h"
 #include "tests/sim/features/platform/pipe.h"
 #include "tests/sim/features/run.h"
@@ -30,12 +30,12 @@ T or_unavailable(Result<T> result) {
 
 struct Member::Running {
   runtime::Shard shard;
-  broker::BrokerSurroundings surroundings{};
+  broker::BrokerEnvironment environment{};
   config::BrokerConfig config{};
   broker::Security security{};
   storage::Storage* storage = nullptr;
-  broker::GroupMembers* members = nullptr;
-  std::unique_ptr<broker::Serving> serving{};
+  broker::MembershipManager* members = nullptr;
+  std::unique_ptr<broker::RunningBroker> serving{};
 };
 
 Member::Member(Cluster& cluster, int index)
@@ -51,27 +51,27 @@ void Member::start() {
   if (is_up()) return;
   process_.reset(new Running{runtime::Shard(ip)});
   Running& own = *process_;
-  auto& settings = own.surroundings.inputs.overrides = draw_settings(number);
+  auto& settings = own.environment.inputs.overrides = draw_settings(number);
   if (use(kReplicas))
     settings.emplace_back("raftInitialMembers=10.0.0.1:10912;10.0.0.2:10912;10.0.0.3:10912");
   if (use(kTiering)) settings.push_back("tierPlace=" + cluster_.tier_place);
   const config::HostFacts host{
       "host", ip, "/home", fmt::format("{}:9876;{}:9876", kNameServerIps[0], kNameServerIps[1])};
-  own.config = or_unavailable(config::load_broker_config(own.surroundings.inputs, host)).config;
+  own.config = or_unavailable(config::load_broker_config(own.environment.inputs, host)).config;
   own.config.mapped_file_size_commit_log = kLogFileBytes;  // below what users may set
   own.security = or_unavailable(broker::Security::read(own.config));
-  own.surroundings.files = disk.get();
+  own.environment.files = disk.get();
   disk->cold = [] { return world().one_in(3); };
   process_of(own.shard).loop.delays = {.slow_worker_us = 200'000,
                                        .slow_one_in = dice_for("disks").pick({0, 200})};
-  own.serving = or_unavailable(broker::Serving::start(
+  own.serving = or_unavailable(broker::RunningBroker::start(
       {.config = own.config,
-       .surroundings = own.surroundings,
+       .environment = own.environment,
        .security = own.security,
        .shard = own.shard,
        .http_port = 5557,
        .attach =
-           [&own](const broker::MetricSources&, const broker::GroupSources& sources) {
+           [&own](const broker::MetricSources&, const broker::ReplicationSources& sources) {
              own.storage = &sources.context.storage;
              own.members = &sources.members;
            },
@@ -82,7 +82,7 @@ void Member::start() {
 
 void Member::stop() {
   if (!is_up()) return;
-  broker::Serving& serving = *process_->serving;
+  broker::RunningBroker& serving = *process_->serving;
   const auto complete = [&](const std::function<void(Wake)>& step) {
     suspend([&](const Wake& wake) { process_->shard.post([&step, wake] { step(wake); }); });
   };
@@ -213,7 +213,7 @@ void Cluster::upgrade() {
 
 void Cluster::recover_first() {
   const Member::Running& first = *members.front().process_;
-  broker::GroupMembers::Recovery recovery;
+  broker::MembershipManager::Recovery recovery;
   for (const raft::Member& member : first.storage->replica().core().membership().members) {
     if (member.id != first.storage->log().member_uuid()) recovery.given_up.push_back(member.id);
   }
@@ -232,7 +232,7 @@ void Cluster::rebuild_set() {
       Result<void> result = make_error(ErrorCode::kUnavailable, "there is no leader");
       const auto is_done = [&] {
         if (leader() == nullptr) return false;
-        broker::GroupMembers& set = *leader()->process_->members;
+        broker::MembershipManager& set = *leader()->process_->members;
         suspend([&](const Wake& wake) {
           const auto done = [&result, wake](const Result<void>& outcome) {
             result = outcome;

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shrinks the tail cache and the buffers of connections when the broker nears its memory limit, and
+// lets them grow again afterwards (memory/memory_monitor.h). Log shard only.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+
+#include "base/clock.h"
+#include "config/broker_config.h"
+#include "memory/memory_monitor.h"
+#include "net/buffer_budget.h"
+#include "runtime/loop.h"
+#include "storage/storage.h"
+
+namespace gantry::broker {
+
+class MemoryPressureHandler {
+ public:
+  MemoryPressureHandler(const config::BrokerConfig& config, runtime::Loop& loop, Clock& clock,
+                        replog::Log& log, net::BufferBudget& buffers, std::int64_t memory_bytes);
+
+ private:
+  void look();
+
+  replog::Log& log_;
+  net::BufferBudget& buffers_;
+  const std::size_t cache_share_, buffer_share_;
+  memory::MemoryMonitor watch_;
+  const std::unique_ptr<runtime::Timer> timer_;
+};
+
+}  // namespace gantry::broker

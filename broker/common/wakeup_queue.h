@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Held requests that can go on. They run at the end of the turn, so that one answer carries
+// everything that the turn has brought, and a part at a time: one message may wake as many as there
+// is memory for. Log shard only.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "runtime/loop.h"
+
+namespace gantry::broker {
+
+template <class Held>
+class WakeupQueue final : private runtime::IterationHook {
+ public:
+  static constexpr std::size_t kPerIteration = 500;
+  static constexpr std::int64_t kIterationUs = 5000;  // large answers take long
+  // Above that, requests that find nothing should not be held again.
+  static constexpr std::size_t kBackpressureThreshold = 50 * kPerIteration;
+
+  WakeupQueue(runtime::Loop& loop, const Clock& clock, std::function<void(Held)> run)
+      : IterationHook(Phase::kCommit), loop_(loop), clock_(clock), run_(std::move(run)) {}
+  ~WakeupQueue() override { loop_.unschedule(*this); }
+
+  // Where to put them, before one of the two functions below is called.
+  std::vector<Held>& added() { return added_; }
+  void run_after_iteration() {
+    if (!added_.empty()) loop_.schedule(*this);
+  }
+  void run() {
+    std::ranges::move(std::exchange(added_, {}), std::back_inserter(due_));
+    const std::int64_t end_us = clock_.steady_us() + kIterationUs;
+    for (std::size_t i = 0; i < kPerIteration && !due_.empty(); ++i) {
+      Held held = std::move(due_.front());
+      due_.pop_front();
+      run_(std::move(held));
+      if (clock_.steady_us() >= end_us) break;
+    }
+    if (due_.empty()) return;
+    timer_ = loop_.after(std::chrono::milliseconds(0), [this] { run(); });
+  }
+  void run_all() {
+    do {
+      run();
+    } while (!due_.empty());
+  }
+  bool backpressured() const { return due_.size() >= kBackpressureThreshold; }
+
+ private:
+  void on_iteration_end() override { run(); }
+
+  runtime::Loop& loop_;
+  const Clock& clock_;
+  std::function<void(Held)> run_;
+  std::vector<Held> added_;
+  std::deque<Held> due_;  // in their order
+  std::unique_ptr<runtime::Timer> timer_;
+};
+
+}  // namespace gantry::broker

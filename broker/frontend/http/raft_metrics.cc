@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/http/raft_metrics.h"
+
+#include "broker/control/replication/raft_peers.h"
+#include "broker/control/replication/state_comparison.h"
+#include "broker/frontend/http/dedup_metrics.h"
+#include "broker/frontend/http/quota_metrics.h"
+#include "broker/frontend/http/tier_metrics.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
+
+namespace gantry::broker {
+namespace {
+
+using metrics::MetricSpec;
+using metrics::MetricType;
+using metrics::Sink;
+
+double bytes_of(LogPosition position) { return static_cast<double>(position.v); }
+
+void histogram(Sink& sink, const MetricSpec& spec, const replog::Durations& durations) {
+  metrics::HistogramSnapshot snapshot;
+  snapshot.counts.assign(durations.counts.begin(), durations.counts.end());
+  snapshot.sum = static_cast<double>(durations.sum_us) / 1e6;
+  sink.histogram(spec, {}, std::move(snapshot));
+}
+
+void collect_log(storage::Storage& storage, const replog::Log& log, Sink& sink) {
+  static constexpr MetricSpec kBegin{.name = "gantry_log_begin_position",
+                                     .help = "Start position of the log"};
+  static constexpr MetricSpec kWritten{.name = "gantry_log_written_position",
+                                       .help = "End of the log in the page cache"};
+  static constexpr MetricSpec kDurable{.name = "gantry_log_durable_position",
+                                       .help = "End of the log on disk"};
+  static constexpr MetricSpec kCommit{.name = "gantry_log_commit_position",
+                                      .help = "Commit position of the log"};
+  static constexpr MetricSpec kApplied{
+      .name = "gantry_log_applied_position",
+      .help = "Log position below which all records are applied and visible"};
+  static constexpr MetricSpec kSyncSeconds{.name = "gantry_log_sync_seconds",
+                                           .type = MetricType::kHistogram,
+                                           .help = "Duration of syncs of the log",
+                                           .buckets = replog::Durations::kBounds};
+  static constexpr MetricSpec kCommitSeconds{
+      .name = "gantry_log_commit_seconds",
+      .type = MetricType::kHistogram,
+      .help = "Time from the append on the leader until the record is committed and visible there",
+      .buckets = replog::Durations::kBounds};
+  sink.sample(kBegin, {}, bytes_of(log.begin()));
+  sink.sample(kWritten, {}, bytes_of(log.written()));
+  sink.sample(kDurable, {}, bytes_of(log.durable()));
+  sink.sample(kCommit, {}, bytes_of(log.committed()));
+  sink.sample(kApplied, {}, bytes_of(storage.state().applied()));
+  histogram(sink, kSyncSeconds, log.stats().syncs);
+  histogram(sink, kCommitSeconds, log.stats().commits);
+}
+
+void collect_raft(const replog::Replica& replica, Sink& sink) {
+  static constexpr MetricSpec kTerm{.name = "gantry_raft_term", .help = "Current Raft term"};
+  static constexpr MetricSpec kLeader{.name = "gantry_raft_is_leader",
+                                      .help = "1 on the leader of a broker set"};
+  static constexpr MetricSpec kHasLeader{.name = "gantry_raft_has_leader",
+                                         .help = "1 while this member knows a leader"};
+  static constexpr MetricSpec kRecovering{.name = "gantry_raft_recovering",
+                                          .help =
+                                              "1 while this member is recovering: it is catching "
+                                              "up, and its vote does not count alone"};
+  static constexpr MetricSpec kMembers{.name = "gantry_raft_members",
+                                       .help = "Members of the broker set"};
+  static constexpr MetricSpec kElections{.name = "gantry_raft_elections_total",
+                                         .type = MetricType::kCounter,
+                                         .help = "Elections in which this member was a candidate"};
+  static constexpr MetricSpec kChanges{.name = "gantry_raft_leader_changes_total",
+                                       .type = MetricType::kCounter,
+                                       .help = "Leader changes seen by this member"};
+  static constexpr MetricSpec kMatch{.name = "gantry_raft_match_position",
+                                     .help = "Written position of a member, known to the leader"};
+  static constexpr MetricSpec kLag{
+      .name = "gantry_raft_lag_bytes",
+      .help = "Replication lag of a member behind the end of the leader's log"};
+  static constexpr MetricSpec kMemberInfo{.name = "gantry_raft_member_info",
+                                          .help = "Always 1; the label is this member's uuid"};
+  const raft::Core& core = replica.core();
+  sink.sample(kMemberInfo, {{"member", core.self()}}, 1);
+  sink.sample(kTerm, {}, static_cast<double>(core.term().v));
+  sink.sample(kLeader, {}, replica.leading() ? 1 : 0);
+  sink.sample(kHasLeader, {}, core.leader().empty() ? 0 : 1);
+  sink.sample(kRecovering, {}, core.recovering() ? 1 : 0);
+  const auto voters = core.membership().voter_count();
+  sink.sample(kMembers, {{"kind", "voter"}}, static_cast<double>(voters));
+  sink.sample(kMembers, {{"kind", "learner"}},
+              static_cast<double>(core.membership().members.size() - voters));
+  sink.sample(kElections, {}, static_cast<double>(replica.stats().elections));
+  sink.sample(kChanges, {}, static_cast<double>(replica.stats().leader_changes));
+  if (!core.leading()) return;
+  for (const auto& [id, progress] : core.progress()) {
+    sink.sample(kMatch, {{"member", id}}, bytes_of(progress.written()));
+    sink.sample(kLag, {{"member", id}}, static_cast<double>(core.end() - progress.written()));
+  }
+}
+
+void collect_peers(const RaftPeers& peers, const LeaderForwarder& forwarder, Sink& sink) {
+  static constexpr MetricSpec kConnected{
+      .name = "gantry_peer_connected_members",
+      .help = "Members and joining brokers connected to this member"};
+  static constexpr MetricSpec kBytes{.name = "gantry_peer_bytes_total",
+                                     .type = MetricType::kCounter,
+                                     .help = "Bytes transferred between members"};
+  static constexpr MetricSpec kDropped{.name = "gantry_peer_dropped_messages_total",
+                                       .type = MetricType::kCounter,
+                                       .help =
+                                           "Messages to members dropped because the connection was "
+                                           "down or full; Raft retransmits them"};
+  static constexpr MetricSpec kReconnects{.name = "gantry_peer_reconnects_total",
+                                          .type = MetricType::kCounter,
+                                          .help = "Reconnections to members"};
+  static constexpr MetricSpec kRefused{.name = "gantry_peer_refused_total",
+                                       .type = MetricType::kCounter,
+                                       .help = "Peers that do not belong to this broker set"};
+  static constexpr MetricSpec kStale{
+      .name = "gantry_stale_route_requests_total",
+      .type = MetricType::kCounter,
+      .help = "Requests for the leader that reached another member, by outcome"};
+  static constexpr MetricSpec kWaiting{
+      .name = "gantry_stale_route_waiting",
+      .help = "Requests held until the next leader can handle them"};
+  const raft_transport::TransportStats stats = peers.stats();
+  sink.sample(kConnected, {}, static_cast<double>(stats.connected_peers));
+  sink.sample(kBytes, {{"direction", "in"}}, static_cast<double>(stats.bytes_in));
+  sink.sample(kBytes, {{"direction", "out"}}, static_cast<double>(stats.bytes_out));
+  sink.sample(kDropped, {}, static_cast<double>(stats.dropped_messages));
+  sink.sample(kReconnects, {}, static_cast<double>(stats.reconnects));
+  sink.sample(kRefused, {}, static_cast<double>(stats.refused));
+  sink.sample(kStale, {{"outcome", "forwarded"}}, static_cast<double>(forwarder.stats().forwarded));
+  sink.sample(kStale, {{"outcome", "refused"}}, static_cast<double>(forwarder.stats().refused));
+  sink.sample(kWaiting, {}, static_cast<double>(forwarder.waiting()));
+}
+
+void collect_state(const state::StateMachine& state, const StateComparison& comparison,
+                   Sink& sink) {
+  static constexpr MetricSpec kLevel{.name = "gantry_state_feature_level",
+                                     .help = "Feature level of the broker set"};
+  static constexpr MetricSpec kComparisons{
+      .name = "gantry_state_comparisons_total",
+      .type = MetricType::kCounter,
+      .help = "Comparisons of this member's replicated state with the leader's"};
+  static constexpr MetricSpec kDifferences{
+      .name = "gantry_state_differences_total",
+      .type = MetricType::kCounter,
+      .help = "Comparisons that found this member's replicated state to differ"};
+  sink.sample(kLevel, {}, static_cast<double>(state.feature_level()));
+  sink.sample(kComparisons, {}, static_cast<double>(comparison.comparisons()));
+  sink.sample(kDifferences, {}, static_cast<double>(comparison.differences()));
+}
+
+}  // namespace
+
+void collect_raft_metrics(const MetricSources& sources, Sink& sink) {
+  storage::Storage& storage = sources.context.storage;
+  collect_log(storage, storage.log(), sink);
+  collect_raft(storage.replica(), sink);
+  collect_peers(sources.peers, sources.forwarder, sink);
+  collect_state(storage.state(), sources.comparison, sink);
+  collect_tier_metrics(*sources.context.tiering, sink);
+  collect_dedup_metrics(sources.context, sink);
+  collect_quota_metrics(sources.context, sink);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/frontend/remoting/leader_forwarder.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "broker/frontend/auth/access_control.h"
+#include "net/closed_connection.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+constexpr std::int64_t kForwardForUs = 60'000'000;
+constexpr std::size_t kInFlightMax = 4096;
+constexpr std::size_t kWaitingMax = 4096;
+constexpr std::size_t kWaitingBytesMax = 64U << 20;
+constexpr std::int64_t kWaitMaxUs = 2'500'000;
+constexpr std::chrono::milliseconds kWaitingSweepPeriod{100};
+
+std::int64_t hops_of(const protocol::Command& request) {
+  const auto text = request.find(kForwardHops);
+  std::int64_t hops = 0;
+  if (text) std::from_chars(text->data(), text->data() + text->size(), hops);
+  return hops;
+}
+
+// Requests that any member can serve, and that mean the same at each. Those about one member, such
+// as its configuration, must not reach another one.
+bool is_read_of_the_set(protocol::RequestCode code) {
+  using enum protocol::RequestCode;
+  constexpr std::array kCodes = {kPullMessage,
+                                 kLitePullMessage,
+                                 kGetMaxOffset,
+                                 kGetMinOffset,
+                                 kSearchOffsetByTimestamp,
+                                 kGetEarliestMsgStoreTime,
+                                 kGetConsumerListByGroup,
+                                 kCheckClientConfig,
+                                 kQueryAssignment,
+                                 kQueryMessage,
+                                 kViewMessageById,
+                                 kGetTopicConfig,
+                                 kGetTopicStatsInfo};
+  return std::ranges::find(kCodes, code) != kCodes.end();
+}
+
+// For how long the leader may hold a long poll.
+std::chrono::milliseconds poll_time_of(const protocol::Command& request) {
+  constexpr std::int64_t kPollMaxMs = 60'000;
+  const std::string_view text =
+      request.find("suspendTimeoutMillis").value_or(request.find("pollTime").value_or(""));
+  std::int64_t ms = 0;
+  std::from_chars(text.data(), text.data() + text.size(), ms);
+  return std::chrono::milliseconds(std::clamp<std::int64_t>(ms, 0, kPollMaxMs));
+}
+
+std::size_t bytes_of(const protocol::Command& request) {
+  std::size_t bytes = request.body.size() + (request.remark ? request.remark->size() : 0);
+  for (const auto& field : request.ext)
+    bytes += sizeof(field) + field.first.size() + field.second.size();
+  return bytes;
+}
+
+// With the fields that are still added, and if every character of its header has to be escaped.
+bool fits_into_a_frame(const protocol::Command& request) {
+  constexpr std::size_t kAddedBytes = 4096, kEscapeBytes = 6;
+  const std::size_t header = bytes_of(request) - request.body.size();
+  return request.body.size() + kEscapeBytes * header + kAddedBytes <= protocol::kFrameBytesMax;
+}
+
+// A copy that names the client and its user, whoever passed the request on.
+protocol::Command to_pass_on(const Exchange& exchange, const access::LiveCredentials& member) {
+  protocol::Command copy = protocol::to_command(exchange.request());
+  if (!copy.find(kForwardHops)) {
+    std::erase_if(copy.ext, [](const auto& field) { return field.first == kFencingToken; });
+  }
+  if (!copy.find(kForwardedBornHost)) {
+    copy.with(std::string(kForwardedBornHost), exchange.connection().peer().text());
+  }
+  if (member.empty()) return copy;
+  // It has been checked here; a member's own signature takes the place of the client's.
+  const std::string user(copy.find(access::kUser).value_or(""));
+  if (!user.empty() && !copy.find(kForwardedUser)) copy.with(std::string(kForwardedUser), user);
+  std::erase_if(copy.ext, [](const auto& field) {
+    return field.first == access::kUser || field.first == access::kSignature;
+  });
+  return copy;
+}
+
+}  // namespace
+
+LeaderForwarder::LeaderForwarder(BrokerContext& context, runtime::Shard& shard,
+                                 const LeaderRoute& route, Serve serve,
+                                 std::function<void()> send_consumers_away)
+    : context_(context),
+      route_(route),
+      serve_(std::move(serve)),
+      send_consumers_away_(std::move(send_consumers_away)),
+      client_(shard, nullptr, context.member_security) {}
+
+LeaderForwarder::~LeaderForwarder() { lifetime_.end(); }
+
+void LeaderForwarder::on_raft_changed() {
+  const raft::MemberId& leader = context_.storage.replica().core().leader();
+  if (context_.storage.leading()) forwarded_connections_.clear();
+  if (!leader.empty() && leader != leader_) {
+    leader_ = leader;
+    forward_until_us_ = context_.clock.steady_us() + kForwardForUs;
+    move_consumers_later();
+  }
+  if (!leader.empty()) {
+    leader_is_gone_ = false;
+  } else if (!leader_.empty() && !std::exchange(leader_is_gone_, true)) {
+    leader_gone_us_ = context_.clock.steady_us();
+  }
+  if (waiting_.empty()) return;
+  // Not from inside the replica, which is telling of the change right now.
+  context_.loop.post(lifetime_.guard([this] { settle_waiting(); }));
+}
+
+// Those who wait for messages ask for little that is passed on, so that their connection may
+// outlive the time after which others are closed.
+void LeaderForwarder::move_consumers_later() {
+  move_timer_.reset();
+  if (context_.storage.replica().core().leading() || !leader_has_address()) return;
+  const std::int64_t then_us = context_.clock.steady_us() + ForwardedConnections::kServedForUs;
+  move_timer_ = context_.loop.every(kWaitingSweepPeriod, [this, then_us] {
+    if (context_.clock.steady_us() < then_us || route_.address().empty()) return;
+    send_consumers_away_();
+    move_timer_.reset();
+  });
+}
+
+bool LeaderForwarder::admit(const Row& row, Exchange& exchange) {
+  const protocol::CommandView& request = exchange.request();
+  if (!waiting_.empty()) settle_waiting();  // what came first goes first
+  if (is_served_here(row)) return true;
+  if (context_.storage.accepting()) {
+    auto rejection = fenced_off(request);
+    if (!rejection) return true;
+    exchange.reply(*std::move(rejection));
+    return false;
+  }
+  const std::string leader = route_.address();
+  const bool asks = row.traits.decides == Decides::kLeaderIfThereIsOne;
+  const bool is_for_any = row.traits.decides == Decides::kAnyMember;
+  if (is_for_any && !is_read_of_the_set(row.code)) {
+    exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                   "service not available now: this broker is stopping");
+  } else if (!asks && !is_for_any && route_.is_after_stall()) {
+    refuse_after_stall(exchange.late());
+  } else if (may_wait()) {
+    wait(entry_for(row, exchange));
+  } else if (may_forward(leader, request.ext.get_int64(kForwardHops).value_or(0)) &&
+             (asks || row.traits.is_administration || leader_has_address() ||
+              forwards_everything_ || context_.clock.steady_us() < forward_until_us_)) {
+    forward(leader, entry_for(row, exchange));
+  } else if (asks && !forwards_everything_) {
+    return true;
+  } else {
+    ++stats_.refused;
+    exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal(leader));
+  }
+  return false;
+}
+
+// Without a store, only the requests that concern a client's own connection are served, and gRPC
+// calls, which find the leader by themselves.
+bool LeaderForwarder::is_served_here(const Row& row) const {
+  using enum protocol::RequestCode;
+  if (!forwards_everything_) return row.traits.decides == Decides::kAnyMember;
+  return row.code == kHeartBeat || row.code == kUnregisterClient || row.code == kGrpcCall;
+}
+
+void LeaderForwarder::refuse_after_stall(const LateReply& late) {
+  ++stats_.refused;
+  late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, std::string(kAfterStallRemark));
+}
+
+// A leader that may decide in a moment or hands over, or a member whose leader has gone just now.
+bool LeaderForwarder::may_wait() const {
+  if (waiting_.size() >= kWaitingMax || waiting_bytes_ >= kWaitingBytesMax) return false;
+  const raft::Core& core = context_.storage.replica().core();
+  if (core.leading()) return !context_.storage.leading() || !core.transfer_target().empty();
+  return core.leader().empty() && core.membership().voter_count() > 1 &&
+         context_.clock.steady_us() < leader_gone_us_ + kWaitMaxUs;
+}
+
+bool LeaderForwarder::may_forward(const std::string& leader, std::int64_t hops) const {
+  return !leader.empty() && hops < LeaderRoute::kHopsMax && in_flight_ < kInFlightMax &&
+         in_flight_bytes_ < kWaitingBytesMax;
+}
+
+// Access control lets only members send kForwardHops.
+std::optional<protocol::Command> LeaderForwarder::fenced_off(const protocol::CommandView& request) {
+  if (!request.ext.find(kForwardHops)) return std::nullopt;
+  return fence_.rejects(request.ext.get(kFencingToken), context_.storage.replica().core().term());
+}
+
+LeaderForwarder::Waiting LeaderForwarder::entry_for(const Row& row, Exchange& exchange) const {
+  return {to_pass_on(exchange, context_.member), exchange.late(),
+          context_.clock.steady_us() + kWaitMaxUs,
+          row.traits.decides == Decides::kLeaderIfThereIsOne};
+}
+
+void LeaderForwarder::wait(Waiting entry) {
+  waiting_bytes_ += bytes_of(entry.request);
+  waiting_.push_back(std::move(entry));
+  if (!sweep_timer_) sweep_timer_ = context_.loop.every(kWaitingSweepPeriod, [this] { sweep(); });
+}
+
+// This member may decide (again), or it is known who does.
+void LeaderForwarder::settle_waiting() {
+  const std::string leader = route_.address();
+  if (!context_.storage.accepting() &&
+      (leader.empty() || context_.storage.replica().core().leading())) {
+    return;
+  }
+  std::vector<Waiting> waiting = std::exchange(waiting_, {});
+  waiting_bytes_ = 0;
+  sweep_timer_.reset();
+  for (Waiting& entry : waiting) settle(std::move(entry), leader);
+}
+
+void LeaderForwarder::settle(Waiting entry, const std::string& leader) {
+  if (!entry.asks && route_.is_after_stall()) return refuse_after_stall(entry.late);
+  if (context_.storage.accepting()) return serve(entry);
+  if (may_forward(leader, hops_of(entry.request))) {
+    return forward(leader, std::move(entry));
+  }
+  ++stats_.refused;
+  entry.late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal(leader));
+}
+
+void LeaderForwarder::serve(const Waiting& entry) {
+  const protocol::CommandView request = protocol::to_view(entry.request);
+  if (auto rejection = fenced_off(request)) return entry.late.reply(*std::move(rejection));
+  net::Connection* connection = entry.late.connection();
+  if (connection != nullptr) return serve_(*connection, request);
+  // A client that needs no answer may leave at once, as consumers do after their last commit.
+  if (!entry.late.oneway()) return;
+  net::ClosedConnection closed(context_.loop, entry.late.connection_id());
+  serve_(closed, request);
+}
+
+bool LeaderForwarder::serve_again(protocol::Command request, const LateReply& late) {
+  if (!context_.storage.accepting()) return false;
+  serve({std::move(request), late, 0, false});
+  return true;
+}
+
+void LeaderForwarder::sweep() {
+  settle_waiting();
+  const std::int64_t now_us = context_.clock.steady_us();
+  std::erase_if(waiting_, [&](const Waiting& entry) {
+    if (entry.until_us > now_us) return false;
+    waiting_bytes_ -= bytes_of(entry.request);
+    if (entry.asks) {
+      serve(entry);
+    } else {
+      ++stats_.refused;
+      entry.late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, refusal({}));
+    }
+    return true;
+  });
+  if (waiting_.empty()) sweep_timer_.reset();
+}
+
+void LeaderForwarder::forward(const std::string& address, Waiting entry) {
+  const LateReply late = entry.late;
+  protocol::Command request = entry.request;
+  // The leader would close the connection, over which the requests of all clients go.
+  if (!fits_into_a_frame(request)) {
+    return late.reply(
+        ResponseCode::kMessageIllegal, Cause::kRequestTooLarge,
+        fmt::format("a request with a body of {} bytes is too large to be forwarded to the leader",
+                    request.body.size()));
+  }
+  ++stats_.forwarded;
+  request.with(std::string(kForwardHops), hops_of(request) + 1);
+  if (leader_has_address()) {
+    forwarded_connections_.passed(late.connection_id(), late.oneway(), context_.clock.steady_us());
+  }
+  if (late.oneway()) {
+    client_.send_oneway(address, std::move(request));
+    return close_if_forwarded(late);
+  }
+  ++in_flight_;
+  const auto timeout = kForwardTimeout + poll_time_of(request);
+  if (!request.find(kFencingToken)) {
+    request.with(std::string(kFencingToken),
+                 tokens_.token(tokens_.term_of({}, context_.storage.replica().core().term())));
+  }
+  in_flight_bytes_ += bytes_of(entry.request);
+  client_.call(address, std::move(request), timeout,
+               lifetime_.guard([this, address,
+                                entry = std::move(entry)](Result<protocol::Command> reply) mutable {
+                 on_forwarded(address, std::move(entry), std::move(reply));
+               }));
+}
+
+void LeaderForwarder::on_forwarded(const std::string& address, Waiting entry,
+                                   Result<protocol::Command> reply) {
+  const LateReply late = entry.late;
+  --in_flight_;
+  in_flight_bytes_ -= bytes_of(entry.request);
+  forwarded_connections_.answered(late.connection_id());
+  if (!reply) {
+    reply = remoting::response(
+        ResponseCode::kServiceNotAvailable, Cause::kMaybeStored,
+        fmt::format("service not available now: the master {} of broker {} is unreachable: {}",
+                    address, context_.config.broker_name, reply.error().message));
+  }
+  const bool is_first_forwarder = !entry.request.find(kFencingToken);
+  if (is_first_forwarder && reply->code == protocol::to_int(ResponseCode::kServiceNotAvailable)) {
+    if (!tokens_.learn_from({}, *reply)) {
+      tokens_.abandon();  // a further hop may have timed out
+    } else if (context_.clock.steady_us() < entry.until_us && late.connection() != nullptr) {
+      wait(std::move(entry));
+      return settle_waiting();
+    }
+  }
+  late.reply(*std::move(reply));
+  close_if_forwarded(late);
+}
+
+void LeaderForwarder::close_if_forwarded(const LateReply& late) {
+  if (!forwarded_connections_.may_close(late.connection_id(), context_.clock.steady_us())) return;
+  forwarded_connections_.forget(late.connection_id());
+  net::Connection* connection = late.connection();
+  if (connection != nullptr)
+    connection->close("another member is now the leader at the leader's address");
+}
+
+std::string LeaderForwarder::refusal(const std::string& leader) const {
+  const std::string& name = context_.config.broker_name;
+  return leader.empty()
+             ? fmt::format("service not available now: broker {} has no master at the moment", name)
+             : fmt::format("service not available now: the master of broker {} is {}", name,
+                           leader);
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/client/subscription_replicator.h"
+
+#include <utility>
+
+#include "broker/messaging/client/client_manager.h"
+#include "logging/log.h"
+#include "memory/memory_budget.h"
+#include "protocol/light_queue.h"
+
+namespace gantry::broker {
+namespace {
+
+using state::GroupSubscriptions;
+constexpr Logger kLog("clients");
+
+// Clocks of one unit that count from 1970 differ by far less, those of two units by 1000 or more.
+constexpr std::int64_t kOneUnit = 100;
+
+bool same_but_for_version(const protocol::SubscriptionData& a,
+                          const protocol::SubscriptionData& b) {
+  protocol::SubscriptionData copy = a;
+  copy.sub_version = b.sub_version;
+  return copy == b;
+}
+
+// Whether `known` stays, though `online` is what heartbeats say. The instances of a group subscribe
+// at different times to the same: of those the newest version counts, as it vouches for all of
+// them. Another expression counts whatever its version, once heard from a client that is there.
+bool stays(const protocol::SubscriptionData& known, const protocol::SubscriptionData& online,
+           Heard heard) {
+  if (!at_least_as_new(known.sub_version, online.sub_version)) return false;
+  return heard == Heard::kPart || same_but_for_version(known, online);
+}
+
+void put_starts(GroupSubscriptions& out, const GroupSubscriptions* known,
+                const ConsumerGroup& online) {
+  for (const auto& [topic, data] : out.topics) {
+    if (const auto start = start_of(topic, known, &online)) out.starts.emplace(topic, *start);
+  }
+}
+
+// What is to be known of a group of which `known` is (or nothing).
+GroupSubscriptions wanted(const GroupSubscriptions* known, const ConsumerGroup& online, Heard heard,
+                          std::int32_t feature_level) {
+  GroupSubscriptions out{online.consume_type, online.message_model, {}};
+  if (known != nullptr && heard == Heard::kPart) out.topics = known->topics;
+  for (const auto& [topic, subscription] : online.subscriptions) {
+    const protocol::SubscriptionData* old = known == nullptr ? nullptr : known->find(topic);
+    const bool keep = old != nullptr && stays(*old, subscription.data, heard);
+    out.topics.insert_or_assign(topic, keep ? *old : subscription.data);
+  }
+  if (feature_level >= state::kGroupStartsLevel) put_starts(out, known, online);
+  return out;
+}
+
+bool differs(const GroupSubscriptions* known, const GroupSubscriptions& wanted) {
+  return known == nullptr ? !wanted.topics.empty() : *known != wanted;
+}
+
+}  // namespace
+
+bool at_least_as_new(std::int64_t known, std::int64_t asked) {
+  return known >= asked && (asked <= 0 || known / asked < kOneUnit);
+}
+
+std::optional<LogPosition> start_of(std::string_view topic, const GroupSubscriptions* known,
+                                    const ConsumerGroup* online) {
+  const auto replicated = known == nullptr ? std::nullopt : known->start_of(topic);
+  if (online == nullptr) return replicated;
+  const auto heard = online->subscriptions.find(topic);
+  if (heard == online->subscriptions.end()) return replicated;
+  return replicated && heard->second.begins_at ? replicated : heard->second.begins_at;
+}
+
+SubscriptionReplicator::SubscriptionReplicator(const state::StateMachine& machine,
+                                               state::Proposals& proposals, Clock& clock)
+    : machine_(machine), proposals_(proposals), clock_(clock) {}
+
+bool SubscriptionReplicator::may_write() const {
+  return proposals_.leading() && machine_.feature_level() >= state::kSubscriptionsLevel;
+}
+
+// A wall clock that was set back holds nothing up.
+bool SubscriptionReplicator::is_due(const Pace& pace) const {
+  const std::int64_t since = clock_.wall_ms() - pace.written_ms;
+  return since >= kIntervalMs || since < 0;
+}
+
+void SubscriptionReplicator::note(const std::string& name, const ConsumerGroup& online,
+                                  Heard heard) {
+  if (!proposals_.leading() || proposals_.find_group(name) == nullptr) return;
+  if (protocol::has_light_prefix(name) && machine_.groups().find(name) == nullptr) return;
+  const GroupSubscriptions* known = proposals_.find_subscriptions(name);
+  if (!differs(known, wanted(known, online, heard, machine_.feature_level()))) return;
+  Pace& pace = groups_[name];
+  pace.waits = true;
+  if (heard == Heard::kAll) pace.heard = heard;
+  if (may_write() && is_due(pace)) write(name, online, pace);
+}
+
+void SubscriptionReplicator::write(const std::string& name, const ConsumerGroup& online,
+                                   Pace& pace) {
+  const Heard heard = std::exchange(pace.heard, Heard::kPart);
+  pace.waits = false;
+  // Without the group, what is known of it is about to go.
+  if (proposals_.find_group(name) == nullptr) return;
+  const GroupSubscriptions* known = proposals_.find_subscriptions(name);
+  GroupSubscriptions entry = wanted(known, online, heard, machine_.feature_level());
+  if (!differs(known, entry)) return;
+  pace.written_ms = clock_.wall_ms();
+  proposals_.put_subscriptions(
+      name, std::move(entry), lifetime_.guard([this, name, heard](const Result<void>& done) {
+        // Not the leader any more: the next one hears of the clients itself.
+        if (done || !proposals_.leading()) return;
+        if (memory::is_refusal(done.error())) return;  // the next heartbeat tries again
+        kLog.warn("the subscriptions of group {} are not replicated now: {}", name,
+                  done.error().message);
+        if (done.error().code == ErrorCode::kInvalidArgument) return;
+        Pace& again = groups_[name];
+        again.waits = true;
+        if (heard == Heard::kAll) again.heard = heard;
+      }));
+}
+
+}  // namespace gantry::broker

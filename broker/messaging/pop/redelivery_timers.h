@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says when messages that a consumer has taken and not acknowledged can be taken again. Leader
+// only, log shard only.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "broker/messaging/context.h"
+#include "broker/messaging/schedule/scheduler.h"
+#include "state/pop_steps.h"
+#include "state/queue_tree.h"
+
+namespace gantry::broker {
+
+class RedeliveryTimers final : private Scheduler::Source {
+ public:
+  using Ring = std::function<void(const state::QueueKey&)>;
+  RedeliveryTimers(MessagingContext& context, Scheduler& scheduler, Ring ring)
+      : Source(scheduler), context_(context), ring_(std::move(ring)) {}
+
+  // What has been taken from that queue has changed.
+  void set(const state::QueueKey& of);
+
+ private:
+  Next begin() override;
+  Next run() override;
+  Next until_first() const;
+  void unset(const state::QueueKey& of);
+
+  MessagingContext& context_;
+  const Ring ring_;
+  std::set<std::pair<std::int64_t, state::QueueKey>> redelivery_timers_;  // one for each queue
+  state::QueueTree<std::int64_t> set_for_ms_;                             // the same, by queue
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/pop/stale_lease_mover.h"
+
+#include <limits>
+#include <utility>
+
+#include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/pop/lease_relocation.h"
+#include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/query/stored_record.h"
+#include "logging/log.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("pop");
+constexpr std::chrono::seconds kStaleLeasePeriod{10};
+constexpr std::size_t kLeaseMovesAtOnce = 64;
+constexpr std::int64_t kAnySpan = std::numeric_limits<std::int64_t>::max();
+
+}  // namespace
+
+StaleLeaseMover::StaleLeaseMover(MessagingContext& context)
+    : context_(context),
+      timer_(context.loop.every(kStaleLeasePeriod, [this] { move_far_behind(); })) {}
+
+template <class Visit>
+void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
+                                const std::set<std::string>& but_groups, Visit&& visit) const {
+  bool go_on = true;
+  const std::int64_t now_us = context_.clock.steady_us();
+  const std::int64_t passed_ms = context_.storage.store_time().passed_ms();
+  const auto visit_window = [&](const state::QueueKey& of, const state::PopWindow& window) {
+    const QueueBounds bounds =
+        queue_bounds(context_, of.topic, of.queue_id).value_or(QueueBounds());
+    index::ConsumeQueue* const queue = bounds.local;
+    if (queue == nullptr) return;
+    const QueueOffset overdue =
+        span == kAnySpan ? QueueOffset(0) : context_.pops->ages().overdue_before(of, now_us);
+    // Nobody reads a queue that its topic has lost, so its messages would not come back.
+    const auto* const topic = context_.storage.proposals().find_topic(of.topic);
+    const bool is_lost_queue = span != kAnySpan && topic != nullptr && topic->read_queue_nums > 0 &&
+                               of.queue_id >= topic->read_queue_nums;
+    for (const auto& [offset, lease] : window.leases()) {
+      const bool spans =
+          window.next() - offset > span || (is_lost_queue && lease.visible_ms <= passed_ms);
+      const bool is_with_first_consumer = lease.returns == 0 && lease.visible_ms > passed_ms;
+      if (offset < overdue && !spans && is_with_first_consumer) continue;  // it has asked for time
+      const bool far_behind = spans || offset < overdue;
+      if (!go_on || (!far_behind && limit == LogPosition(0))) return;
+      if (offset < bounds.local_min) {
+        if (far_behind && offset >= bounds.min)
+          go_on = visit(StaleLease{of, offset, {}, lease.returns});
+        continue;
+      }
+      const auto entry = queue->at(offset);
+      if (!entry || entry->blank()) continue;
+      if (!far_behind && entry->position >= limit) return;
+      go_on = visit(StaleLease{of, offset, entry->position, lease.returns});
+    }
+  };
+  context_.storage.state().pops().tree().for_each(
+      [&](const std::string& group, const std::string& topic, const auto& queues) {
+        if (!go_on || but_groups.contains(group)) return;
+        for (const auto& [id, window] : queues) visit_window({group, topic, id}, window);
+      });
+}
+
+bool StaleLeaseMover::find_old(LogPosition limit, std::int64_t span, Round& round) const {
+  visit_old(limit, span, round.stuck_groups, [&](StaleLease leftover) {
+    round.left.push_back(std::move(leftover));
+    return round.left.size() < kLeaseMovesAtOnce;
+  });
+  return !round.left.empty();
+}
+
+bool StaleLeaseMover::find_before(const std::string& topic, const state::TopicStart& start,
+                                  Round& round) const {
+  const state::PopTable& pops = context_.storage.state().pops();
+  for (const std::string& group : context_.storage.offsets().groups_of(topic)) {
+    if (round.stuck_groups.contains(group)) continue;
+    for (const auto& [id, first] : start.offsets) {
+      const state::PopWindow* const window = pops.find(group, topic, id);
+      if (window == nullptr) continue;
+      for (const auto& [offset, lease] : window->leases()) {
+        if (offset >= first) break;
+        round.left.push_back({{group, topic, id}, offset, {}, lease.returns});
+        if (round.left.size() == kLeaseMovesAtOnce) return true;
+      }
+    }
+  }
+  return !round.left.empty();
+}
+
+void StaleLeaseMover::move_before(const std::string& topic, const state::TopicStart& start,
+                                  std::move_only_function<void(bool)> done) {
+  const auto find = [this, topic, start](Round& round) { return find_before(topic, start, round); };
+  move_all(find, {}, [find, done = std::move(done)]() mutable {
+    Round left;
+    done(!find(left));
+  });
+}
+
+std::optional<LogPosition> StaleLeaseMover::needed_before(LogPosition limit) const {
+  std::optional<LogPosition> oldest;
+  visit_old(limit, kAnySpan, {}, [&](const StaleLease& leftover) {
+    if (!oldest || leftover.position < *oldest) oldest = leftover.position;
+    return true;
+  });
+  return oldest;
+}
+
+void StaleLeaseMover::relocate(LogPosition limit, std::move_only_function<void()> done) {
+  move_all([this, limit](Round& round) { return find_old(limit, kAnySpan, round); }, {},
+           std::move(done));
+}
+
+void StaleLeaseMover::move_far_behind() {
+  context_.pops->ages().follow(context_.storage.state().pops(), context_.clock.steady_us());
+  if (std::exchange(moving_, true)) return;
+  move_all([this](Round& round) { return find_old(LogPosition(0), kSpanMax, round); }, {},
+           [this] { moving_ = false; });
+}
+
+// A refusal may come at once, so each search waits for another turn of the loop.
+void StaleLeaseMover::move_all(std::function<bool(Round&)> find, Round round,
+                               std::move_only_function<void()> done) {
+  if (!context_.storage.leading() || !find(round)) return done();
+  move(std::move(round), [this, find, done = std::move(done)](Round after) mutable {
+    context_.loop.post(
+        lifetime_.guard([this, find, after = std::move(after), done = std::move(done)]() mutable {
+          move_all(find, std::move(after), std::move(done));
+        }));
+  });
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the callback owns what it has captured
+
+void StaleLeaseMover::locate(Round round, WhenMoved done) {
+  look_up_messages(context_, lifetime_.guard([this, round = std::move(round),
+                                              done = std::move(done)](LogLookup& lookup) mutable {
+    StaleLease& next = round.left.front();
+    if (lookup.failure()) {
+      round.stuck_groups.insert(next.of.group);
+      return move(std::move(round), std::move(done));
+    }
+    const auto message = message_at(context_, lookup, next.of.topic, next.of.queue_id, next.offset);
+    if (!lookup.complete()) return;
+    if (message) {
+      next.position = message->position;
+      return move(std::move(round), std::move(done));
+    }
+    const StaleLease gone = std::move(next);
+    round.left.erase(round.left.begin());
+    ack(gone, std::move(round), std::move(done));
+  }));
+}
+
+// One after the other, in their order.
+void StaleLeaseMover::move(Round round, WhenMoved done) {
+  std::erase_if(round.left,
+                [&](const StaleLease& l) { return round.stuck_groups.contains(l.of.group); });
+  if (round.left.empty()) return done(std::move(round));
+  if (!round.left.front().position) return locate(std::move(round), std::move(done));
+  const StaleLease one = std::move(round.left.front());
+  round.left.erase(round.left.begin());
+  relocate_leased(
+      context_, one.of, *one.position, one.returns,
+      lifetime_.guard([this, one, round = std::move(round),
+                       done = std::move(done)](const std::optional<Refusal>& refusal) mutable {
+        if (!refusal) return ack(one, std::move(round), std::move(done));
+        static RateLimit limit(10000);
+        kLog.warn(
+            limit,
+            "a message that group {} has not acknowledged cannot be moved and stays in {}: {}",
+            one.of.group, one.of.topic, refusal->remark);
+        round.stuck_groups.insert(one.of.group);
+        move(std::move(round), std::move(done));
+      }));
+}
+
+const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& leftover) const {
+  const auto& [group, topic, queue_id] = leftover.of;
+  const auto* const window = context_.storage.state().pops().find(group, topic, queue_id);
+  return window == nullptr ? nullptr : window->find(leftover.offset);
+}
+
+// Whoever has it by now. If it is taken yet again meanwhile, it stays until the next round: trying
+// at once could write copies of it for ever.
+void StaleLeaseMover::ack(const StaleLease& moved, Round round, WhenMoved done) {
+  const state::PopLease* const lease = lease_of(moved);
+  if (lease == nullptr) return move(std::move(round), std::move(done));
+  context_.pops->ack(
+      {{moved.of, {{moved.offset, lease->popped_ms}}}},
+      lifetime_.guard([this, moved, round = std::move(round),
+                       done = std::move(done)](const std::optional<Refusal>& refusal) mutable {
+        if (refusal || lease_of(moved) != nullptr) round.stuck_groups.insert(moved.of.group);
+        move(std::move(round), std::move(done));
+      }));
+}
+
+}  // namespace gantry::broker

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/messaging/send/retry_service.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/saturating.h"
+#include "broker/common/log_lookup.h"
+#include "broker/common/retry_topics.h"
+#include "broker/messaging/client/groups.h"
+#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/quota/quotas.h"
+#include "broker/messaging/send/message_appender.h"
+#include "broker/messaging/send/target.h"
+#include "protocol/message_id.h"
+#include "protocol/properties.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+namespace property = protocol::property;
+using protocol::ResponseCode;
+constexpr std::int32_t kFirstRetryLevel = 3;
+
+protocol::Properties without_places(protocol::Properties properties) {
+  properties.erase(property::kRealTopic);
+  properties.erase(property::kRealQueueId);
+  properties.erase(property::kLiteQueue);
+  properties.erase(property::kLiteOffset);
+  properties.erase(property::kLightQueueLinks);
+  return properties;
+}
+
+// What it was when it came, and where it came from first.
+protocol::Properties properties_of(const protocol::RecordView& record) {
+  const protocol::RecordFields original = protocol::fields_of(record);
+  auto properties = protocol::Properties::parse(original.properties);
+  // Permissions follow this property, so a producer's value does not count.
+  const bool is_copy =
+      protocol::is_retry_topic(record.topic) || protocol::is_dlq_topic(record.topic);
+  if (!is_copy || !properties.find(property::kRetryTopic))
+    properties.set(property::kRetryTopic, record.topic);
+  if (!properties.find(property::kOriginMessageId)) {
+    properties.set(property::kOriginMessageId,
+                   protocol::message_id(record.store_host, record.position));
+  }
+  properties.set(property::kWait, "false");
+  return without_places(std::move(properties));
+}
+
+}  // namespace
+
+std::expected<RetryService::Rules, Refusal> RetryService::rules_for(const SendBackRequest& message,
+                                                                    TopicResolver& topics) {
+  const auto* config = preview_group(context_, message.group);
+  if (config == nullptr) {
+    return std::unexpected(no_group(
+        context_, message.group, fmt::format("subscription group not exist, {}", message.group)));
+  }
+  if ((context_.config.broker_permission & protocol::kPermWrite) == 0) {
+    return refuse(
+        ResponseCode::kNoPermission, Cause::kNotWritable,
+        fmt::format("the broker[{}] sending message is forbidden", context_.config.broker_ip1));
+  }
+  const bool popped = !message.popped_topic.empty();
+  Rules rules{.deliveries_max = message.max_reconsume_times.value_or(config->retry_max_times),
+              .topic = {},
+              .queues = popped ? 1 : config->retry_queue_nums};
+  if (rules.queues <= 0) return rules;
+  const auto found = popped ? topics.pop_retry_topic(message.group, message.popped_topic)
+                            : topics.retry_topic(message.group, rules.queues, message.unit_mode);
+  if (!found) return refuse(ResponseCode::kSystemError, found.error().cause, found.error().remark);
+  const protocol::TopicConfig* const topic = *found;
+  if ((topic->perm & protocol::kPermWrite) == 0) {
+    return refuse(ResponseCode::kNoPermission, Cause::kNotWritable,
+                  fmt::format("the topic[{}] sending message is forbidden", topic->topic_name));
+  }
+  // The topic keeps its queues when the group's retryQueueNums changes.
+  rules.topic = topic->topic_name;
+  rules.queues = std::clamp(topic->read_queue_nums, 1, rules.queues);
+  rules.creates =
+      topics.has_drafts() || context_.storage.proposals().find_group(message.group) == nullptr;
+  if (rules.creates) rules.user = context_.quotas->user();
+  return rules;
+}
+
+std::optional<Refusal> RetryService::create_for(const SendBackRequest& message, const Rules& rules,
+                                                bool is_dead, const OutgoingMessage& again) {
+  if (const auto fits = context_.appender->check(again); !fits) {
+    return Refusal{ResponseCode::kSystemError, cause_of(fits.error()), fits.error().message};
+  }
+  const Quotas::Acting acting(*context_.quotas, [&] { return std::string_view(rules.user); });
+  TopicResolver preview = topics_.preview();
+  for (TopicResolver* const topics : {&preview, &topics_}) {
+    if (rules.creates) {
+      if (const auto found = rules_for(message, *topics); !found) return found.error();
+    }
+    if (!is_dead) continue;
+    const auto dlq = topics->dlq_topic(message.group);
+    if (!dlq) return Refusal{ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark};
+  }
+  if (rules.creates) find_or_create_group(context_, message.group);
+  return std::nullopt;
+}
+
+void RetryService::take(SendBackRequest message, WhenDone done) {
+  TopicResolver preview = topics_.preview();
+  auto rules = rules_for(message, preview);
+  if (!rules) return done(rules.error());
+  if (rules->queues <= 0) return done(std::nullopt);
+  read_and_store(std::move(message), *std::move(rules), std::move(done));
+}
+
+void RetryService::dead_letter(std::string group, LogPosition position, TopicCheck check,
+                               WhenDone done) {
+  read_and_store({.group = std::move(group),
+                  .position = position,
+                  .delay_level = -1,
+                  .check = std::move(check)},
+                 {}, std::move(done));
+}
+
+void RetryService::read_and_store(SendBackRequest message, Rules rules, WhenDone done) {
+  look_up_messages(context_, [this, message = std::move(message), rules = std::move(rules),
+                              done = std::move(done)](LogLookup& lookup) mutable {
+    if (lookup.failure()) return done(history_failure(*lookup.failure()));
+    const auto stored = lookup.record(message.position);
+    if (!lookup.complete()) return;
+    const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
+    if (record && ((message.check && !message.check(record->topic, access::kSub)) ||
+                   (message.may_read && !message.may_read(*record)))) {
+      return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
+                          "the message belongs to a topic that this user may not consume"});
+    }
+    if (record && is_in_its_queue(context_, *record, message.position)) {
+      return store(message, rules, *record, std::move(done));
+    }
+    done(Refusal{ResponseCode::kSystemError, Cause::kNoMessage,
+                 fmt::format("look message by offset failed, {}", message.position.v)});
+  });
+}
+
+void RetryService::store(const SendBackRequest& message, const Rules& rules,
+                         const protocol::RecordView& record, WhenDone done) {
+  const bool dead = record.reconsume_times >= rules.deliveries_max || message.delay_level < 0;
+  auto properties = properties_of(record);
+  if (!dead && !message.light_queue.empty()) {
+    properties.set(property::kRetryTopic, message.light_queue);
+    properties.set(kSourceTopicProperty, record.topic);
+  }
+  std::string topic = rules.topic, text;
+  Target target;
+  if (dead) {
+    topic = state::dlq_topic(message.group);
+    target = {topic, 0};
+    properties.erase(property::kDelay);
+    text = properties.text();
+    if (!properties_fit(text)) {  // then it does not say where it came from
+      text = without_places(protocol::Properties::parse(protocol::fields_of(record).properties))
+                 .text();
+    }
+  } else {
+    const std::int32_t level = context_.storage.delay_levels().clamp(
+        message.delay_level == 0 ? saturating_add(kFirstRetryLevel, record.reconsume_times)
+                                 : message.delay_level);
+    target = {topic,
+              static_cast<std::int32_t>(next_queue_++ % static_cast<std::uint32_t>(rules.queues))};
+    properties.set(property::kDelay, std::to_string(level));
+    text = properties.text();
+    delay(context_.storage, level, target, text);
+    if (!properties_fit(text)) {
+      return store({.group = message.group,
+                    .position = message.position,
+                    .delay_level = -1,
+                    .popped_topic = message.popped_topic,
+                    .relocates = message.relocates,
+                    .returns = message.returns},
+                   rules, record, std::move(done));
+    }
+  }
+  OutgoingMessage again = written_again(record);
+  again.topic = target.topic;
+  again.queue_id = target.queue_id;
+  again.type = target.type;
+  again.properties = text;
+  if (message.relocates) again.kind = replog::AppendKind::kRelocated;
+  again.reconsume_times = saturating_add(again.reconsume_times, message.returns + 1);
+  if (rules.creates || dead) {
+    if (auto refusal = create_for(message, rules, dead, again)) return done(std::move(refusal));
+  }
+  const auto appended = context_.appender->append(again);
+  if (!appended)
+    return done(
+        Refusal{ResponseCode::kSystemError, cause_of(appended.error()), appended.error().message});
+  GroupTopicStats& stats = context_.stats.group_topic(record.topic, message.group);
+  ++stats.send_back_messages;
+  if (dead) ++stats.dead_letters;
+  context_.appender->when_committed(
+      appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
+        if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
+        done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
+                     outcome == MessageAppender::Outcome::kFlushTimeout ? "FLUSH_DISK_TIMEOUT"
+                                                                        : "SERVICE_NOT_AVAILABLE"});
+      });
+}
+
+}  // namespace gantry::broker

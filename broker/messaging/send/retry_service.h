@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Takes back a message that a consumer has failed to process: it is delivered again later, or
+// becomes a dead letter. Leader only, log shard only.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "broker/common/refusal.h"
+#include "broker/common/topic_check.h"
+#include "broker/messaging/context.h"
+#include "broker/messaging/send/message_appender.h"
+#include "broker/messaging/send/topic_resolver.h"
+#include "protocol/record.h"
+
+namespace gantry::broker {
+
+struct SendBackRequest {
+  std::string group;
+  LogPosition position;          // of the message
+  std::int32_t delay_level = 0;  // 0: by how often it came; negative: it is dead
+  std::optional<std::int32_t> max_reconsume_times{};  // absent: the group's
+  bool unit_mode = false;
+  // Set for a message of this topic whose group takes messages by POP, and has no other way to get
+  // it again.
+  std::string popped_topic{};
+  TopicCheck check{};
+  std::function<bool(const protocol::RecordView&)> may_read{};  // empty: every message
+  bool relocates = false;     // its log file is to be deleted, so it is also stored on a full disk
+  std::int32_t returns = 0;   // how often it has come back by POP, which its record does not say
+  std::string light_queue{};  // through which it was delivered; empty: through its own topic
+};
+
+class RetryService {
+ public:
+  explicit RetryService(MessagingContext& context)
+      : context_(context), topics_(context, TopicResolver::For::kReturnedMessage) {}
+
+  // Done as well when the group wants no retries. A message whose properties have no room for
+  // those of a retry becomes a dead letter.
+  void take(SendBackRequest message, WhenDone done);
+  // Makes a dead letter of it, whatever the group says about retries.
+  void dead_letter(std::string group, LogPosition position, TopicCheck check, WhenDone done);
+  // The same for a message whose log file is to be deleted.
+  void dead_letter_old(std::string group, LogPosition position, WhenDone done) {
+    read_and_store(
+        {.group = std::move(group), .position = position, .delay_level = -1, .relocates = true}, {},
+        std::move(done));
+  }
+
+ private:
+  struct Rules {
+    std::int32_t deliveries_max = 0;
+    std::string topic;        // where retries go
+    std::int32_t queues = 0;  // of it
+    bool creates = false;     // the group or that topic does not exist yet
+    std::string user{};       // whose quota the group counts against
+  };
+  std::expected<Rules, Refusal> rules_for(const SendBackRequest& message, TopicResolver& topics);
+  // Creates the group and the topics, unless something would refuse `again`.
+  std::optional<Refusal> create_for(const SendBackRequest& message, const Rules& rules,
+                                    bool is_dead, const OutgoingMessage& again);
+  void read_and_store(SendBackRequest message, Rules rules, WhenDone done);
+  void store(const SendBackRequest& message, const Rules& rules, const protocol::RecordView& record,
+             WhenDone done);
+
+  MessagingContext& context_;
+  TopicResolver topics_;
+  std::uint32_t next_queue_ = 0;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,422 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/running_broker.h"
+
+#include <fmt/core.h>
+
+#include <functional>
+
+#include "broker/common/memory_budgets.h"
+#include "broker/common/memory_pressure_handler.h"
+#include "broker/common/stats.h"
+#include "broker/control/admin/backup_source.h"
+#include "broker/control/admin/config_admin.h"
+#include "broker/control/admin/config_file.h"
+#include "broker/control/admin/topic_admin.h"
+#include "broker/control/registration/namesrv_registrar.h"
+#include "broker/control/registration/store_host.h"
+#include "broker/control/replication/feature_level.h"
+#include "broker/control/replication/maintenance.h"
+#include "broker/control/replication/member_relay.h"
+#include "broker/control/replication/membership_manager.h"
+#include "broker/control/replication/raft_peers.h"
+#include "broker/control/replication/removed_store.h"
+#include "broker/control/replication/state_comparison.h"
+#include "broker/control/security/first_user.h"
+#include "broker/control/security/security.h"
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/grpc/port.h"
+#include "broker/frontend/http/membership_http.h"
+#include "broker/frontend/http/metric_set.h"
+#include "broker/frontend/remoting/client_connections.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
+#include "broker/frontend/remoting/request_filters.h"
+#include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/remoting/send_handlers.h"
+#include "broker/messaging/client/consumer_reports.h"
+#include "broker/messaging/messaging.h"
+#include "config/host_facts.h"
+#include "logging/log.h"
+#include "net/remoting_server.h"
+#include "net/socket_threads.h"
+#include "replog/file_size.h"
+#include "runtime/process_limits.h"
+#include "tls/layers.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr Logger kLog("broker");
+constexpr std::string_view kLogFileSizeKey = "mappedFileSizeCommitLog";
+constexpr std::chrono::seconds kSamplePeriod{10};
+constexpr int kEventLoopsMax = 8;     // unless `shards` says otherwise
+constexpr int kFastPortDistance = 2;  // RocketMQ's "VIP" port: listenPort - 2
+
+// Everything that needs an open store. It is there completely or not at all: each part is made from
+// those above it and goes before them, also when a later one cannot start. Shard only.
+class BrokerParts final : public RunningBroker, private storage::RoleObserver {
+ public:
+  BrokerParts(BrokerDependencies dependencies, std::unique_ptr<storage::Storage> storage);
+  ~BrokerParts() override;
+  Result<void> begin();
+
+  std::uint16_t remoting_port() const override { return port_.value_or(0); }
+  std::uint16_t grpc_port() const override { return grpc_.number(); }
+  std::vector<std::int32_t> request_codes() const override;
+  void hand_over(std::function<void()> done) override;
+  void unregister(std::function<void()> done) override { registrar_.unregister(std::move(done)); }
+  config::Reread reread(config::BrokerConfig read) override;
+  std::chrono::milliseconds forward_time() const override;
+  void only_forward() override;
+  void drain_grpc(std::function<void()> done) override { grpc_.drain(std::move(done)); }
+  void stop() override;
+
+ private:
+  class Listener final : public net::ConnectionHandler {
+   public:
+    Listener(BrokerParts& broker, bool fast) : broker_(broker), fast_(fast) {}
+    void on_request(net::Connection& connection, protocol::CommandView& request) override {
+      broker_.client_connections_.note(connection.id(), request);
+      Exchange exchange(broker_.hooks_, connection, request, fast_);
+      const Quotas::Acting acting = broker_.act_for(request);
+      broker_.requests_.dispatch(exchange);
+    }
+    void on_close(net::Connection& connection) override { broker_.on_close(connection.id()); }
+
+   private:
+    BrokerParts& broker_;
+    const bool fast_;
+  };
+
+  void on_leading(Term term) override;
+  void on_following() override;
+  void on_raft_changed() override;
+  void note_serving();
+  void close_store();
+
+  std::unique_ptr<net::SocketThreads> make_socket_threads();
+  net::RemotingServerOptions server_options();
+  net::StreamLayer tls_layer(const tls::Context& tls) const {
+    return tls::server_layer(tls, config_.tls_server_mode == config::TlsServerMode::kPermissive);
+  }
+  Result<std::uint16_t> listen();
+  void introduce_parts();
+  void note_answer(const remoting::Answered& answered);
+  std::unique_ptr<runtime::Timer> sample_stats();
+  Quotas::Acting act_for(const protocol::CommandView& request) const {
+    return {*context_.quotas, [&] { return access_.quota_user(request); }};
+  }
+  void on_close(net::ConnectionId id) {
+    client_connections_.forget(id);
+    access_.on_connection_closed(id);
+    forwarder_.on_connection_closed(id);
+    grpc_.on_remoting_closed(id);
+    context_.quotas->reads.drop_session(id);
+    context_.pulls->on_session_ended(id);
+    context_.pops->on_session_ended(id);
+    context_.clients->on_session_ended(id);
+  }
+
+  const BrokerDependencies dependencies_;
+  const config::BrokerConfig& config_ = dependencies_.config;
+  runtime::Shard& shard_ = dependencies_.shard;
+  const Security& security_ = dependencies_.security;
+  const std::unique_ptr<storage::Storage> storage_;
+  bool is_serving_ = false, has_handed_over_ = false, is_store_closed_ = false;
+  ClientConnections client_connections_;
+  ConnectionDirectory connections_;
+  BrokerStats stats_;
+  // Answers that come later refer to it, so it outlives all parts.
+  const remoting::ExchangeHooks hooks_{
+      [this](net::ConnectionId id) { return connections_.find(id); },
+      [this](const remoting::Answered& answered) { note_answer(answered); },
+      *dependencies_.environment.clock};
+  net::BufferBudget buffers_{net::client_buffer_bytes(runtime::process_limits().memory_bytes)};
+  const std::unique_ptr<net::SocketThreads> socket_threads_ = make_socket_threads();
+  Listener main_listener_{*this, false}, fast_listener_{*this, true};
+  // They go first, see the destructor: the end of a connection is told to the parts below.
+  std::unique_ptr<net::RemotingServer> server_ =
+      std::make_unique<net::RemotingServer>(shard_, main_listener_, server_options());
+  std::unique_ptr<net::RemotingServer> fast_server_ =
+      std::make_unique<net::RemotingServer>(shard_, fast_listener_, server_options());
+  const Result<std::uint16_t> port_ = listen();  // an error is that of start()
+  StoreHost store_host_{shard_, config_, remoting_port(), config::detect_host().ipv4,
+                        [this](const protocol::RecordHost& host) { context_.store_host = host; }};
+  ConfigFile config_file_{*dependencies_.environment.files, shard_,
+                          dependencies_.environment.inputs};
+  BrokerContext context_{
+      {config_, *dependencies_.environment.clock, *dependencies_.environment.files, shard_,
+       *storage_, stats_, store_host_.value(), &buffers_},
+      config_file_,
+      connections_,
+      net::HostPort{config_.broker_ip1, remoting_port()}.text(),
+      net::HostPort{config_.broker_ip1, dependencies_.http_port}.text(),
+      security_.member,
+      security_.as_client()};
+  AccessControl access_{context_, security_.first_user};
+  FirstUser first_user_{context_, security_.first_user};
+  RaftPeers peers_{shard_, *storage_, config_, security_, context_.clock};
+  LeaderRoute leader_route_{shard_, [this] { return peers_.leader_client_address(); }};
+  LeaderForwarder forwarder_{
+      context_, shard_, leader_route_,
+      [this](net::Connection& connection, const protocol::CommandView& request) {
+        Exchange exchange(hooks_, connection, request);
+        const Quotas::Acting acting = act_for(request);
+        requests_.serve(*requests_.find(request.code), exchange);
+      },
+      [this] { context_.pulls->send_away(); }};
+  MembershipManager members_{context_, peers_};
+  RemovalWatch removal_{context_, peers_, dependencies_.on_removed};
+  MemberRelay member_relay_{context_, peers_};
+  Maintenance maintenance_{context_, members_};
+  FeatureLevel feature_level_{*storage_, peers_};
+  StateComparison comparison_{context_};
+  Messaging messaging_{context_};
+  MemoryPressureHandler memory_{config_,         shard_,   context_.clock,
+                                storage_->log(), buffers_, runtime::process_limits().memory_bytes};
+  BackupSource backups_{context_};
+  ConsumerReports reports_{context_};
+  NamesrvRegistrar registrar_{context_, shard_};
+  SendHandlers sends_{context_};
+  grpc::Port grpc_{
+      context_,
+      shard_,
+      {config_.server_socket_backlog, tls_layer(security_.grpc_tls), socket_threads_.get()},
+      buffers_,
+      leader_route_};
+  const std::unique_ptr<runtime::Timer> sample_timer_ = sample_stats();
+  remoting::ListQueue lists_{shard_, hooks_};
+  const RequestTable requests_{
+      context_,
+      request_filters(),
+      {send_requests(),       pull_requests(),        pop_requests(),     lite_requests(),
+       assignment_requests(), transaction_requests(), timer_requests(),   client_requests(),
+       lock_requests(),       offset_requests(),      query_requests(),   topic_requests(),
+       group_requests(),      consumer_requests(),    relayed_requests(), broker_requests(),
+       user_requests(),       grpc_requests(),        backup_requests(),  member_requests(),
+       tier_requests(),       quota_requests()},
+      &lists_};
+};
+
+BrokerParts::BrokerParts(BrokerDependencies dependencies, std::unique_ptr<storage::Storage> storage)
+    : dependencies_(std::move(dependencies)), storage_(std::move(storage)) {
+  introduce_parts();
+  storage_->add_role_observer(*this);
+}
+
+BrokerParts::~BrokerParts() {
+  dependencies_.detach();
+  storage_->remove_role_observer(*this);
+  connections_.clear();
+  fast_server_.reset();
+  server_.reset();
+}
+
+std::unique_ptr<net::SocketThreads> BrokerParts::make_socket_threads() {
+  const int count = count_socket_threads(config_);
+  if (count == 0) return nullptr;
+  return std::make_unique<net::SocketThreads>(shard_, static_cast<std::size_t>(count));
+}
+
+net::RemotingServerOptions BrokerParts::server_options() {
+  net::RemotingServerOptions options;
+  options.idle_max = std::chrono::seconds(config_.server_channel_max_idle_time_seconds);
+  options.backlog = config_.server_socket_backlog;
+  options.buffers = &buffers_;
+  options.threads = socket_threads_.get();
+  options.layer = tls_layer(security_.server_tls);
+  return options;
+}
+
+Result<std::uint16_t> BrokerParts::listen() {
+  const auto port =
+      server_->listen(config_.bind_address, static_cast<std::uint16_t>(config_.listen_port));
+  if (!port) return port;
+  connections_.add(*server_);
+  if (config_.listen_port > kFastPortDistance) {
+    const auto fast = fast_server_->listen(
+        config_.bind_address, static_cast<std::uint16_t>(config_.listen_port - kFastPortDistance));
+    if (!fast) return fast;
+    connections_.add(*fast_server_);
+  }
+  return port;
+}
+
+void BrokerParts::introduce_parts() {
+  context_.access = &access_;
+  context_.backups = &backups_;
+  context_.forwarder = &forwarder_;
+  context_.member_relay = &member_relay_;
+  context_.sends = &sends_;
+  context_.registrar = &registrar_;
+  context_.store_host_source = &store_host_;
+  context_.swap_config = [this](config::BrokerConfig next) {
+    std::swap(dependencies_.config, next);
+    peers_.announce_tier_settings();
+    context_.tiering->settings().replicate();
+    return next;
+  };
+  context_.tiering->settings().ask_voters_with([this](const raft::MemberId& voter) {
+    const auto hello = peers_.hello_of(voter);
+    return hello ? state::TierSettings::of(hello->tier_settings) : std::nullopt;
+  });
+  context_.started_ms = context_.clock.wall_ms();
+}
+
+std::vector<std::int32_t> BrokerParts::request_codes() const {
+  std::vector<std::int32_t> codes;
+  for (const Row* row : requests_.rows()) codes.push_back(protocol::to_int(row->code));
+  return codes;
+}
+
+void BrokerParts::note_answer(const remoting::Answered& answered) {
+  stats_.rpc.record({answered.request_code, answered.response_code, false,
+                     answered.oneway ? RpcLatency::Result::kOneway : RpcLatency::Result::kSuccess},
+                    answered.us);
+}
+
+std::unique_ptr<runtime::Timer> BrokerParts::sample_stats() {
+  stats_.limit(rate_bytes(runtime::process_limits().memory_bytes));
+  const auto sample = [this] {
+    stats_.sample(context_.clock.wall_ms(), config_.broker_cluster_name);
+  };
+  sample();
+  return shard_.every(kSamplePeriod, [this, sample] {
+    messaging_.forget_deleted();
+    sample();
+  });
+}
+
+Result<void> BrokerParts::begin() {
+  if (!port_) return std::unexpected(port_.error());
+  GANTRY_TRY(grpc_.listen());
+  GANTRY_TRY(peers_.listen(context_.address, dependencies_.http_port));
+  GANTRY_TRY(storage_->start(store_host_.value(), peers_.transport()));
+  GANTRY_TRY(peers_.start());
+  messaging_.start();
+  for (const auto* topic : storage_->state().topics().all())
+    warn_of_unsupported_attributes(context_, *topic);
+  store_host_.look_up();
+  registrar_.start();
+  dependencies_.attach({context_, *server_, *context_.pulls, *context_.clients, reports_, peers_,
+                        forwarder_, comparison_, context_.transactions->ender()},
+                       {context_, peers_, members_, maintenance_});
+  // Alone, it serves as soon as it leads; else clients may come and are told who does.
+  const raft::Core& core = storage_->replica().core();
+  const bool alone =
+      core.membership().voter_count() == 1 && core.membership().is_voter(core.self());
+  if (!alone) note_serving();
+  return {};
+}
+
+void BrokerParts::note_serving() {
+  if (std::exchange(is_serving_, true)) return;
+  kLog.info("broker {} is serving on {} store={}", config_.broker_name, context_.address,
+            config_.store_path_root_dir);
+  dependencies_.on_serving();
+}
+
+void BrokerParts::on_leading(Term /*term*/) {
+  store_host_.look_up();
+  forwarder_.on_raft_changed();
+  registrar_.on_role_changed();
+  note_serving();
+}
+
+void BrokerParts::on_following() {
+  sends_.refuse_waiting("service not available now: this broker is not the master any more");
+  registrar_.on_role_changed();
+}
+
+void BrokerParts::on_raft_changed() {
+  grpc_.on_raft_changed();
+  forwarder_.on_raft_changed();
+  registrar_.on_role_changed();
+}
+
+std::chrono::milliseconds BrokerParts::forward_time() const {
+  const bool helps = has_handed_over_ && client_connections_.count() > 0 &&
+                     config_.leader_advertised_address.empty() &&
+                     !peers_.leader_client_address().empty();
+  return std::chrono::milliseconds(helps ? config_.forward_after_stop_ms : 0);
+}
+
+void BrokerParts::only_forward() {
+  close_store();
+  dependencies_.detach();
+  peers_.close();
+  forwarder_.forward_everything();
+}
+
+void BrokerParts::close_store() {
+  if (std::exchange(is_store_closed_, true)) return;
+  messaging_.leave();
+  if (const auto stopped = storage_->stop(); !stopped) {
+    kLog.error("the store was not closed cleanly: {}", stopped.error().message);
+  }
+  sends_.refuse_waiting("the broker is stopping");
+  messaging_.stop();
+}
+
+void BrokerParts::stop() {
+  server_->stop_accepting();
+  fast_server_->stop_accepting();
+  close_store();
+  grpc_.close();
+  server_->close_all("the broker is stopping");
+  fast_server_->close_all("the broker is stopping");
+}
+
+config::Reread BrokerParts::reread(config::BrokerConfig read) {
+  if (!config::is_given(dependencies_.environment.inputs, kLogFileSizeKey)) {
+    read.mapped_file_size_commit_log = config_.mapped_file_size_commit_log;  // as at the start
+  }
+  return take_over_config(context_, read);
+}
+
+// Whoever leads lets another member lead before it goes: clients wait milliseconds instead of an
+// election.
+void BrokerParts::hand_over(std::function<void()> done) {
+  const bool others =
+      storage_->leading() && storage_->replica().core().membership().voter_count() > 1;
+  if (!others) return done();
+  members_.leave([this, done = std::move(done)](const Result<raft::MemberId>& leader) {
+    has_handed_over_ = leader.has_value();
+    if (leader) {
+      kLog.info("leadership handed over to member {}", *leader);
+    } else {
+      kLog.warn("stopping without a leadership transfer: {}", leader.error().message);
+    }
+    done();
+  });
+}
+
+}  // namespace
+
+// Of the event loops, all but the shard. On two CPUs they would only take turns with it.
+int count_socket_threads(const config::BrokerConfig& config) {
+  const int loops = config.shards > 0
+                        ? config.shards
+                        : std::clamp(runtime::process_limits().cpus - 1, 1, kEventLoopsMax);
+  return loops - 1;
+}
+
+Result<std::unique_ptr<RunningBroker>> RunningBroker::start(
+    const BrokerDependencies& dependencies) {
+  const BrokerEnvironment& around = dependencies.environment;
+  auto storage = std::make_unique<storage::Storage>(
+      dependencies.shard, *around.files, dependencies.config, *around.clock,
+      [&](replog::LogOptions& options) {
+        if (config::is_given(around.inputs, kLogFileSizeKey)) return;
+        options.file_bytes =
+            replog::default_file_bytes(*around.files, options, around.starts_small);
+      },
+      nullptr, dependencies.supported_level);
+  GANTRY_TRY(storage->open());
+  dependencies.config.mapped_file_size_commit_log = storage->log().file_bytes();
+  auto broker = std::make_unique<BrokerParts>(dependencies, std::move(storage));
+  GANTRY_TRY(broker->begin());
+  return broker;
+}
+
+}  // namespace gantry::broker

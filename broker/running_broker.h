@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts of a broker that need an open store. BrokerApp adds threads and HTTP around them, and
+// the simulator runs them in virtual time. Shard only.
+#pragma once
+
+#include "broker/app.h"
+#include "runtime/shard.h"
+#include "storage/storage.h"
+
+namespace gantry::broker {
+
+struct ReplicationSources;
+struct MetricSources;
+struct Security;
+
+// The dependencies of a serving broker. All of them outlive it.
+struct BrokerDependencies {
+  config::BrokerConfig& config;
+  const BrokerEnvironment& environment;
+  const Security& security;
+  runtime::Shard& shard;
+  std::uint16_t http_port = 0;
+  // The sources are valid from the first call until the second.
+  std::function<void(const MetricSources&, const ReplicationSources&)> attach;
+  std::function<void()> detach;
+  std::function<void()> on_serving;  // clients are served: as leader, or as one of several
+  std::function<void(std::string path)> on_removed{};  // see RemovalWatch
+  std::int32_t supported_level = state::kSupportedFeatureLevel;
+};
+
+int count_socket_threads(const config::BrokerConfig& config);
+
+class RunningBroker {
+ public:
+  // The error says what has to change; then nothing is left of the broker.
+  static Result<std::unique_ptr<RunningBroker>> start(const BrokerDependencies& dependencies);
+  virtual ~RunningBroker() = default;
+
+  virtual std::uint16_t remoting_port() const = 0;
+  virtual std::uint16_t grpc_port() const = 0;
+  virtual std::vector<std::int32_t> request_codes() const = 0;
+  virtual config::Reread reread(config::BrokerConfig read) = 0;
+
+  // The steps of a clean stop, in their order.
+  virtual void hand_over(std::function<void()> done) = 0;
+  virtual void unregister(std::function<void()> done) = 0;
+  // For how long clients may still come here for the leader; 0: they do not, or cannot be helped.
+  virtual std::chrono::milliseconds forward_time() const = 0;
+  // Closes the store, and forwards all requests.
+  virtual void only_forward() = 0;
+  virtual void drain_grpc(std::function<void()> done) = 0;
+  virtual void stop() = 0;
+};
+
+}  // namespace gantry::broker

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lets one of several processes act at a time: the one that holds a Lease (coordination.k8s.io/v1)
+// and renews it. Another process takes the Lease over when it has not been renewed for its whole
+// duration, measured by its own clock: the clocks of other machines are not trusted.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <stop_token>
+#include <string>
+#include <thread>
+
+#include "base/clock.h"
+#include "kube/api_client.h"
+#include "kube/objects.h"
+
+namespace gantry::kube {
+
+struct LeaseOptions {
+  std::string name{};
+  std::string holder{};  // this process: another name than any other has
+  std::chrono::milliseconds duration{15'000};
+  std::chrono::milliseconds interval{2'000};  // between two looks
+};
+
+class LeaderElector {
+ public:
+  // `client`: nobody else's. `gained` is called by the thread when the lease has become ours.
+  LeaderElector(ApiClient client, const std::string& name_space, LeaseOptions options,
+                std::function<void()> gained, const Clock& clock = system_clock());
+  ~LeaderElector() { stop(); }
+  LeaderElector(const LeaderElector&) = delete;
+  LeaderElector& operator=(const LeaderElector&) = delete;
+
+  // Any thread. False well before anybody else may hold it.
+  bool held() const { return clock_.steady_us() < held_until_us_; }
+
+  void start();
+  void request_stop() { thread_.request_stop(); }
+  void stop();  // idempotent; gives the lease back
+
+ private:
+  void run(const std::stop_token& stop);
+  // Errors: it is not known whose it is.
+  ApiResult<void> look(const std::stop_token& stop);
+  ApiResult<void> take(const Object* lease, const std::stop_token& stop);
+  void give_back();
+  std::string text_of(const Object* lease, const std::string& holder) const;
+
+  const LeaseOptions options_;
+  const std::function<void()> gained_;
+  const Clock& clock_;
+  ApiClient client_;
+  Objects leases_;
+  std::string seen_version_;        // of somebody else's lease
+  std::int64_t seen_since_us_ = 0;  // when that version was first seen
+  std::atomic<std::int64_t> held_until_us_ = 0;
+  std::jthread thread_;
+};
+
+}  // namespace gantry::kube

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of the memory that one table may fill. Only growth is refused. A table that is larger,
+// because it was filled with more memory, keeps what it has. Belongs to the thread of its table.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <limits>
+#include <string_view>
+
+#include "base/result.h"
+#include "memory/memory_pressure.h"
+
+namespace gantry::memory {
+
+inline constexpr std::size_t kUnlimited = std::numeric_limits<std::size_t>::max();
+
+class MemoryBudget {
+ public:
+  // `of_what` is a literal in the plural, such as "topics".
+  explicit MemoryBudget(std::string_view of_what, std::size_t bytes_max = kUnlimited,
+                        Holds holds = Holds::kLasting)
+      : of_what_(of_what), bytes_max_(bytes_max), pressure_limit_(holds) {}
+
+  void set_bytes_max(std::size_t bytes_max) { bytes_max_ = bytes_max; }
+  std::size_t bytes_max() const { return bytes_max_; }
+
+  // Whether a table that takes `used` bytes may take `more`. The log tells of the first refusal,
+  // and of another one only after the table has shrunk.
+  Result<void> admit(std::size_t used, std::size_t more) {
+    return admit_up_to(bytes_max_, used, more);
+  }
+  // The same with a quarter on top, for what the entries that are there need to keep working.
+  Result<void> admit_to_reserve(std::size_t used, std::size_t more) {
+    return admit_up_to(bytes_max_ + std::min(bytes_max_ / 4, kUnlimited - bytes_max_), used, more);
+  }
+
+ private:
+  Result<void> admit_up_to(std::size_t usual_max, std::size_t used, std::size_t more);
+
+  std::string_view of_what_;
+  std::size_t bytes_max_;
+  PressureLimit pressure_limit_;
+  std::size_t refused_at_ = 0;  // what the table took when the log told of it; 0: it has not
+};
+
+// Whether the error is one of MemoryBudget::admit().
+bool is_refusal(const Error& error);
+
+// What a value adds when it replaces one of `before` bytes.
+constexpr std::size_t growth(std::size_t before, std::size_t after) {
+  return after > before ? after - before : 0;
+}
+
+}  // namespace gantry::memory

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Where connections wait that have used up their turn and have more to do. All of them together get
+// a few milliseconds of each further turn, so the others wait no longer for a thousand of them than
+// for one. Shard only.
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <memory>
+
+#include "runtime/loop.h"
+
+namespace gantry::runtime {
+
+class DeferredWorkQueue {
+ public:
+  explicit DeferredWorkQueue(Loop& loop,
+                             std::chrono::microseconds per_iteration = std::chrono::milliseconds(2))
+      : queue_(std::make_shared<Queue>(loop, per_iteration)) {}
+
+  // Like Loop::post(): tasks run in order and never inline, and they outlive this object.
+  void add(Loop::Task task);
+
+ private:
+  struct Queue {
+    Queue(Loop& home, std::chrono::microseconds time) : loop(home), per_iteration(time) {}
+    Loop& loop;
+    const std::chrono::microseconds per_iteration;
+    std::deque<Loop::Task> tasks;
+    bool is_posted = false;
+  };
+  static void post(std::shared_ptr<Queue> queue);
+
+  const std::shared_ptr<Queue> queue_;
+};
+
+}  // namespace gantry::runtime

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// How long each connection of a server may work in one turn of the loop. Once they have had their
+// time together, the rest get only a moment each, so that a turn with many busy connections stays
+// short. Shard only.
+#pragma once
+
+#include <chrono>
+
+namespace gantry::runtime {
+
+class IterationBudget {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  explicit IterationBudget(Clock::duration for_each) : for_each_(for_each) {}
+
+  // A connection begins. Returns when it has to stop.
+  Clock::time_point begin() {
+    began_ = Clock::now();
+    return began_ + (spent_ < kForAll ? for_each_ : kMoment);
+  }
+  void end() { spent_ += Clock::now() - began_; }
+  void end_iteration() { spent_ = {}; }
+
+ private:
+  static constexpr Clock::duration kForAll = std::chrono::milliseconds(10);
+  static constexpr Clock::duration kMoment = std::chrono::microseconds(200);
+
+  const Clock::duration for_each_;
+  Clock::time_point began_{};
+  Clock::duration spent_{};
+};
+
+}  // namespace gantry::runtime

@@ -1,0 +1,389 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "operator/resources/resource_reconciler.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "base/clock.h"
+#include "errors/cause.h"
+#include "json/fields.h"
+#include "logging/log.h"
+
+namespace gantry::ops {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr Logger kLog("operator");
+constexpr const char* kBrokerSets = "brokerSets";  // of the status: where it has been brought about
+constexpr const char* kLastDrift = "lastDrift";
+constexpr std::int64_t kOldDefinitionMs = 60'000;
+constexpr const char* kNameTaken = "NameTaken";
+
+bool may_pass(const Error& error) {
+  return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kTimeout ||
+         error.code == ErrorCode::kBusy;
+}
+
+void add(std::string& list, const std::string& item, const char* between = "; ") {
+  list += (list.empty() ? "" : between) + item;
+}
+
+bool was_there(const CustomResource& resource, const std::string& set) {
+  const auto sets = resource.status.find(kBrokerSets);
+  return sets != resource.status.end() && sets->is_array() &&
+         std::ranges::count(*sets, Json(set)) > 0;
+}
+
+Owner::State policy_of(const CustomResource& resource) {
+  return text_at(resource.spec, "/deletionPolicy") == "Delete" ? Owner::State::kDelete
+                                                               : Owner::State::kRetain;
+}
+
+bool needs_a_person(const Condition& ready) {
+  return ready.reason == "Refused" || ready.reason == "BrokerRefuses" ||
+         ready.reason == kNameTaken || ready.reason == "AmbiguousCluster";
+}
+
+// What stands in a status beside the verdict.
+Json what_else(Json status) {
+  status.erase("conditions");
+  status.erase("observedGeneration");
+  return status;
+}
+
+}  // namespace
+
+ResourceReconciler::ResourceReconciler(ManagedKind& kind, kube::ApiClient& client,
+                                       kube::Events& events, client::Connections& connections,
+                                       client::NameServer& names)
+    : kind_(kind), events_(events), connections_(connections), names_(names), client_(client) {}
+
+std::string ResourceReconciler::name_of(const CustomResource& resource) const {
+  const std::string field = std::string("/") + kind_.name_field();
+  const std::string name = text_at(resource.spec, field.c_str());
+  return name.empty() ? resource.name : name;
+}
+
+bool ResourceReconciler::pass(const kube::CopyView& resources, const ClusterView& cluster,
+                              PendingDeletions& deletions, const std::stop_token& stop) {
+  if (!resources.complete || resources.no_such_kind) return true;
+  const std::vector<Claim> all = claims(resources, cluster);
+  const bool has_new_sets =
+      !std::ranges::equal(cluster.sets, checked_sets_, {}, &BrokerSet::name, &BrokerSet::name);
+  if (all.empty() && deletions.names.empty() && !kind_.grants_access() && !has_new_sets)
+    return true;
+  settled_ = true;
+  look(cluster);
+  const bool acts = !cluster.paused && !cluster.dry_run;
+  if (acts) repeat_missed_deletions();
+
+  std::vector<Judgement> judgements;
+  for (const Claim& claim : all) {
+    if (stop.stop_requested()) return false;
+    const Claim* const holder =
+        holder_among(std::ranges::equal_range(all, claim.name, {}, &Claim::name), cluster);
+    Judgement& judgement = judgements.emplace_back(judge(claim, holder, cluster, stop));
+    // While its cluster is deleted, the only other one serves it but does not keep it.
+    const std::string bound = text_at(claim.resource.status, "/cluster");
+    if (!cluster.is_ambiguous(claim.resource))
+      judgement.more["cluster"] =
+          bound.empty() || !cluster_of(claim.resource).name.empty() ? cluster.name : bound;
+  }
+  Result<void> recorded;
+  if (acts) {
+    clean_up(all, cluster, deletions, stop);
+    recorded = write_owners();
+    if (recorded && knows_all_sets()) checked_sets_ = sets_;
+  }
+  for (std::size_t i = 0; i < all.size() && !stop.stop_requested(); ++i) {
+    Condition& ready = judgements[i].ready;
+    if (!recorded && ready.status == Truth::kYes && readiness_of(all[i].resource) != ready) {
+      ready = {.status = Truth::kNo,
+               .reason = "BrokerUnavailable",
+               .message = numbered(Cause::kNoLeader,
+                                   "its owner cannot be recorded: " + recorded.error().message)};
+    }
+    tell(all[i].resource, judgements[i], stop);
+  }
+  return settled_ && recorded;
+}
+
+Result<void> ResourceReconciler::write_owners() {
+  Result<void> outcome;
+  for (const BrokerSet& set : sets_) {
+    if (set.leader.empty()) continue;
+    client::Broker leader(connections_, set.leader);
+    if (auto written = owners_.write(leader); !written) {
+      kLog.warn("owners cannot be recorded on broker set {}: {}", set.name,
+                written.error().message);
+      outcome = std::move(written);
+    }
+  }
+  return outcome;
+}
+
+// Those of this cluster; of several with the same name at the brokers the oldest one first.
+std::vector<ResourceReconciler::Claim> ResourceReconciler::claims(
+    const kube::CopyView& resources, const ClusterView& cluster) const {
+  std::vector<Claim> found;
+  for (const auto& [name, object] : resources.objects) {
+    auto resource = parse_custom_resource(*object);
+    if (!resource) {
+      kLog.warn("{} {} is invalid: {}", kind_.object().kind, name, resource.error().message);
+      continue;
+    }
+    if (!cluster.serves(*resource)) continue;
+    std::string at_brokers = name_of(*resource);
+    found.push_back({.name = std::move(at_brokers), .resource = *std::move(resource)});
+  }
+  std::ranges::sort(found, {}, [](const Claim& claim) {
+    return std::tie(claim.name, claim.resource.created, claim.resource.name,
+                    claim.resource.name_space);
+  });
+  return found;
+}
+
+void ResourceReconciler::look(const ClusterView& cluster) {
+  sets_ = cluster.sets;
+  quotas_.forget();
+  owners_.clear();
+  for (BrokerSet& set : sets_) {
+    if (set.leader.empty()) continue;
+    client::Broker leader(connections_, set.leader);
+    auto looked = kind_.look(leader, set.name);
+    if (looked) looked = owners_.read(leader);
+    if (!looked) {
+      set.leader.clear();
+      set.problem =
+          fmt::format("the leader of {} is unreachable: {}", set.name, looked.error().message);
+    }
+  }
+}
+
+ResourceReconciler::Judgement ResourceReconciler::judge(const Claim& claim, const Claim* holder,
+                                                        const ClusterView& cluster,
+                                                        const std::stop_token& stop) {
+  const CustomResource& resource = claim.resource;
+  const auto conclude = [&](Truth status, std::string reason, std::string message) {
+    return Judgement{
+        .ready = {.status = status, .reason = std::move(reason), .message = std::move(message)},
+        .more = what_else(resource.status)};
+  };
+  const auto no = [&](std::string reason, Cause cause, std::string message) {
+    return conclude(Truth::kNo, std::move(reason), numbered(cause, std::move(message)));
+  };
+  if (cluster.is_ambiguous(resource)) {
+    std::string names;
+    for (const std::string& name : cluster.clusters) add(names, name, ", ");
+    return no("AmbiguousCluster", Cause::kAmbiguousCluster,
+              "this namespace has several clusters: set spec.cluster to one of " + names);
+  }
+  if (is_owner(claim)) owners_.assign(claim.name, resource, policy_of(resource));
+  if (resource.paused || cluster.paused) {
+    return conclude(
+        Truth::kUnknown, "Paused",
+        fmt::format("reconciliation is paused by the annotation gantry.dev/paused of {}",
+                    resource.paused ? "this resource" : "GantryCluster " + cluster.name));
+  }
+  if (holder != &claim) return no(kNameTaken, Cause::kNameTaken, why_taken(claim, holder, cluster));
+  // Also if the rest of the spec is refused.
+  if (kind_.grants_access() && flag_at(resource.spec, "/enabled") == false && is_owner(claim) &&
+      !resource.dry_run && !cluster.dry_run)
+    disable(claim.name);
+  if (!cluster.problem.empty()) {
+    settled_ = false;
+    return no("ClusterUnavailable", Cause::kUnreachable, cluster.problem);
+  }
+  const auto spec = kind_.complete(resource, claim.name, resource.dry_run || cluster.dry_run);
+  if (!spec) {
+    if (!may_pass(spec.error())) return no("Refused", Cause::kSpecRefused, spec.error().message);
+    settled_ = false;
+    return no("Incomplete", Cause::kKubernetesRefuses, spec.error().message);
+  }
+  return bring_about(claim, *spec, cluster, stop);
+}
+
+Finding ResourceReconciler::compare(const BrokerSet& set, const std::string& name,
+                                    const Json& spec) {
+  Finding finding = kind_.compare(set.name, name, spec);
+  client::Broker leader(connections_, set.leader);
+  if (finding.is != Finding::Is::kSame || quotas_.is_as_specified(leader, set.name, name, spec))
+    return finding;
+  return {Finding::Is::kDifferent, "another quota"};
+}
+
+std::string ResourceReconciler::refuses_placement(const std::string& name, const Json& spec) const {
+  const std::string wanted = text_at(spec, "/brokerSet");
+  if (wanted.empty()) return {};
+  std::string names, others;
+  for (const BrokerSet& set : sets_) {
+    add(names, set.name, ", ");
+    if (set.name != wanted && !set.leader.empty() &&
+        kind_.compare(set.name, name, spec).is != Finding::Is::kMissing)
+      add(others, set.name, ", ");
+  }
+  if (std::ranges::count(sets_, wanted, &BrokerSet::name) == 0) {
+    return fmt::format("spec.brokerSet is {}; expected one of {}", wanted, names);
+  }
+  if (others.empty()) return {};
+  return fmt::format(
+      "{} {} is also on {}: delete it there once its messages are consumed, or remove "
+      "spec.brokerSet",
+      kind_.thing(), name, others);
+}
+
+bool ResourceReconciler::exists(const std::string& name) const {
+  return std::ranges::any_of(sets_, [&](const BrokerSet& set) {
+    return !set.leader.empty() &&
+           kind_.compare(set.name, name, Json::object()).is != Finding::Is::kMissing;
+  });
+}
+
+Result<void> ResourceReconciler::put(const Claim& claim, const BrokerSet& set, const Json& spec) {
+  client::Broker leader(connections_, set.leader);
+  // After a crash at this point, nobody would know that the new user has to be disabled.
+  if (kind_.grants_access() && !is_owner(claim) && !exists(claim.name)) {
+    owners_.assign(claim.name, claim.resource, Owner::State::kPending);
+    GANTRY_TRY(owners_.write(leader));
+  }
+  GANTRY_TRY(kind_.put(leader, set.name, claim.name, spec));
+  if (!is_owner(claim)) owners_.assign(claim.name, claim.resource, Owner::State::kPending);
+  return quotas_.put(leader, claim.name, spec);
+}
+
+ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim, const Json& spec,
+                                                              const ClusterView& cluster,
+                                                              const std::stop_token& stop) {
+  const CustomResource& resource = claim.resource;
+  const bool was_ready = readiness_of(resource).value_or(Condition{}).status == Truth::kYes;
+  std::string impossible = refuses_placement(claim.name, spec);
+  std::string problems, refusals, would, drift, there;
+  const std::string only_set = text_at(spec, "/brokerSet");
+  std::vector<const BrokerSet*> wanting;
+  Json sets = Json::array();
+  const auto is_there = [&](const BrokerSet& set) {
+    add(there, set.name, ", ");
+    sets.push_back(set.name);
+  };
+  for (const BrokerSet& set : sets_) {
+    if (!only_set.empty() && set.name != only_set) continue;
+    if (set.leader.empty()) {
+      add(problems, set.problem);
+      if (was_there(resource, set.name)) sets.push_back(set.name);
+      continue;
+    }
+    const Finding finding = compare(set, claim.name, spec);
+    if (finding.is == Finding::Is::kSame) {
+      is_there(set);
+      continue;
+    }
+    if (finding.is == Finding::Is::kImpossible) {
+      add(impossible, set.name + ": " + finding.text);
+      continue;
+    }
+    const bool missing = finding.is == Finding::Is::kMissing;
+    const std::string how = set.name + ": " + (missing ? "missing" : finding.text);
+    add(would, how);
+    if (was_ready && was_there(resource, set.name)) add(drift, how);
+    wanting.push_back(&set);
+  }
+  Judgement judgement;
+  const auto conclude = [&](Truth status, std::string reason, std::string message) {
+    judgement.ready = {
+        .status = status, .reason = std::move(reason), .message = std::move(message)};
+    judgement.more = {{"name", claim.name}, {kBrokerSets, sets}};
+    if (const auto last = resource.status.find(kLastDrift); last != resource.status.end()) {
+      judgement.more[kLastDrift] = *last;
+    }
+    return judgement;
+  };
+  // Without a recorded owner, this list decides who holds the name, so only serving may extend it.
+  if (!is_owner(claim) && (!impossible.empty() || resource.dry_run || cluster.dry_run))
+    sets = array_at(resource.status, "/brokerSets");
+  if (!impossible.empty())
+    return conclude(Truth::kNo, "Refused", numbered(Cause::kSpecRefused, impossible));
+  if ((resource.dry_run || cluster.dry_run) &&
+      (!would.empty() || (problems.empty() && !is_owner(claim)))) {
+    return conclude(Truth::kUnknown, "DryRun",
+                    would.empty() ? "would be adopted as it is" : "would be changed at " + would);
+  }
+
+  for (const BrokerSet* set : wanting) {
+    if (const auto done = put(claim, *set, spec)) {
+      kLog.info("{} {} is as {} {} asks for now broker_set={}", kind_.thing(), claim.name,
+                kind_.object().kind, resource.name, set->name);
+      is_there(*set);
+    } else {
+      add(may_pass(done.error()) ? problems : refusals, set->name + ": " + done.error().message);
+    }
+  }
+  judgement.drift = std::move(drift);
+  if (!refusals.empty())
+    return conclude(Truth::kNo, "BrokerRefuses", numbered(Cause::kSpecRefused, refusals));
+  if (!problems.empty()) {
+    settled_ = false;
+    return conclude(Truth::kNo, "BrokerUnavailable", numbered(Cause::kNoLeader, problems));
+  }
+  owners_.assign(claim.name, resource, policy_of(resource));
+  conclude(Truth::kYes, "AsSpecified",
+           fmt::format("{} {} is on {}", kind_.thing(), claim.name, there));
+  ManagedKind::Besides besides = kind_.look_after(resource, claim.name, sets_, stop);
+  judgement.others = std::move(besides.conditions);
+  judgement.more.update(besides.more);
+  settled_ = settled_ && besides.settled;
+  return judgement;
+}
+
+void ResourceReconciler::tell(const CustomResource& resource, const Judgement& judgement,
+                              const std::stop_token& stop) {
+  const std::int64_t now_ms = system_clock().wall_ms();
+  const kube::ObjectKind& kind = kind_.object();
+  const auto post = [&](kube::EventType type, std::string reason, std::string message) {
+    post_event(events_, kind, resource, {type, std::move(reason), std::move(message)}, stop);
+  };
+  Json more = judgement.more;
+  if (!judgement.drift.empty()) {
+    more[kLastDrift] = {{"time", kube::kube_time(now_ms)}, {"message", judgement.drift}};
+    post(kube::EventType::kWarning, "ChangedByHand",
+         numbered(Cause::kChangedByHand, "drift from the spec was reverted: " + judgement.drift));
+  }
+  std::vector<Condition> conditions = judgement.others;
+  conditions.insert(conditions.begin(), judgement.ready);
+  if (needs_a_person(judgement.ready))
+    conditions.push_back({"Stalled", Truth::kYes, judgement.ready.reason, judgement.ready.message});
+  auto status = new_status(resource, conditions, more, now_ms);
+  if (!status) return;
+  const auto apply = [&] {
+    return kube::Objects(client_, kind, resource.name_space)
+        .apply_status(resource.name, status_patch(kind, resource.name, *status), kFieldManager,
+                      stop);
+  };
+  // Helm does not upgrade CRDs, and those of earlier releases lack this field.
+  if (now_ms < old_definition_until_ms_) status->erase("cluster");
+  if (*status == resource.status) return;
+  auto told = apply();
+  if (!told && told.error().status.message.contains(".status.cluster")) {
+    kLog.warn("the CRD of {} is outdated: apply operator-config", kind.kind);
+    old_definition_until_ms_ = now_ms + kOldDefinitionMs;
+    status->erase("cluster");
+    told = apply();
+  }
+  if (!told) {
+    if (told.error().is_status(404)) return;  // it has been deleted meanwhile
+    kLog.warn("the status of {} {} cannot be updated: {}", kind.kind, resource.name,
+              told.error().describe());
+    settled_ = false;
+    return;
+  }
+  const Condition& ready = judgement.ready;
+  if (ready.status == Truth::kUnknown || readiness_of(resource) == ready) return;
+  post(ready.status == Truth::kYes ? kube::EventType::kNormal : kube::EventType::kWarning,
+       ready.reason, ready.message);
+}
+
+}  // namespace gantry::ops

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sidecar/leader_label/leader_label_reconciler.h"
+
+#include <utility>
+
+namespace gantry::sidecar {
+
+LeaderLabelReconciler::LeaderLabelReconciler(kube::Pods pods, PodIdentity identity,
+                                             LeaderLabel label)
+    : pods_(std::move(pods)), identity_(std::move(identity)), label_(std::move(label)) {}
+
+Step LeaderLabelReconciler::step(std::optional<bool> leads, std::int64_t term, bool look,
+                                 const std::stop_token& stop) {
+  if (look || !pod_) {
+    if (auto end = look_at_pod(stop)) return *std::move(end);
+  }
+  if (!leads) {
+    return {.result = StepResult::kUnknown, .obstacle = "the broker's role is not known yet"};
+  }
+  if (as_wanted(*leads, term)) return {.result = StepResult::kInStep};
+  const kube::LabelChanges changes = *leads ? label_.setting(term) : label_.removal();
+  auto changed = pods_.change_labels(identity_.name, identity_.uid, changes, stop);
+  if (!changed) return fail(std::move(changed).error());
+  pod_ = *std::move(changed);
+  if (as_wanted(*leads, term)) return {.result = StepResult::kInStep, .changed = *leads};
+  pod_.reset();
+  return {.result = StepResult::kFailed,
+          .obstacle = "the API server accepted the change of " + label_.key() +
+                      ", but the pod does not show it"};
+}
+
+std::optional<Step> LeaderLabelReconciler::look_at_pod(const std::stop_token& stop) {
+  auto found = pods_.get(identity_.name, stop);
+  if (!found) return fail(std::move(found).error());
+  if (identity_.uid.empty()) identity_.uid = found->uid;
+  if (found->uid != identity_.uid) {
+    pod_.reset();
+    return Step{.result = StepResult::kLost,
+                .obstacle = "the name " + identity_.name + " belongs to another pod now, uid " +
+                            found->uid + " instead of " + identity_.uid};
+  }
+  pod_ = *std::move(found);
+  return std::nullopt;
+}
+
+Step LeaderLabelReconciler::fail(kube::ApiError error) {
+  // What the request was about is not what was known of it.
+  if (error.is_conflict() || error.is_status(404)) pod_.reset();
+  Step step{.result = error.is_status(404) ? StepResult::kLost : StepResult::kFailed,
+            .obstacle = error.describe()};
+  step.error = std::move(error);
+  return step;
+}
+
+// Each term is written down, because another sidecar may have removed the label of an earlier one.
+bool LeaderLabelReconciler::as_wanted(bool leads, std::int64_t term) const {
+  return leads ? label_.term_of(*pod_) == term : !label_.is_on(*pod_);
+}
+
+}  // namespace gantry::sidecar

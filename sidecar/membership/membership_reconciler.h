@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// A thread that brings the broker set to what its StatefulSet asks for, step by step (set_plan.h),
+// as long as the broker of this pod leads. Without a leader nobody changes anything, except that a
+// pod of an earlier template whose broker does not run is replaced by its own sidecar.
+//
+// Brokers serve without it: what it cannot do is logged once, shown to whoever asks for the
+// members, said in an Event of its pod when it lasts, and tried again.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <thread>
+
+#include "kube/api_client.h"
+#include "kube/pods.h"
+#include "membership_client/set_client.h"
+#include "metrics/metrics.h"
+#include "sidecar/common/broker_client.h"
+#include "sidecar/common/progress_monitor.h"
+#include "sidecar/common/sidecar_metrics.h"
+#include "sidecar/events/waiting_report.h"
+#include "sidecar/membership/lost_volume.h"
+#include "sidecar/membership/set_plan.h"
+#include "sidecar/membership/wanted_set.h"
+
+namespace gantry::sidecar {
+
+using membership_client::SetClient;
+
+class MembershipReconciler {
+ public:
+  // `client`: nobody else's. `broker`: its HTTP, host:port. `wanted` and `report` outlive it.
+  MembershipReconciler(kube::ApiClient client, const std::string& name_space, WantedSet& wanted,
+                       const std::string& broker, WaitingReport& report,
+                       metrics::Registry& registry);
+  ~MembershipReconciler() { stop(); }
+  MembershipReconciler(const MembershipReconciler&) = delete;
+  MembershipReconciler& operator=(const MembershipReconciler&) = delete;
+
+  void start();
+  void request_stop() { thread_.request_stop(); }
+  void stop();  // idempotent; waits for a request under way
+  const ProgressMonitor& pulse() const { return pulse_; }
+
+ private:
+  void run(const std::stop_token& stop);
+  // What is waited for; empty: nothing.
+  std::string lead(const SetState& set, const std::stop_token& stop);
+  std::string too_few_pods(const SetState& set);
+  // Fails only for lack of a right. Pods that cannot be read for another reason are left out.
+  kube::ApiResult<std::vector<PodView>> look_at_pods(const kube::StatefulSet& wanted,
+                                                     const SetState& set,
+                                                     const std::stop_token& stop);
+  std::string carry_out(const SetStep& step, const SetView& view, const std::stop_token& stop);
+  bool broker_is_gone();
+  void replace_own_pod(const std::stop_token& stop);
+  std::string pod_name(int ordinal) const;
+  void tell(const std::string& waiting);
+
+  kube::ApiClient client_;
+  const std::string name_space_;
+  kube::Pods pods_;
+  LostVolume lost_volume_;
+  WantedSet& wanted_;
+  const SetClient broker_;
+  const BrokerClient process_;  // whether there is one
+  WaitingReport& report_;
+  SetMetrics metrics_;
+  ProgressMonitor pulse_;
+  std::map<int, std::int64_t> missing_since_us_;  // pods that are not there, by ordinal
+  std::int64_t broker_gone_since_us_ = 0;         // 0: it is there
+  std::string told_;                              // what is waited for, as people were told last
+  std::jthread thread_;
+};
+
+}  // namespace gantry::sidecar
