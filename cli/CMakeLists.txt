@@ -8,6 +8,11 @@ gantry_library(NAME cli
     acl/plain_acl_file.cc
     acl/rocksdb_values.cc
     acl/stored_acl.cc
+    backup/backup_command.cc
+    backup/backup_places.cc
+    backup/find_point.cc
+    backup/restore_command.cc
+    backup/verify_backups.cc
     bench/bench_commands.cc
     bench/bench_report.cc
     bench/consume_load.cc
@@ -21,11 +26,6 @@ gantry_library(NAME cli
     cluster/members_commands.cc
     cluster/recover_command.cc
     cluster/recovery_plan.cc
-    backup/backup_command.cc
-    backup/backup_places.cc
-    backup/find_point.cc
-    backup/restore_command.cc
-    backup/verify_backups.cc
     commands/completion_command.cc
     commands/consume_command.cc
     commands/dead_letters.cc
@@ -51,7 +51,6 @@ gantry_library(NAME cli
     commands/topic_risks.cc
     commands/topic_settings_commands.cc
     commands/trace_command.cc
-    commands/up_command.cc
     commands/user_commands.cc
     common/broker_set.cc
     common/command_line.cc
@@ -99,6 +98,7 @@ gantry_library(NAME cli
     top/top_command.cc
     top/top_data.cc
     top/top_view.cc
+    up/up_command.cc
   DEPS access backup base bucket errors logging json config http io runtime protocol net client process replog index state storage membership_client
        secrets tier tls broker_app namesrv_app
   LINK CLI11::CLI11 yaml-cpp)

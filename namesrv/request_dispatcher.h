@@ -11,7 +11,7 @@
 
 #include "metrics/metrics.h"
 #include "namesrv/handlers/handlers.h"
-#include "namesrv/services.h"
+#include "namesrv/handlers/services.h"
 #include "net/connection.h"
 
 namespace gantry::namesrv {

@@ -14,7 +14,7 @@ target_include_directories(gantry_scaler_proto SYSTEM PUBLIC "${CMAKE_CURRENT_BI
 target_link_libraries(gantry_scaler_proto PUBLIC PkgConfig::GRPC protobuf::libprotobuf)
 
 # Shared by both operators.
-gantry_library(NAME operator_resource SRCS resources/custom_resource.cc DEPS base logging json kube)
+gantry_library(NAME operator_resource SRCS common/custom_resource.cc DEPS base logging json kube)
 target_include_directories(gantry_operator_resource PUBLIC "${PROJECT_SOURCE_DIR}")
 
 gantry_library(NAME operator_app
@@ -31,22 +31,22 @@ gantry_library(NAME operator_app
     autoscaling/scaler_tls.cc
     autoscaling/scaling_spec.cc
     backups/backup_reconciler.cc
-    broker_sets/broker_sets.cc
     broker_sets/cluster_report.cc
+    broker_sets/leader_spread.cc
     broker_sets/leaving_sets.cc
     broker_sets/messages_left.cc
-    broker_sets/new_sets.cc
     broker_sets/removed_sets.cc
-    placement/leader_spread.cc
+    common/broker_sets.cc
     placement/member_placement.cc
     placement/pod_map.cc
     resources/group_kind.cc
+    resources/new_sets.cc
     resources/owner_records.cc
     resources/resource_claims.cc
     resources/resource_copies.cc
     resources/resource_deletion.cc
-    resources/resource_reconciler.cc
     resources/resource_quotas.cc
+    resources/resource_reconciler.cc
     resources/topic_kind.cc
     resources/user_kind.cc
   DEPS access base errors logging json metrics config http membership_client kube protocol client secrets tls

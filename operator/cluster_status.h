@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "operator/backups/backup_reconciler.h"
+#include "operator/broker_sets/leader_spread.h"
 #include "operator/broker_sets/leaving_sets.h"
 #include "operator/operator_metrics.h"
-#include "operator/placement/leader_spread.h"
 #include "operator/placement/pod_map.h"
 
 namespace gantry::ops {

@@ -25,9 +25,9 @@
 #include "kube/events.h"
 #include "kube/leader_elector.h"
 #include "kube/object_copy.h"
-#include "operator/broker_sets/new_sets.h"
 #include "operator/cluster_status.h"
 #include "operator/operator_metrics.h"
+#include "operator/resources/new_sets.h"
 #include "operator/resources/resource_copies.h"
 #include "operator/resources/resource_reconciler.h"
 

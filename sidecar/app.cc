@@ -16,7 +16,7 @@
 #include "sidecar/external_address/external_address_loop.h"
 #include "sidecar/leader_label/label_loop.h"
 #include "sidecar/leader_label/leader_watch.h"
-#include "sidecar/membership/set_watch.h"
+#include "sidecar/set_watch.h"
 
 namespace gantry::sidecar {
 namespace {

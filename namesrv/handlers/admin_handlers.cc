@@ -4,7 +4,7 @@
 #include <string>
 
 #include "namesrv/handlers/handlers.h"
-#include "namesrv/long_work.h"
+#include "namesrv/handlers/long_work.h"
 #include "namesrv/route/route_table.h"
 #include "namesrv/settings/settings.h"
 #include "protocol/name_server_headers.h"

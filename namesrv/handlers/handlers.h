@@ -5,8 +5,8 @@
 
 #include <span>
 
+#include "namesrv/handlers/services.h"
 #include "namesrv/route/route_view.h"
-#include "namesrv/services.h"
 #include "remoting/exchange.h"
 #include "remoting/request_table.h"
 

@@ -17,9 +17,9 @@
 #include "kube/api_client.h"
 #include "kube/objects.h"
 #include "operator/autoscaling/scaling_spec.h"
-#include "operator/broker_sets/broker_sets.h"
-#include "operator/resources/custom_resource.h"
-#include "operator/resources/managed_kind.h"
+#include "operator/common/broker_sets.h"
+#include "operator/common/custom_resource.h"
+#include "operator/common/managed_kind.h"
 
 namespace gantry::ops {
 

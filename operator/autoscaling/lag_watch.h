@@ -16,7 +16,7 @@
 #include "config/operator_config.h"
 #include "kube/object_copy.h"
 #include "operator/autoscaling/lag_cache.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

@@ -10,9 +10,9 @@
 
 #include "client/connections.h"
 #include "membership_client/set_state.h"
-#include "operator/broker_sets/broker_sets.h"
+#include "operator/common/broker_sets.h"
+#include "operator/common/custom_resource.h"
 #include "operator/placement/member_placement.h"
-#include "operator/resources/custom_resource.h"
 
 namespace gantry::ops {
 

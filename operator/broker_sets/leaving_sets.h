@@ -14,8 +14,8 @@
 #include "config/operator_config.h"
 #include "kube/api_client.h"
 #include "kube/objects.h"
-#include "operator/broker_sets/broker_sets.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/broker_sets.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "config/operator_config.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

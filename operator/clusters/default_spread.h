@@ -10,7 +10,7 @@
 
 #include "base/result.h"
 #include "kube/nodes.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "config/cluster_operator_config.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

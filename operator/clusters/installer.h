@@ -13,7 +13,7 @@
 
 #include "config/cluster_operator_config.h"
 #include "kube/objects.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

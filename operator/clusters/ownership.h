@@ -6,7 +6,7 @@
 #include <stop_token>
 
 #include "operator/clusters/release.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

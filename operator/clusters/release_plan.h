@@ -11,7 +11,7 @@
 #include "operator/clusters/live_objects.h"
 #include "operator/clusters/release.h"
 #include "operator/clusters/security_step.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "operator/autoscaling/group_scaling.h"
-#include "operator/resources/managed_kind.h"
+#include "operator/common/managed_kind.h"
 #include "protocol/subscription_group_config.h"
 
 namespace gantry::ops {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "client/broker.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

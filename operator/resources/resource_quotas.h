@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "operator/resources/managed_kind.h"
+#include "operator/common/managed_kind.h"
 #include "protocol/quota.h"
 
 namespace gantry::ops {

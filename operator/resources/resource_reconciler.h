@@ -19,9 +19,9 @@
 #include "kube/events.h"
 #include "kube/object_copy.h"
 #include "kube/objects.h"
-#include "operator/broker_sets/broker_sets.h"
-#include "operator/resources/custom_resource.h"
-#include "operator/resources/managed_kind.h"
+#include "operator/common/broker_sets.h"
+#include "operator/common/custom_resource.h"
+#include "operator/common/managed_kind.h"
 #include "operator/resources/owner_records.h"
 #include "operator/resources/resource_quotas.h"
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "operator/resources/managed_kind.h"
+#include "operator/common/managed_kind.h"
 #include "protocol/topic_config.h"
 
 namespace gantry::ops {

@@ -9,7 +9,7 @@
 
 #include "access/policy.h"
 #include "kube/api_client.h"
-#include "operator/resources/managed_kind.h"
+#include "operator/common/managed_kind.h"
 
 namespace gantry::ops {
 

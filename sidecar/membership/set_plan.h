@@ -5,7 +5,7 @@
 //
 //   coming     a new pod's member joins as a learner; what is left of an earlier one of the same
 //              pod is removed; the learner becomes a voter when it has caught up. In this order.
-//   going      a member leaves before its pod ends (departure_rules.h). This removes the others.
+//   going      a member leaves before its pod ends (shutdown_rules.h). This removes the others.
 //   surplus    a voter that a scale-in to an even number has left becomes a learner.
 //   restarts   pods of an earlier template, one at a time: first those whose broker does not run,
 //              then followers from the highest number down, the leader last. Only while everybody

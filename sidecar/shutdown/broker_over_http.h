@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "membership_client/set_client.h"
-#include "sidecar/shutdown/departure_rules.h"
+#include "sidecar/shutdown/shutdown_rules.h"
 
 namespace gantry::sidecar {
 

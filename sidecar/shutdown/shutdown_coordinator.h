@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers the preStop hook of the broker's container, which waits as long as it is told to
-// (departure_rules.h). The sidecar outlives the broker. Any thread.
+// (shutdown_rules.h). The sidecar outlives the broker. Any thread.
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,7 @@
 #include "sidecar/events/waiting_report.h"
 #include "sidecar/membership/wanted_set.h"
 #include "sidecar/shutdown/broker_over_http.h"
-#include "sidecar/shutdown/departure_rules.h"
+#include "sidecar/shutdown/shutdown_rules.h"
 
 namespace gantry::sidecar {
 

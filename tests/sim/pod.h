@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One place of a simulated StatefulSet: its pod, with the broker on its node, the preStop hook and
 // the sidecar. The sidecar decides with the code of the real one (sidecar/membership/set_plan,
-// sidecar/shutdown/departure_rules). It is killed at any step of a change, and then knows nothing.
+// sidecar/shutdown/shutdown_rules). It is killed at any step of a change, and then knows nothing.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sidecar/membership/set_plan.h"
-#include "sidecar/shutdown/departure_rules.h"
+#include "sidecar/shutdown/shutdown_rules.h"
 #include "tests/sim/set_api.h"
 
 namespace gantry::simtest {

@@ -4,7 +4,7 @@
 {{- max 0 (sub (int $values.terminationGracePeriodSeconds) (mul 2 (int $values.drain.timeoutSeconds))) -}}
 {{- end -}}
 
-{{/* Not empty: it is too little. In the last 90 s of its wait a pod stops whatever the others say (sidecar/shutdown/departure_rules.cc). */}}
+{{/* Not empty: it is too little. In the last 90 s of its wait a pod stops whatever the others say (sidecar/shutdown/shutdown_rules.cc). */}}
 {{- define "gantry.broker.cannotWait" -}}
 {{- if and .Values.broker.drain.enabled (eq (include "gantry.set.restartedBySidecar" .) "true") (lt (int (include "gantry.broker.waitSeconds" .)) 120) }}yes{{ end -}}
 {{- end -}}

@@ -14,7 +14,7 @@
 
 #include "base/bytes.h"
 #include "base/clock.h"
-#include "namesrv/long_work.h"
+#include "namesrv/handlers/long_work.h"
 #include "namesrv/persist/file_writer.h"
 #include "net/connection.h"
 #include "protocol/command.h"

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "operator/placement/leader_spread.h"
+#include "operator/broker_sets/leader_spread.h"
 #include "operator/placement/member_placement.h"
 #include "tests/support/fake_kube_api.h"
 #include "tests/support/fake_kube_events.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/broker_sets/broker_sets.h"
+#include "operator/common/broker_sets.h"
 
 #include "protocol/cluster_info.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/shutdown/departure_rules.h"
+#include "sidecar/shutdown/shutdown_rules.h"
 
 #include <algorithm>
 #include <utility>

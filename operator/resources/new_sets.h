@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "client/broker.h"
 #include "client/connections.h"
-#include "operator/broker_sets/broker_sets.h"
+#include "operator/common/broker_sets.h"
 #include "operator/resources/resource_reconciler.h"
 
 namespace gantry::ops {

@@ -13,8 +13,8 @@
 #include "client/broker.h"
 #include "client/name_server.h"
 #include "kube/objects.h"
-#include "operator/broker_sets/broker_sets.h"
-#include "operator/resources/custom_resource.h"
+#include "operator/common/broker_sets.h"
+#include "operator/common/custom_resource.h"
 
 namespace gantry::ops {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/placement/leader_spread.h"
+#include "operator/broker_sets/leader_spread.h"
 
 #include <algorithm>
 #include <map>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/broker_sets/new_sets.h"
+#include "operator/resources/new_sets.h"
 
 #include <algorithm>
 #include <string_view>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/resources/custom_resource.h"
+#include "operator/common/custom_resource.h"
 
 #include <string_view>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "namesrv/long_work.h"
+#include "namesrv/handlers/long_work.h"
 
 #include <cassert>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sidecar/membership/set_watch.h"
+#include "sidecar/set_watch.h"
 
 #include <algorithm>
 #include <array>
