@@ -113,14 +113,14 @@ Result<void> OperatorApp::Impl::start() {
 
 // Neither API server nor brokers: a probe that fails because of them would restart what works.
 Result<void> OperatorApp::Impl::start_http() {
-  const auto turns = [this]() -> http::CheckResult {
+  const auto check_progress = [this]() -> http::CheckResult {
     const auto busy = reconciler_->busy_for();
     if (busy < kHang) return std::nullopt;
     return NotReady{.text = "one reconciliation takes " + std::to_string(busy.count()) + " ms",
                     .reason = reason::kEventLoopHangs};
   };
   for (const http::Probe probe : {http::Probe::kLive, http::Probe::kReady, http::Probe::kStartup}) {
-    health_.add(probe, "reconciler", turns);
+    health_.add(probe, "reconciler", check_progress);
   }
   auto https =
       tls::optional_server_context({config_.tls_server_cert_path, config_.tls_server_key_path});

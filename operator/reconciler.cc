@@ -85,7 +85,7 @@ void Reconciler::manage(std::unique_ptr<ManagedKind> kind, const kube::ServiceAc
   Managed managed;
   managed.resources = std::make_unique<ResourceCopies>(
       account, kind->object(), place_.name_space, config_.allowed_namespaces, [this] { wake(); });
-  managed.keeper =
+  managed.reconciler =
       std::make_unique<ResourceReconciler>(*kind, client_, events_, connections_, names_);
   managed.kind = std::move(kind);
   managed_.push_back(std::move(managed));
@@ -193,9 +193,9 @@ bool Reconciler::pass(bool compare, const std::stop_token& stop) {
     };
     const bool done =
         std::ranges::none_of(resources.objects, is_deleted) &&
-        managed.keeper->pass(resources,
-                             managed.kind->grants_access() ? with_leaving_sets(cluster) : cluster,
-                             managed.deletions, stop);
+        managed.reconciler->pass(
+            resources, managed.kind->grants_access() ? with_leaving_sets(cluster) : cluster,
+            managed.deletions, stop);
     settled = settled && done;
   }
   metrics_.passed(settled);
@@ -291,7 +291,8 @@ void Reconciler::begin_to_lead(const std::stop_token& stop) {
 void Reconciler::take_deleted(const ClusterView* cluster) {
   for (Managed& managed : managed_) {
     for (const auto& object : managed.resources->take_deleted()) {
-      if (cluster != nullptr) managed.keeper->note_deleted(*object, *cluster, managed.deletions);
+      if (cluster != nullptr)
+        managed.reconciler->note_deleted(*object, *cluster, managed.deletions);
     }
   }
 }

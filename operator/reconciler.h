@@ -59,7 +59,7 @@ class Reconciler {
   struct Managed {
     std::unique_ptr<ManagedKind> kind;
     std::unique_ptr<ResourceCopies> resources;
-    std::unique_ptr<ResourceReconciler> keeper;
+    std::unique_ptr<ResourceReconciler> reconciler;
     PendingDeletions deletions{};
   };
   void manage(std::unique_ptr<ManagedKind> kind, const kube::ServiceAccount& account);

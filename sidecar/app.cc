@@ -49,8 +49,8 @@ Result<PodName> find_pod(const kube::Environment& environment,
   return pod;
 }
 
-http::CheckResult turns(const ProgressMonitor& pulse) {
-  const std::int64_t silent_us = pulse.silent_us();
+http::CheckResult check_progress(const ProgressMonitor& progress) {
+  const std::int64_t silent_us = progress.silent_us();
   if (silent_us < kHangUs) return std::nullopt;
   return NotReady{.text = "no progress for " + std::to_string(silent_us / 1'000'000) + " s",
                   .reason = reason::kEventLoopHangs};
@@ -105,8 +105,8 @@ Result<void> SidecarApp::Impl::start() {
   const kube::ApiClientOptions options{.user_agent = "gantry-sidecar/" GANTRY_VERSION};
   const kube::ObjectReference pod_reference{
       .name = pod_.name, .name_space = pod_.name_space, .uid = pod_.uid};
-  const EventLoopOptions events{.delay = milliseconds(config_.event_delay_ms),
-                                .interval = milliseconds(config_.event_interval_ms)};
+  const EventOptions events{.delay = milliseconds(config_.event_delay_ms),
+                            .interval = milliseconds(config_.event_interval_ms)};
   const auto uid = [this] { return own_uid(); };
   auto refusals = std::make_unique<WaitingReport>(kube::ApiClient(*account, options), pod_reference,
                                                   "LeaderLabelRefused", Cause::kChangePending, uid,
@@ -154,8 +154,8 @@ std::unique_ptr<ExternalAddressLoop> SidecarApp::Impl::external_address_loop(
           kube::ApiClient(account, {.user_agent = "gantry-sidecar/" GANTRY_VERSION}),
           kube::ObjectReference{.name = pod_.name, .name_space = pod_.name_space, .uid = pod_.uid},
           "NoExternalAddress", Cause::kNoExternalAddress, [this] { return own_uid(); },
-          EventLoopOptions{.delay = milliseconds(config_.event_delay_ms),
-                           .interval = milliseconds(config_.event_interval_ms)},
+          EventOptions{.delay = milliseconds(config_.event_delay_ms),
+                       .interval = milliseconds(config_.event_interval_ms)},
           *registry_),
       ExternalAddressOptions{.source = {.name_space = pod_.name_space,
                                         .service = config_.external_service,
@@ -176,10 +176,13 @@ std::string SidecarApp::Impl::own_uid() const {
 // Neither broker nor API server: a probe that fails because of them would restart or hide what
 // works.
 Result<void> SidecarApp::Impl::start_http() {
-  health_.add(http::Probe::kLive, "leader-watch", [this] { return turns(watch_->pulse()); });
-  health_.add(http::Probe::kLive, "leader-label", [this] { return turns(labels_->pulse()); });
+  health_.add(http::Probe::kLive, "leader-watch",
+              [this] { return check_progress(watch_->progress()); });
+  health_.add(http::Probe::kLive, "leader-label",
+              [this] { return check_progress(labels_->progress()); });
   if (set_) {
-    health_.add(http::Probe::kLive, "set-keeper", [this] { return turns(set_->pulse()); });
+    health_.add(http::Probe::kLive, "set-keeper",
+                [this] { return check_progress(set_->progress()); });
   }
   const auto running = [this]() -> http::CheckResult {
     return stopping_ ? http::CheckResult(NotReady{.text = "stopping", .reason = reason::kStopping})

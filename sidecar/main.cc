@@ -30,11 +30,11 @@ namespace {
 using gantry::Cause;
 using gantry::config::SidecarConfig;
 using gantry::process::Server;
-using gantry::sidecar::DepartureAnswer;
 using gantry::sidecar::Drained;
 using gantry::sidecar::DrainOptions;
 using gantry::sidecar::DrainOutcome;
 using gantry::sidecar::Leaving;
+using gantry::sidecar::ShutdownDecision;
 using gantry::sidecar::SidecarApp;
 using gantry::sidecar::StopPermitWaiter;
 
@@ -96,13 +96,13 @@ int run_drain(const Server& server, const DrainArguments& arguments) {
     if (!given) return Server::kUsageError;
     sidecar = *given;
   }
-  StopPermitWaiter turn(sidecar, gantry::membership_client::SetClient(*broker),
-                        std::chrono::seconds(arguments.wait_s));
-  const DepartureAnswer may = turn.wait_for(Leaving::kDrains);
+  StopPermitWaiter waiter(sidecar, gantry::membership_client::SetClient(*broker),
+                          std::chrono::seconds(arguments.wait_s));
+  const ShutdownDecision may = waiter.wait_for(Leaving::kDrains);
   if (!sidecar.empty()) say((may.go ? "may drain: " : "draining, the wait timed out: ") + may.why);
   if (may.drain) {
     hand_over(server, *broker, arguments.timeout_s, arguments.linger_s);
-    const DepartureAnswer last = turn.wait_for(Leaving::kStops);
+    const ShutdownDecision last = waiter.wait_for(Leaving::kStops);
     if (!sidecar.empty())
       say((last.go ? "may stop: " : "stopping, the wait timed out: ") + last.why);
   }

@@ -41,15 +41,15 @@ std::optional<std::chrono::seconds> parse_seconds(const std::string& text) {
 SetWatch::SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOptions& api,
                    const kube::ObjectReference& pod, const kube::PodOrdinal& place,
                    const std::string& broker, const std::function<std::string()>& uid,
-                   EventLoopOptions events, metrics::Registry& registry)
+                   EventOptions events, metrics::Registry& registry)
     : wanted_(kube::ApiClient(account, hasty(api)), pod.name_space, place, registry),
       set_report_(kube::ApiClient(account, api), pod, kSetWaits, Cause::kChangePending, uid, events,
                   registry),
-      departure_report_(kube::ApiClient(account, hasty(api)), pod, kPodWaits, Cause::kPodWaits, uid,
-                        events, registry),
-      keeper_(kube::ApiClient(account, api), pod.name_space, wanted_, broker, set_report_,
-              registry),
-      departure_(wanted_, SetClient(broker), departure_report_) {}
+      shutdown_report_(kube::ApiClient(account, hasty(api)), pod, kPodWaits, Cause::kPodWaits, uid,
+                       events, registry),
+      reconciler_(kube::ApiClient(account, api), pod.name_space, wanted_, broker, set_report_,
+                  registry),
+      coordinator_(wanted_, SetClient(broker), shutdown_report_) {}
 
 void SetWatch::mount(http::HttpServer& server) {
   server.get("/v1/departure", [this](const http::Request& request) -> http::Response {
@@ -64,7 +64,7 @@ void SetWatch::mount(http::HttpServer& server) {
       return {.status = 400,
               .body = R"({"error":"expected ?broker=drains or stops, and leftSeconds=N"})"};
     }
-    return {.body = to_json(departure_.ask(drains ? Leaving::kDrains : Leaving::kStops, *left))};
+    return {.body = to_json(coordinator_.ask(drains ? Leaving::kDrains : Leaving::kStops, *left))};
   });
 }
 

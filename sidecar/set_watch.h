@@ -23,22 +23,22 @@ class SetWatch {
   // `broker`: its HTTP, host:port. `uid`: see EventReporter.
   SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOptions& api,
            const kube::ObjectReference& pod, const kube::PodOrdinal& place,
-           const std::string& broker, const std::function<std::string()>& uid,
-           EventLoopOptions events, metrics::Registry& registry);
+           const std::string& broker, const std::function<std::string()>& uid, EventOptions events,
+           metrics::Registry& registry);
 
   // GET /v1/departure?broker=drains|stops&leftSeconds=N, for the preStop hook of the own
   // pod, nobody else.
   void mount(http::HttpServer& server);
-  void start() { keeper_.start(); }
-  void request_stop() { keeper_.request_stop(); }
-  void stop() { keeper_.stop(); }
-  const ProgressMonitor& pulse() const { return keeper_.pulse(); }
+  void start() { reconciler_.start(); }
+  void request_stop() { reconciler_.request_stop(); }
+  void stop() { reconciler_.stop(); }
+  const ProgressMonitor& progress() const { return reconciler_.progress(); }
 
  private:
   WantedSet wanted_;
-  WaitingReport set_report_, departure_report_;
-  MembershipReconciler keeper_;
-  ShutdownCoordinator departure_;
+  WaitingReport set_report_, shutdown_report_;
+  MembershipReconciler reconciler_;
+  ShutdownCoordinator coordinator_;
 };
 
 }  // namespace gantry::sidecar

@@ -195,7 +195,7 @@ RouteTable::Broker& RouteTable::broker_set(const protocol::RegisterBrokerHeader&
 }
 
 bool RouteTable::put_address(Broker& broker, const protocol::RegisterBrokerHeader& header,
-                             bool news) {
+                             bool log_change) {
   auto& addrs = broker.data.broker_addrs;
   // A broker that changed its role has one id only: the new one.
   const auto moved = std::erase_if(addrs, [&](const auto& item) {
@@ -203,7 +203,7 @@ bool RouteTable::put_address(Broker& broker, const protocol::RegisterBrokerHeade
   });
   const auto [it, first] = addrs.try_emplace(header.broker_id, header.broker_addr);
   if (moved != 0 || first || it->second != header.broker_addr) {
-    if (news && (!first || moved != 0)) {
+    if (log_change && (!first || moved != 0)) {
       kLog.info("broker changed role or address broker={} id={} addr={} before={}",
                 header.broker_name, header.broker_id, header.broker_addr, it->second);
     }

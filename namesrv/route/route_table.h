@@ -226,7 +226,7 @@ class RouteTable {
                        ChannelId channel);
   Broker& broker_set(const protocol::RegisterBrokerHeader& header);
   // Puts the address in; true when that id was not taken before. `news`: a change is worth a line.
-  bool put_address(Broker& broker, const protocol::RegisterBrokerHeader& header, bool news);
+  bool put_address(Broker& broker, const protocol::RegisterBrokerHeader& header, bool log_change);
   TopicsLeft topics_to_take(Broker& broker, const protocol::TopicConfigTable& table,
                             const protocol::RegistrationPart& part, ChannelId channel,
                             bool deletes_unlisted) const;

@@ -33,18 +33,19 @@ void LagCache::wait_until_known(const std::string& group, std::chrono::milliseco
   changed_.wait_for(lock, timeout, [&] { return entries_.contains(group); });
 }
 
-std::optional<bool> LagCache::wait_for_news(const std::string& group, std::optional<bool> told,
-                                            std::chrono::milliseconds timeout) const {
-  std::optional<bool> news;
+std::optional<bool> LagCache::wait_for_activity_change(const std::string& group,
+                                                       std::optional<bool> told,
+                                                       std::chrono::milliseconds timeout) const {
+  std::optional<bool> active;
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, timeout, [&] {
     const auto found = entries_.find(group);
     if (found == entries_.end() || !found->second.problem.empty()) return false;
     if (found->second.active() == told) return false;
-    news = found->second.active();
+    active = found->second.active();
     return true;
   });
-  return news;
+  return active;
 }
 
 }  // namespace gantry::ops

@@ -38,8 +38,8 @@ class LagCache {
   // Until the group scales, `timeout` at most.
   void wait_until_known(const std::string& group, std::chrono::milliseconds timeout) const;
   // As soon as it is active or not, unlike `told`; nothing after `timeout`.
-  std::optional<bool> wait_for_news(const std::string& group, std::optional<bool> told,
-                                    std::chrono::milliseconds timeout) const;
+  std::optional<bool> wait_for_activity_change(const std::string& group, std::optional<bool> told,
+                                               std::chrono::milliseconds timeout) const;
 
  private:
   mutable std::mutex mutex_;

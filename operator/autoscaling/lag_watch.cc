@@ -32,13 +32,13 @@ std::int64_t us(milliseconds time) { return microseconds(time).count(); }
 
 LagWatch::LagWatch(const config::OperatorConfig& config, std::string name_space,
                    const net::ClientSecurity& security, std::function<kube::CopyView()> groups,
-                   LagCache& board)
+                   LagCache& cache)
     : cluster_{std::move(name_space), config.cluster_resource},
       at_brokers_(config.broker_cluster_name),
       broker_names_(config.broker_names),
       leaving_(leaving_names(config)),
       groups_(std::move(groups)),
-      board_(board),
+      cache_(cache),
       connections_({.security = security}),
       names_(connections_, config.namesrv_addr) {}
 
@@ -92,7 +92,7 @@ void LagWatch::look() {
     entries[name] = known.entry;
     known_[name] = std::move(known);
   }
-  board_.put(std::move(entries));
+  cache_.put(std::move(entries));
 }
 
 void LagWatch::find_brokers(std::int64_t now_us) {

@@ -25,7 +25,7 @@ class LagWatch {
   // `groups`: all GantryConsumerGroups; any thread. `board` outlives the watch.
   LagWatch(const config::OperatorConfig& config, std::string name_space,
            const net::ClientSecurity& security, std::function<kube::CopyView()> groups,
-           LagCache& board);
+           LagCache& cache);
   ~LagWatch() { stop(); }
   LagWatch(const LagWatch&) = delete;
   LagWatch& operator=(const LagWatch&) = delete;
@@ -46,7 +46,7 @@ class LagWatch {
   const std::string at_brokers_;
   const std::vector<std::string> broker_names_, leaving_;
   const std::function<kube::CopyView()> groups_;
-  LagCache& board_;
+  LagCache& cache_;
   client::Connections connections_;
   client::NameServer names_;
   std::vector<BrokerSet> sets_;

@@ -41,7 +41,7 @@ Status status_of(const Error& error) {
 
 class Scaler::Service final : public externalscaler::ExternalScaler::Service {
  public:
-  explicit Service(const LagCache& board) : board_(board) {}
+  explicit Service(const LagCache& cache) : cache_(cache) {}
   void end_streams() { ending_ = true; }
 
   Status IsActive(ServerContext* /*context*/, const ScaledObjectRef* ref,
@@ -55,7 +55,7 @@ class Scaler::Service final : public externalscaler::ExternalScaler::Service {
   Status StreamIsActive(ServerContext* context, const ScaledObjectRef* ref,
                         grpc::ServerWriter<IsActiveResponse>* writer) override {
     const std::string group = group_of(*ref);
-    if (const auto entry = board_.get(group);
+    if (const auto entry = cache_.get(group);
         !entry && entry.error().code == ErrorCode::kNotFound) {
       return status_of(entry.error());
     }
@@ -65,12 +65,12 @@ class Scaler::Service final : public externalscaler::ExternalScaler::Service {
     }
     std::optional<bool> told;
     while (!ending_ && !context->IsCancelled()) {
-      const auto news = board_.wait_for_news(group, told, kCheckInterval);
-      if (!news) continue;
+      const auto active = cache_.wait_for_activity_change(group, told, kCheckInterval);
+      if (!active) continue;
       IsActiveResponse response;
-      response.set_result(*news);
+      response.set_result(*active);
       if (!writer->Write(response)) break;
-      told = news;
+      told = active;
     }
     return Status::OK;
   }
@@ -78,9 +78,9 @@ class Scaler::Service final : public externalscaler::ExternalScaler::Service {
   Status GetMetricSpec(ServerContext* /*context*/, const ScaledObjectRef* ref,
                        GetMetricSpecResponse* response) override {
     const std::string group = group_of(*ref);
-    const auto entries = board_.all();
+    const auto entries = cache_.all();
     const auto entry = entries.find(group);  // also while its lag is not known
-    if (entry == entries.end()) return status_of(board_.get(group).error());
+    if (entry == entries.end()) return status_of(cache_.get(group).error());
     auto* spec = response->add_metricspecs();
     spec->set_metricname(kMetric);
     spec->set_targetsize(entry->second.lag_per_replica);
@@ -112,12 +112,12 @@ class Scaler::Service final : public externalscaler::ExternalScaler::Service {
   std::string group_of(const ScaledObjectRef& ref) const {
     const auto found = ref.scalermetadata().find(kGroupMetadata);
     if (found == ref.scalermetadata().end()) return {};
-    board_.wait_until_known(found->second, kNewGroupMax);
+    cache_.wait_until_known(found->second, kNewGroupMax);
     return found->second;
   }
-  Result<LagEntry> find(const ScaledObjectRef& ref) const { return board_.get(group_of(ref)); }
+  Result<LagEntry> find(const ScaledObjectRef& ref) const { return cache_.get(group_of(ref)); }
 
-  const LagCache& board_;
+  const LagCache& cache_;
   std::atomic<int> streams_ = 0;
   std::atomic<bool> ending_ = false;
 };
@@ -126,7 +126,7 @@ struct Scaler::Server {
   std::unique_ptr<grpc::Server> grpc;
 };
 
-Scaler::Scaler(const LagCache& board) : service_(std::make_unique<Service>(board)) {}
+Scaler::Scaler(const LagCache& cache) : service_(std::make_unique<Service>(cache)) {}
 Scaler::~Scaler() { stop(); }
 
 Result<int> Scaler::start(const std::string& address, int port, const std::string& tls) {

@@ -14,7 +14,7 @@ namespace gantry::ops {
 class Scaler {
  public:
   // `board` outlives the scaler.
-  explicit Scaler(const LagCache& board);
+  explicit Scaler(const LagCache& cache);
   ~Scaler();  // stops
   Scaler(const Scaler&) = delete;
   Scaler& operator=(const Scaler&) = delete;

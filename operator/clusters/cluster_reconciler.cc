@@ -434,18 +434,18 @@ void ClusterReconciler::publish(const Condition& condition, const std::stop_toke
   }
   const Json before = std::exchange(resource_.status, *status);
   const bool is_stalled = conditions[1].status == Truth::kYes;
-  const Condition& news = conditions[is_stalled ? 1 : 0];
+  const Condition& latest = conditions[is_stalled ? 1 : 0];
   const bool is_known = std::ranges::any_of(array_at(before, "/conditions"), [&](const Json& old) {
-    return text_at(old, "/reason") == news.reason &&
-           (!is_failure(news) || text_at(old, "/message") == news.message);
+    return text_at(old, "/reason") == latest.reason &&
+           (!is_failure(latest) || text_at(old, "/message") == latest.message);
   });
   if (is_known) return;
-  kLog.info("GantryCluster {}/{}: {}: {}", resource_.name_space, resource_.name, news.reason,
-            news.message);
-  const bool warns = is_stalled || news.reason == kDrifted;
+  kLog.info("GantryCluster {}/{}: {}: {}", resource_.name_space, resource_.name, latest.reason,
+            latest.message);
+  const bool warns = is_stalled || latest.reason == kDrifted;
   post_event(
       events_, cluster_kind(), resource_,
-      {warns ? kube::EventType::kWarning : kube::EventType::kNormal, news.reason, news.message},
+      {warns ? kube::EventType::kWarning : kube::EventType::kNormal, latest.reason, latest.message},
       stop);
 }
 

@@ -7,9 +7,9 @@ namespace gantry::sidecar {
 
 void EventPlan::note(const ReadinessAnswer& answer, std::int64_t now_us) {
   ready_ = answer.ready;
-  auto trouble = trouble_of(answer);
-  if (trouble && !trouble_) since_us_ = now_us;
-  trouble_ = std::move(trouble);
+  auto problem = find_readiness_problem(answer);
+  if (problem && !problem_) since_us_ = now_us;
+  problem_ = std::move(problem);
 }
 
 std::optional<kube::Event> EventPlan::due(std::int64_t now_us) const {
@@ -20,13 +20,13 @@ std::optional<kube::Event> EventPlan::due(std::int64_t now_us) const {
                        .reason = kBrokerReady,
                        .message = "The broker is ready again, after " + last_reason_ + "."};
   }
-  if (!trouble_ || now_us - since_us_ < options_.delay_us) return std::nullopt;
-  const auto before = reported_.find(trouble_->reason);
+  if (!problem_ || now_us - since_us_ < options_.delay_us) return std::nullopt;
+  const auto before = reported_.find(problem_->reason);
   if (before != reported_.end() && now_us - before->second < options_.interval_us) {
     return std::nullopt;
   }
   return kube::Event{
-      .type = kube::EventType::kWarning, .reason = trouble_->reason, .message = trouble_->message};
+      .type = kube::EventType::kWarning, .reason = problem_->reason, .message = problem_->message};
 }
 
 void EventPlan::posted(const kube::Event& event, std::int64_t now_us) {

@@ -38,7 +38,7 @@ class EventPlan {
 
  private:
   const EventPlanOptions options_;
-  std::optional<ReadinessProblem> trouble_;
+  std::optional<ReadinessProblem> problem_;
   std::int64_t since_us_ = 0;                     // there has been some trouble
   bool ready_ = false;                            // it was, the last time
   std::map<std::string, std::int64_t> reported_;  // reason -> when, since it was last ready

@@ -24,7 +24,7 @@ constexpr milliseconds kPollInterval{2000};
 constexpr milliseconds kAnswerTimeout{12'000};
 constexpr milliseconds kAgainAfterFailure{15'000};
 
-EventPlanOptions plan_options(const EventLoopOptions& options) {
+EventPlanOptions plan_options(const EventOptions& options) {
   return {.delay_us = microseconds(options.delay).count(),
           .interval_us = microseconds(options.interval).count(),
           .retry_us = microseconds(std::min(kAgainAfterFailure, options.interval)).count()};
@@ -33,7 +33,7 @@ EventPlanOptions plan_options(const EventLoopOptions& options) {
 }  // namespace
 
 EventReporter::EventReporter(kube::ApiClient client, BrokerClient broker, kube::ObjectReference pod,
-                             std::function<std::string()> uid, EventLoopOptions options,
+                             std::function<std::string()> uid, EventOptions options,
                              metrics::Registry& registry)
     : client_(std::move(client)),
       broker_(std::move(broker)),

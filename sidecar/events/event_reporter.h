@@ -20,7 +20,7 @@ namespace gantry::sidecar {
 
 inline constexpr const char* kReporter = "gantry-sidecar";
 
-struct EventLoopOptions {
+struct EventOptions {
   std::chrono::milliseconds delay{30'000};      // that a condition has to last
   std::chrono::milliseconds interval{300'000};  // between two counts of the same condition
 };
@@ -30,7 +30,7 @@ class EventReporter {
   // `uid` is asked on this thread, for the pod's uid; empty: not known, or not ours any more, and
   // nothing is posted.
   EventReporter(kube::ApiClient client, BrokerClient broker, kube::ObjectReference pod,
-                std::function<std::string()> uid, EventLoopOptions options,
+                std::function<std::string()> uid, EventOptions options,
                 metrics::Registry& registry);
   ~EventReporter() { stop(); }
   EventReporter(const EventReporter&) = delete;

@@ -61,7 +61,7 @@ std::string sentence_of(std::string text) {
 
 }  // namespace
 
-std::optional<ReadinessProblem> trouble_of(const ReadinessAnswer& answer) {
+std::optional<ReadinessProblem> find_readiness_problem(const ReadinessAnswer& answer) {
   const auto check = std::ranges::find_if(answer.failed, [](const FailedCheck& failed) {
     return std::ranges::find(kPassing, failed.reason) == kPassing.end();
   });

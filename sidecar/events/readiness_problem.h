@@ -19,6 +19,6 @@ struct ReadinessProblem {
 
 // Nothing: the broker is ready, or will be without anybody's doing, or nothing is known. With
 // several failed checks the first one counts that needs somebody.
-std::optional<ReadinessProblem> trouble_of(const ReadinessAnswer& answer);
+std::optional<ReadinessProblem> find_readiness_problem(const ReadinessAnswer& answer);
 
 }  // namespace gantry::sidecar

@@ -15,8 +15,8 @@ constexpr std::chrono::milliseconds kPostAgainAfter{15'000};
 }  // namespace
 
 WaitingReport::WaitingReport(kube::ApiClient client, kube::ObjectReference pod, std::string reason,
-                             Cause cause, std::function<std::string()> uid,
-                             EventLoopOptions options, metrics::Registry& registry)
+                             Cause cause, std::function<std::string()> uid, EventOptions options,
+                             metrics::Registry& registry)
     : client_(std::move(client)),
       pod_(std::move(pod)),
       reason_(std::move(reason)),
@@ -36,9 +36,9 @@ void WaitingReport::note(const std::string& waiting) {
   }
   if (since_us_ == 0) since_us_ = now_us;
   const std::int64_t delay_us = microseconds(options_.delay).count();
-  const bool is_news =
+  const bool has_changed =
       waiting != said_ && now_us - said_us_ >= microseconds(kPostAgainAfter).count();
-  if (now_us - since_us_ < delay_us || (now_us < not_before_us_ && !is_news)) return;
+  if (now_us - since_us_ < delay_us || (now_us < not_before_us_ && !has_changed)) return;
   pod_.uid = uid_();
   if (pod_.uid.empty()) return;
   said_ = waiting;

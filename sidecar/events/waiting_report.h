@@ -26,7 +26,7 @@ class WaitingReport {
  public:
   // `uid`: see EventReporter.
   WaitingReport(kube::ApiClient client, kube::ObjectReference pod, std::string reason, Cause cause,
-                std::function<std::string()> uid, EventLoopOptions options,
+                std::function<std::string()> uid, EventOptions options,
                 metrics::Registry& registry);
 
   // Empty: nothing is waited for.
@@ -38,7 +38,7 @@ class WaitingReport {
   const std::string reason_;
   const Cause cause_;
   const std::function<std::string()> uid_;
-  const EventLoopOptions options_;
+  const EventOptions options_;
   kube::Events events_;
   EventMetrics metrics_;
   std::int64_t since_us_ = 0;       // it has waited; steady, 0: it does not

@@ -51,11 +51,11 @@ LabelLoop::LabelLoop(kube::ApiClient client, const std::string& name_space,
     : client_(std::move(client)),
       metrics_(registry),
       stale_(kube::Pods(client_, name_space), identity.name, label),
-      keeper_(kube::Pods(client_, name_space), identity, label),
+      reconciler_(kube::Pods(client_, name_space), identity, label),
       check_interval_(check_interval),
       refusals_(std::move(refusals)) {
   client_.observe([this](const kube::Attempt& attempt) {
-    pulse_.beat();
+    progress_.beat();
     metrics_.attempted(attempt);
   });
 }
@@ -125,10 +125,10 @@ void LabelLoop::take_step(Lock& lock) {
   const std::stop_token stop = newer_.get_token();
   lock.unlock();
 
-  pulse_.beat();
-  const Step step = keeper_.step(leads, term, look, stop);
-  pulse_.rest();
-  const bool looked = look && keeper_.pod().has_value();
+  progress_.beat();
+  const Step step = reconciler_.step(leads, term, look, stop);
+  progress_.rest();
+  const bool looked = look && reconciler_.pod().has_value();
   if (look && (looked || step.result == StepResult::kLost)) {
     look_at_us_ = now + microseconds(check_interval_).count();
   }
@@ -141,11 +141,11 @@ void LabelLoop::take_step(Lock& lock) {
   status_.in_step =
       step.result == StepResult::kInStep && status_.leads == leads && status_.term == term;
   status_.lost = step.result == StepResult::kLost;
-  if (keeper_.pod()) status_.deleting = keeper_.pod()->deleting;
+  if (reconciler_.pod()) status_.deleting = reconciler_.pod()->deleting;
   if (look || step.error) {
     status_.refused = step.error && (step.error->is_status(401) || step.error->is_status(403));
   }
-  status_.uid = keeper_.uid();
+  status_.uid = reconciler_.uid();
   status_.obstacle = step.obstacle;
   metrics_.in_step(status_.in_step);
   changed_.notify_all();
@@ -166,7 +166,7 @@ void LabelLoop::take_step(Lock& lock) {
 // A failure is tried again, but it does not put the label of this pod out of step.
 Step LabelLoop::remove_stale_labels(std::int64_t term, const std::stop_token& stop) {
   const auto removed = stale_.remove_before(term, stop);
-  pulse_.rest();
+  progress_.rest();
   if (removed) return {.result = StepResult::kInStep};
   const kube::ApiError& error = removed.error();
   if (error.failure != kube::Failure::kStopped && !error.is_conflict()) {

@@ -59,7 +59,7 @@ class LabelLoop {
   // False: the status was not like that within `timeout`.
   bool wait_until(const std::function<bool(const LabelStatus&)>& condition,
                   std::chrono::milliseconds timeout);
-  const ProgressMonitor& pulse() const { return pulse_; }
+  const ProgressMonitor& progress() const { return progress_; }
 
  private:
   using Lock = std::unique_lock<std::mutex>;
@@ -74,10 +74,10 @@ class LabelLoop {
   kube::ApiClient client_;
   ApiMetrics metrics_;
   StaleLabels stale_;
-  LeaderLabelReconciler keeper_;
+  LeaderLabelReconciler reconciler_;
   const std::chrono::milliseconds check_interval_;
   const std::unique_ptr<WaitingReport> refusals_;  // label thread only
-  ProgressMonitor pulse_;
+  ProgressMonitor progress_;
   int failures_ = 0;  // steps in a row; label thread only
   std::minstd_rand random_{std::random_device{}()};
   std::string reported_;         // the obstacle that was logged last; label thread only

@@ -35,8 +35,8 @@ milliseconds pause_after(const Question& question, milliseconds poll_interval) {
   }
   // News, or a question that was held: the next one is held, too.
   const bool can_wait = !question.answer.state.empty();
-  const bool news = question.answer.state != question.known;
-  return can_wait && (news || question.took >= kWait / 2) ? milliseconds(0) : poll_interval;
+  const bool changed = question.answer.state != question.known;
+  return can_wait && (changed || question.took >= kWait / 2) ? milliseconds(0) : poll_interval;
 }
 
 LeaderWatch::LeaderWatch(std::string host_port, LeaderWatchOptions options,
@@ -59,7 +59,7 @@ void LeaderWatch::stop() {
 void LeaderWatch::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "leader-watch");
   for (;;) {
-    pulse_.beat();
+    progress_.beat();
     const Question question = ask();
     const Seen seen = question.answer.seen;
     const std::int64_t now = system_clock().steady_us();
@@ -70,7 +70,7 @@ void LeaderWatch::run(const std::stop_token& stop) {
     metrics_.leads(leads.value_or(false));
     if (seen == Seen::kLeads) term_ = question.answer.term;
     listener_(leads, leads == true ? term_ : 0);
-    pulse_.rest();
+    progress_.rest();
     if (!pause(pause_after(question, options_.poll_interval), stop)) return;
   }
 }

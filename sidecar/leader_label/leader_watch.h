@@ -47,7 +47,7 @@ class LeaderWatch {
 
   void start();
   void stop();  // idempotent; waits for a question under way
-  const ProgressMonitor& pulse() const { return pulse_; }
+  const ProgressMonitor& progress() const { return progress_; }
   // The last thing that was seen, for people. Any thread.
   std::string last_seen() const;
   // Until nobody listens at the broker's address, as far as was last seen; false: `timeout` came
@@ -67,7 +67,7 @@ class LeaderWatch {
   std::string state_;      // the broker's, as it last answered
   std::int64_t term_ = 0;  // the last one in which it led
   int failures_ = 0;
-  ProgressMonitor pulse_;
+  ProgressMonitor progress_;
   mutable std::mutex mutex_;
   mutable std::condition_variable seen_;
   std::string last_seen_ = "not asked yet";  // guarded by mutex_, as is the next

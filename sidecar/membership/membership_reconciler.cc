@@ -55,7 +55,7 @@ MembershipReconciler::MembershipReconciler(kube::ApiClient client, const std::st
       report_(report),
       metrics_(registry) {
   client_.observe([this](const kube::Attempt& attempt) {
-    pulse_.beat();
+    progress_.beat();
     metrics_.attempted(attempt);
   });
 }
@@ -72,7 +72,7 @@ void MembershipReconciler::stop() {
 void MembershipReconciler::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "set-keeper");
   for (bool has_seen_it = false;;) {
-    pulse_.beat();
+    progress_.beat();
     // Only after a first look does a refusal at the end of the pod mean that the right was taken
     // away.
     has_seen_it = has_seen_it || wanted_.look().known != WantedSet::Known::kUnknown;
@@ -86,7 +86,7 @@ void MembershipReconciler::run(const std::stop_token& stop) {
       waiting = too_few_pods(*set);
     }
     tell(waiting);
-    pulse_.rest();
+    progress_.rest();
     if (!pause(waiting.empty() ? kPause : kBusyPause, stop)) return;
   }
 }

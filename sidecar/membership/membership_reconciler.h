@@ -42,7 +42,7 @@ class MembershipReconciler {
   void start();
   void request_stop() { thread_.request_stop(); }
   void stop();  // idempotent; waits for a request under way
-  const ProgressMonitor& pulse() const { return pulse_; }
+  const ProgressMonitor& progress() const { return progress_; }
 
  private:
   void run(const std::stop_token& stop);
@@ -68,7 +68,7 @@ class MembershipReconciler {
   const BrokerClient process_;  // whether there is one
   WaitingReport& report_;
   SetMetrics metrics_;
-  ProgressMonitor pulse_;
+  ProgressMonitor progress_;
   std::map<int, std::int64_t> missing_since_us_;  // pods that are not there, by ordinal
   std::int64_t broker_gone_since_us_ = 0;         // 0: it is there
   std::string told_;                              // what is waited for, as people were told last

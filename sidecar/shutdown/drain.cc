@@ -99,9 +99,9 @@ class Drain {
   void wait_for_change() {
     const std::int64_t began = clock_.steady_us();
     const auto now = client_.leadership(state_, std::min(kWaitMax, left()), question_timeout());
-    const bool news = now.state != state_;
+    const bool changed = now.state != state_;
     state_ = now.state;
-    if (news && !state_.empty()) return;
+    if (changed && !state_.empty()) return;
     const milliseconds took =
         std::chrono::duration_cast<milliseconds>(microseconds(clock_.steady_us() - began));
     pause(std::min(options_.poll_interval - std::min(options_.poll_interval, took), left()));

@@ -8,9 +8,9 @@ namespace {
 constexpr Logger kLog("sidecar");
 }  // namespace
 
-DepartureAnswer ShutdownCoordinator::ask(Leaving leaving, std::chrono::seconds left) {
+ShutdownDecision ShutdownCoordinator::ask(Leaving leaving, std::chrono::seconds left) {
   const std::lock_guard lock(mutex_);
-  const DepartureAnswer answer = rules_.judge(wanted_.look_at_end(), leaving, left);
+  const ShutdownDecision answer = rules_.judge(wanted_.look_at_end(), leaving, left);
   report_.note(answer.go
                    ? std::string()
                    : "The pod is terminating and waits for permission to stop: " + answer.why);

@@ -24,14 +24,14 @@ class ShutdownCoordinator {
         rules_(wanted.pod(), broker_, clock) {}
 
   // `left`: until the pod is ended whatever anybody says.
-  DepartureAnswer ask(Leaving leaving, std::chrono::seconds left);
+  ShutdownDecision ask(Leaving leaving, std::chrono::seconds left);
 
  private:
   WantedSet& wanted_;
   BrokerOverHttp broker_;
   std::mutex mutex_;
   WaitingReport& report_;  // guarded by mutex_, as are the rules
-  DepartureRules rules_;
+  ShutdownRules rules_;
 };
 
 }  // namespace gantry::sidecar

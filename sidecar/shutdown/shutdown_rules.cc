@@ -21,7 +21,7 @@ constexpr std::int64_t kInDoubtMaxUs = 300'000'000;
 
 }  // namespace
 
-DepartureAnswer DepartureRules::judge(const WantedSet::Look& look, Leaving leaving,
+ShutdownDecision ShutdownRules::judge(const WantedSet::Look& look, Leaving leaving,
                                       std::chrono::seconds left) {
   const int replicas = look.set.replicas;
   switch (look.known) {
@@ -39,7 +39,7 @@ DepartureAnswer DepartureRules::judge(const WantedSet::Look& look, Leaving leavi
   return judge_leaving(*own, replicas, leaving, left < kHurry);
 }
 
-DepartureAnswer DepartureRules::judge_restart(Leaving leaving, std::chrono::seconds left) {
+ShutdownDecision ShutdownRules::judge_restart(Leaving leaving, std::chrono::seconds left) {
   const auto own = broker_.own_state();
   if (!own) return {.why = own.error().message};
   // Whoever was told so counts as away already and is not asked twice.
@@ -48,16 +48,16 @@ DepartureAnswer DepartureRules::judge_restart(Leaving leaving, std::chrono::seco
   return judge_stop(*own, left < kHurry);
 }
 
-DepartureAnswer DepartureRules::judge_in_doubt(Leaving leaving, std::chrono::seconds left) {
+ShutdownDecision ShutdownRules::judge_in_doubt(Leaving leaving, std::chrono::seconds left) {
   const std::int64_t now_us = clock_.steady_us();
   if (in_doubt_us_ == 0) in_doubt_us_ = now_us;
-  DepartureAnswer answer = judge_restart(leaving, left);
+  ShutdownDecision answer = judge_restart(leaving, left);
   if (answer.go || now_us - in_doubt_us_ < kInDoubtMaxUs) return answer;
   return {.why = "the whole set may be terminating, so the broker stops waiting, although " +
                  answer.why};
 }
 
-DepartureAnswer DepartureRules::judge_stop(const SetState& own, bool hurry) {
+ShutdownDecision ShutdownRules::judge_stop(const SetState& own, bool hurry) {
   const auto may = broker_.may_stop(own.self);
   if (may) {
     no_leader_us_ = 0;
@@ -82,7 +82,7 @@ DepartureAnswer DepartureRules::judge_stop(const SetState& own, bool hurry) {
 }
 
 // Nobody tells a member that it has been removed: it only stops hearing from a leader.
-Result<SetState> DepartureRules::leaders_state(const SetState& own, int replicas) {
+Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas) {
   auto set = broker_.state();
   for (const SetMember& member : own.members) {
     if (set) break;
@@ -99,7 +99,7 @@ Result<SetState> DepartureRules::leaders_state(const SetState& own, int replicas
   return set;
 }
 
-DepartureAnswer DepartureRules::judge_leaving(const SetState& own, int replicas, Leaving leaving,
+ShutdownDecision ShutdownRules::judge_leaving(const SetState& own, int replicas, Leaving leaving,
                                               bool hurry) {
   spared_ = false;  // its permit may end while it waits here
   const auto set = leaders_state(own, replicas);

@@ -28,7 +28,7 @@ enum class Leaving : std::uint8_t {
   kStops,   // it has done so, and its process is to end
 };
 
-struct DepartureAnswer {
+struct ShutdownDecision {
   bool go = true;
   bool drain = true;  // false: there is nobody to hand over to
   std::string why{};  // for people
@@ -47,23 +47,23 @@ class OwnBroker {
   virtual Result<void> waits(const std::string& uuid) = 0;
 };
 
-class DepartureRules {
+class ShutdownRules {
  public:
-  DepartureRules(kube::PodOrdinal pod, OwnBroker& broker, const Clock& clock)
+  ShutdownRules(kube::PodOrdinal pod, OwnBroker& broker, const Clock& clock)
       : pod_(std::move(pod)), broker_(broker), clock_(clock) {}
 
   // `left`: until the pod is ended whatever anybody says.
-  DepartureAnswer judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
+  ShutdownDecision judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
   // For a pod that comes back.
-  DepartureAnswer judge_restart(Leaving leaving, std::chrono::seconds left);
+  ShutdownDecision judge_restart(Leaving leaving, std::chrono::seconds left);
   // For a pod whose StatefulSet cannot be asked. If the whole set ends, the others will never be
   // able to spare this member, so the wait is limited.
-  DepartureAnswer judge_in_doubt(Leaving leaving, std::chrono::seconds left);
+  ShutdownDecision judge_in_doubt(Leaving leaving, std::chrono::seconds left);
 
  private:
   Result<SetState> leaders_state(const SetState& own, int replicas);
-  DepartureAnswer judge_stop(const SetState& own, bool hurry);
-  DepartureAnswer judge_leaving(const SetState& own, int replicas, Leaving leaving, bool hurry);
+  ShutdownDecision judge_stop(const SetState& own, bool hurry);
+  ShutdownDecision judge_leaving(const SetState& own, int replicas, Leaving leaving, bool hurry);
 
   const kube::PodOrdinal pod_;
   OwnBroker& broker_;

@@ -24,14 +24,14 @@ constexpr milliseconds kAskAgain{500};
 constexpr int kGoneCosts = 10, kSilenceCosts = 5;
 constexpr int kFailuresMax = 60;
 
-std::optional<DepartureAnswer> parse(const Result<http::Response>& answer) {
+std::optional<ShutdownDecision> parse(const Result<http::Response>& answer) {
   if (!answer || answer->status != 200) return std::nullopt;
   const Json json = parse_json(answer->body);
   if (!json.is_object() || !json.value("go", Json()).is_boolean()) return std::nullopt;
   const Json why = json.value("why", Json());
-  return DepartureAnswer{.go = json["go"],
-                         .drain = json.value("drain", Json()) != false,
-                         .why = why.is_string() ? why.get<std::string>() : std::string()};
+  return ShutdownDecision{.go = json["go"],
+                          .drain = json.value("drain", Json()) != false,
+                          .why = why.is_string() ? why.get<std::string>() : std::string()};
 }
 
 }  // namespace
@@ -44,9 +44,9 @@ StopPermitWaiter::StopPermitWaiter(std::string host_port, SetClient broker,
       clock_(clock),
       until_us_(clock.steady_us() + std::chrono::microseconds(wait).count()) {}
 
-DepartureAnswer StopPermitWaiter::wait_for(Leaving leaving) {
+ShutdownDecision StopPermitWaiter::wait_for(Leaving leaving) {
   if (host_port_.empty()) return {.why = "no sidecar is configured"};
-  DepartureAnswer last{.why = "the sidecar is unreachable"};
+  ShutdownDecision last{.why = "the sidecar is unreachable"};
   for (int failures = 0; failures < kFailuresMax;) {
     const auto sent =
         http::send({.host_port = host_port_,
@@ -67,10 +67,10 @@ DepartureAnswer StopPermitWaiter::wait_for(Leaving leaving) {
   return wait_without_sidecar(leaving);
 }
 
-DepartureAnswer StopPermitWaiter::wait_without_sidecar(Leaving leaving) {
+ShutdownDecision StopPermitWaiter::wait_without_sidecar(Leaving leaving) {
   for (;;) {
-    DepartureAnswer answer = set_goes_on_ ? rules_.judge_restart(leaving, left())
-                                          : rules_.judge_in_doubt(leaving, left());
+    ShutdownDecision answer = set_goes_on_ ? rules_.judge_restart(leaving, left())
+                                           : rules_.judge_in_doubt(leaving, left());
     if (answer.go || left().count() <= 0) return answer;
     pause(kAskAgain);
   }
@@ -81,7 +81,7 @@ std::chrono::seconds StopPermitWaiter::left() const {
       std::max<std::int64_t>(0, (until_us_ - clock_.steady_us()) / 1'000'000));
 }
 
-std::string to_json(const DepartureAnswer& answer) {
+std::string to_json(const ShutdownDecision& answer) {
   const Json json{{"go", answer.go}, {"drain", answer.drain}, {"why", answer.why}};
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }

@@ -20,22 +20,22 @@ class StopPermitWaiter {
 
   // The last answer. If the sidecar gives none after some questions, the hook asks the broker set
   // itself.
-  DepartureAnswer wait_for(Leaving leaving);
+  ShutdownDecision wait_for(Leaving leaving);
 
  private:
-  DepartureAnswer wait_without_sidecar(Leaving leaving);
+  ShutdownDecision wait_without_sidecar(Leaving leaving);
   std::chrono::seconds left() const;
 
   const std::string host_port_;
   BrokerOverHttp broker_;
-  DepartureRules rules_;
+  ShutdownRules rules_;
   const Clock& clock_;
   const std::int64_t until_us_;
   bool set_goes_on_ = false;  // the sidecar has said so: the whole set is not ending
 };
 
 // Of the answer's body, and back.
-std::string to_json(const DepartureAnswer& answer);
+std::string to_json(const ShutdownDecision& answer);
 std::string_view to_string(Leaving leaving);  // "drains", "stops"
 
 }  // namespace gantry::sidecar

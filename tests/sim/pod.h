@@ -66,8 +66,8 @@ class Pod final : private sidecar::OwnBroker {
   Phase phase_ = Phase::kNone;
   int number_ = 0;  // of the pods at this place
   std::string revision_;
-  std::int64_t since_us_ = 0;                       // the phase
-  std::optional<sidecar::DepartureRules> sidecar_;  // nothing: it does not run
+  std::int64_t since_us_ = 0;                      // the phase
+  std::optional<sidecar::ShutdownRules> sidecar_;  // nothing: it does not run
 };
 
 }  // namespace gantry::simtest

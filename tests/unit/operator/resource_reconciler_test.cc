@@ -90,11 +90,11 @@ class ResourceReconcilerTest : public ::testing::Test {
       view.objects[object.name_space + "/" + object.name] =
           std::make_shared<const kube::Object>(object);
     }
-    return keeper.pass(view, cluster, deletions, {});
+    return reconciler.pass(view, cluster, deletions, {});
   }
   void prune(const std::string& name) {
-    keeper.note_deleted(*kube::parse_object(objects.get("things", name).dump()), cluster,
-                        deletions);
+    reconciler.note_deleted(*kube::parse_object(objects.get("things", name).dump()), cluster,
+                            deletions);
     objects.remove("things", name);
   }
   Json ready(const std::string& name) {
@@ -110,7 +110,7 @@ class ResourceReconcilerTest : public ::testing::Test {
   client::Connections connections{{}};
   client::NameServer names{connections, {"127.0.0.1:1"}};
   ThingKind kind;
-  ResourceReconciler keeper{kind, client, poster, connections, names};
+  ResourceReconciler reconciler{kind, client, poster, connections, names};
   ClusterView cluster{.name = "c",
                       .name_space = "shop",
                       .at_brokers = "C",
@@ -228,7 +228,7 @@ TEST_F(ResourceReconcilerTest, DeletesNothingForAResourceOfAnotherCluster) {
     Json object = deleted;
     object["spec"]["cluster"] = named;
     PendingDeletions left;
-    keeper.note_deleted(*kube::parse_object(object.dump()), cluster, left);
+    reconciler.note_deleted(*kube::parse_object(object.dump()), cluster, left);
     return left.names.empty() ? "" : *left.names.begin();
   };
   cluster.clusters = {"c", "d"};

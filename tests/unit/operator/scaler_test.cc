@@ -26,7 +26,7 @@ class ScalerTest : public ::testing::Test {
     (*ref.mutable_scalermetadata())["consumerGroup"] = "billing";
   }
   void say(std::int64_t messages, std::string problem = {}) {
-    board.put({{"billing",
+    cache.put({{"billing",
                 {.lag = {.messages = messages, .queues = 4},
                  .lag_per_replica = 10,
                  .problem = std::move(problem)}}});
@@ -39,8 +39,8 @@ class ScalerTest : public ::testing::Test {
     return client->GetMetrics(&context, request, &response);
   }
 
-  LagCache board;
-  Scaler scaler{board};
+  LagCache cache;
+  Scaler scaler{cache};
   std::unique_ptr<ExternalScaler::Stub> client;
   externalscaler::ScaledObjectRef ref;
 };
@@ -68,7 +68,7 @@ TEST_F(ScalerTest, SaysThatItDoesNotKnow) {
   const grpc::Status unknown = metrics(response);
   EXPECT_EQ(unknown.error_code(), grpc::StatusCode::UNAVAILABLE);
   EXPECT_EQ(unknown.error_message(), "broker-0 has no leader");
-  board.put({});
+  cache.put({});
   EXPECT_EQ(metrics(response).error_code(), grpc::StatusCode::NOT_FOUND);
 }
 
@@ -110,7 +110,7 @@ TEST_F(ScalerTest, ProvesWhoItIs) {
   const auto authority = kube::test::make_identity(nullptr, "authority");
   const auto own = kube::test::make_identity(&authority, "scaler", "DNS:localhost");
   const kube::test::ScratchDirectory directory;
-  Scaler encrypted(board);
+  Scaler encrypted(cache);
   const auto refused = encrypted.start("127.0.0.1", 0, directory.path());
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, ::testing::HasSubstr(directory.path() + "/tls.crt"));

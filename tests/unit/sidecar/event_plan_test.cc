@@ -104,7 +104,7 @@ TEST_F(EventPlanTest, WhatCouldNotBePostedIsTriedAgainLater) {
   EXPECT_EQ(at(45, kReady), "Normal BrokerReady");
 }
 
-TEST_F(EventPlanTest, AReadyBrokerIsNotNewsWhenItsTroubleCouldNotBePosted) {
+TEST_F(EventPlanTest, RecoveryIsNotPostedIfTheProblemWasNot) {
   at(0, fails("NoLeader"));
   EXPECT_EQ(at(10, fails("NoLeader"), false), "Warning NoLeader");
   EXPECT_EQ(at(100, kReady), "");

@@ -25,9 +25,9 @@ using Events = std::vector<Json>;
 
 constexpr const char* kUnresolvable = "NameServerUnresolvable";
 
-class EventLoopTest : public ::testing::Test {
+class EventReporterTest : public ::testing::Test {
  protected:
-  EventLoopTest() {
+  EventReporterTest() {
     config.broker_http_address = "http://" + broker.host_port();
     config.http_address = "127.0.0.1";
     config.http_port = 0;
@@ -69,7 +69,7 @@ class EventLoopTest : public ::testing::Test {
   std::optional<SidecarApp> app;  // the first to end
 };
 
-TEST_F(EventLoopTest, SaysOnceWhatKeepsTheBrokerFromBeingReadyAndWhatToDo) {
+TEST_F(EventReporterTest, SaysOnceWhatKeepsTheBrokerFromBeingReadyAndWhatToDo) {
   broker.is_not_ready(kUnresolvable, "nowhere.invalid:9876 has no address");
   start();
   ASSERT_TRUE(there_are(1));
@@ -89,7 +89,7 @@ TEST_F(EventLoopTest, SaysOnceWhatKeepsTheBrokerFromBeingReadyAndWhatToDo) {
   EXPECT_EQ(lines.count("posted an Event type=Warning reason=NameServerUnresolvable"), 1);
 }
 
-TEST_F(EventLoopTest, WhatGoesOnIsCounted) {
+TEST_F(EventReporterTest, WhatGoesOnIsCounted) {
   config.event_interval_ms = 100;
   broker.is_not_ready(kUnresolvable);
   start();
@@ -99,7 +99,7 @@ TEST_F(EventLoopTest, WhatGoesOnIsCounted) {
   EXPECT_THAT(metrics(), HasSubstr(posted("created", 1)));
 }
 
-TEST_F(EventLoopTest, ASidecarThatWasRestartedGoesOnCounting) {
+TEST_F(EventReporterTest, ASidecarThatWasRestartedGoesOnCounting) {
   broker.is_not_ready(kUnresolvable);
   start();
   ASSERT_TRUE(there_are(1));
@@ -108,7 +108,7 @@ TEST_F(EventLoopTest, ASidecarThatWasRestartedGoesOnCounting) {
   EXPECT_EQ(pods.events.all().size(), 1U);
 }
 
-TEST_F(EventLoopTest, ReadyAgainIsANormalEvent) {
+TEST_F(EventReporterTest, ReadyAgainIsANormalEvent) {
   broker.is_not_ready(kUnresolvable);
   start();
   ASSERT_TRUE(there_are(1));
@@ -123,7 +123,7 @@ TEST_F(EventLoopTest, ReadyAgainIsANormalEvent) {
 }
 
 // Only the questions matter here: the delay is longer than the test takes.
-TEST_F(EventLoopTest, AStartThatIsReadyInTimeIsNoEvent) {
+TEST_F(EventReporterTest, AStartThatIsReadyInTimeIsNoEvent) {
   config.event_delay_ms = 3'600'000;
   broker.is_not_ready(kUnresolvable);
   start();
@@ -134,7 +134,7 @@ TEST_F(EventLoopTest, AStartThatIsReadyInTimeIsNoEvent) {
   EXPECT_TRUE(pods.events.requests().empty());
 }
 
-TEST_F(EventLoopTest, ARefusalChangesNothingButACounterAndOneLine) {
+TEST_F(EventReporterTest, ARefusalChangesNothingButACounterAndOneLine) {
   config.event_interval_ms = 100;
   pods.events.refuse(403);
   broker.leads(true);
@@ -161,7 +161,7 @@ TEST_F(EventLoopTest, ARefusalChangesNothingButACounterAndOneLine) {
   EXPECT_TRUE(there_are(1));
 }
 
-TEST_F(EventLoopTest, APodThatIsNotOursAnyMoreGetsNoEvents) {
+TEST_F(EventReporterTest, APodThatIsNotOursAnyMoreGetsNoEvents) {
   pods.put("b-0", "u2");
   broker.is_not_ready(kUnresolvable);
   start();
@@ -169,7 +169,7 @@ TEST_F(EventLoopTest, APodThatIsNotOursAnyMoreGetsNoEvents) {
   EXPECT_TRUE(pods.events.requests().empty());
 }
 
-TEST_F(EventLoopTest, WithoutPodUidThePodThatIsFoundIsMeant) {
+TEST_F(EventReporterTest, WithoutPodUidThePodThatIsFoundIsMeant) {
   variables["POD_UID"] = "";
   broker.is_not_ready(kUnresolvable);
   start();

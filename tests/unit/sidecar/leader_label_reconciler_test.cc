@@ -15,7 +15,7 @@ using ::testing::HasSubstr;
 
 class LeaderLabelReconcilerTest : public ::testing::Test {
  protected:
-  LeaderLabelReconciler keeper(std::string uid = {}) {
+  LeaderLabelReconciler reconciler(std::string uid = {}) {
     return {
         kube::Pods(client, "shop"), {.name = "b-0", .uid = std::move(uid)}, LeaderLabel(kLabel)};
   }
@@ -26,7 +26,7 @@ class LeaderLabelReconcilerTest : public ::testing::Test {
 
 TEST_F(LeaderLabelReconcilerTest, SetsAndRemovesTheLabelAndChangesNothingElse) {
   pods.put("b-0", "u1", {{"app", "shop"}});
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   Step step = made.step(true, 0, false);
   EXPECT_EQ(step.result, StepResult::kInStep);
   EXPECT_EQ(step.changed, true);
@@ -41,7 +41,7 @@ TEST_F(LeaderLabelReconcilerTest, SetsAndRemovesTheLabelAndChangesNothingElse) {
 
 TEST_F(LeaderLabelReconcilerTest, WhatIsInStepCostsNothing) {
   pods.put("b-0", "u1", {{kLabel, "true"}});
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   for (int i = 0; i < 3; ++i) {
     const Step step = made.step(true, 0, false);
     EXPECT_EQ(step.result, StepResult::kInStep);
@@ -52,7 +52,7 @@ TEST_F(LeaderLabelReconcilerTest, WhatIsInStepCostsNothing) {
 
 TEST_F(LeaderLabelReconcilerTest, ANewTermRestoresALabelThatAnotherSidecarHasRemoved) {
   pods.put("b-0", "u1");
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   made.step(true, 3, false);
   pods.put("b-0", "u1");
   EXPECT_EQ(made.step(true, 5, false).changed, true);
@@ -62,7 +62,7 @@ TEST_F(LeaderLabelReconcilerTest, ANewTermRestoresALabelThatAnotherSidecarHasRem
 
 TEST_F(LeaderLabelReconcilerTest, AnotherValueIsNotTheLabel) {
   pods.put("b-0", "u1", {{kLabel, "false"}});
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   EXPECT_EQ(made.step(true, 0, false).changed, true);
   EXPECT_EQ(pods.label("b-0"), "true");
   pods.put("b-0", "u1", {{kLabel, "maybe"}});
@@ -72,7 +72,7 @@ TEST_F(LeaderLabelReconcilerTest, AnotherValueIsNotTheLabel) {
 
 TEST_F(LeaderLabelReconcilerTest, NothingIsChangedWhileTheBrokerIsNotKnown) {
   pods.put("b-0", "u1", {{kLabel, "true"}});
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   const Step step = made.step(std::nullopt, 0, false);
   EXPECT_EQ(step.result, StepResult::kUnknown);
   EXPECT_EQ(pods.label("b-0"), "true");
@@ -81,7 +81,7 @@ TEST_F(LeaderLabelReconcilerTest, NothingIsChangedWhileTheBrokerIsNotKnown) {
 
 TEST_F(LeaderLabelReconcilerTest, ALookFindsWhatSomebodyElseHasChanged) {
   pods.put("b-0", "u1");
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   made.step(true, 0, false);
   pods.put("b-0", "u1");
   EXPECT_EQ(made.step(true, 0, false).changed, std::nullopt) << "it does not know";
@@ -91,7 +91,7 @@ TEST_F(LeaderLabelReconcilerTest, ALookFindsWhatSomebodyElseHasChanged) {
 
 TEST_F(LeaderLabelReconcilerTest, APodThatTookTheNameIsLeftAlone) {
   pods.put("b-0", "u1");
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   made.step(false, 0, false);
   pods.put("b-0", "u2");
   const Step refused = made.step(true, 0, false);
@@ -107,13 +107,13 @@ TEST_F(LeaderLabelReconcilerTest, APodThatTookTheNameIsLeftAlone) {
 
 TEST_F(LeaderLabelReconcilerTest, AUidThatIsGivenIsNotLearned) {
   pods.put("b-0", "u2");
-  LeaderLabelReconciler made = keeper("u1");
+  LeaderLabelReconciler made = reconciler("u1");
   EXPECT_EQ(made.step(true, 0, false).result, StepResult::kLost);
   EXPECT_EQ(pods.label("b-0"), std::nullopt);
 }
 
 TEST_F(LeaderLabelReconcilerTest, APodThatIsGoneIsLost) {
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   EXPECT_EQ(made.step(true, 0, false).result, StepResult::kLost);
   pods.put("b-0", "u1");
   EXPECT_EQ(made.step(true, 0, false).result, StepResult::kInStep);
@@ -124,7 +124,7 @@ TEST_F(LeaderLabelReconcilerTest, APodThatIsGoneIsLost) {
 
 TEST_F(LeaderLabelReconcilerTest, AFailureLeavesTheChangeToBeMade) {
   pods.put("b-0", "u1");
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   made.step(false, 0, false);
   pods.refuse(403);
   const Step step = made.step(true, 0, false);
@@ -136,7 +136,7 @@ TEST_F(LeaderLabelReconcilerTest, AFailureLeavesTheChangeToBeMade) {
 
 TEST_F(LeaderLabelReconcilerTest, KnowsThatThePodIsBeingDeleted) {
   pods.put("b-0", "u1");
-  LeaderLabelReconciler made = keeper();
+  LeaderLabelReconciler made = reconciler();
   made.step(true, 0, true);
   ASSERT_TRUE(made.pod());
   EXPECT_FALSE(made.pod()->deleting);

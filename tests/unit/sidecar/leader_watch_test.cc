@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 
 const LeadershipAnswer kLeads{.seen = Seen::kLeads, .state = "b"};
 
-TEST(PauseAfter, news_and_held_questions_are_followed_at_once) {
+TEST(PauseAfter, polls_again_at_once_after_a_change_or_a_long_poll) {
   EXPECT_EQ(pause_after({.known = "", .answer = kLeads, .took = 1ms}, 200ms), 0ms);
   EXPECT_EQ(pause_after({.known = "a", .answer = kLeads, .took = 1ms}, 200ms), 0ms);
   EXPECT_EQ(pause_after({.known = "b", .answer = kLeads, .took = 500ms}, 200ms), 0ms);

@@ -29,9 +29,9 @@ class MembershipReconcilerTest : public ::testing::Test {
   }
 
   void start(const test::FakeMembers& broker) {
-    keeper.emplace(kube::ApiClient(pods_api.account(), options), "shop", wanted, broker.host_port(),
-                   report, registry);
-    keeper->start();
+    reconciler.emplace(kube::ApiClient(pods_api.account(), options), "shop", wanted,
+                       broker.host_port(), report, registry);
+    reconciler->start();
   }
   bool an_event_says(const std::string& one, const std::string& another) {
     return recorder.events.wait_until([&](const auto& events) {
@@ -63,7 +63,7 @@ class MembershipReconcilerTest : public ::testing::Test {
                        [] { return std::string("u0"); },
                        {.delay = 0ms},
                        registry};
-  std::optional<MembershipReconciler> keeper;
+  std::optional<MembershipReconciler> reconciler;
 };
 
 TEST_F(MembershipReconcilerTest, SaysThatItMayNotReadTheStatefulSet) {

@@ -20,18 +20,18 @@ namespace {
 using std::chrono::seconds;
 using ::testing::HasSubstr;
 
-class DepartureTest : public ::testing::Test {
+class ShutdownCoordinatorTest : public ::testing::Test {
  protected:
-  DepartureTest() {
+  ShutdownCoordinatorTest() {
     api.answer([this](const httplib::Request& request, httplib::Response& response) {
       set.serve(request, response);
     });
   }
 
-  DepartureAnswer ask(Leaving leaving = Leaving::kDrains, seconds left = seconds(1000)) {
-    return departure.ask(leaving, left);
+  ShutdownDecision ask(Leaving leaving = Leaving::kDrains, seconds left = seconds(1000)) {
+    return coordinator.ask(leaving, left);
   }
-  void expect_wait(const DepartureAnswer& answer, const std::string& why) {
+  void expect_wait(const ShutdownDecision& answer, const std::string& why) {
     EXPECT_FALSE(answer.go);
     EXPECT_THAT(answer.why, HasSubstr(why));
   }
@@ -50,24 +50,24 @@ class DepartureTest : public ::testing::Test {
                        [] { return std::string(); },
                        {},
                        registry};
-  ShutdownCoordinator departure{wanted, SetClient(broker.host_port()), report, clock};
+  ShutdownCoordinator coordinator{wanted, SetClient(broker.host_port()), report, clock};
 };
 
-TEST_F(DepartureTest, APodThatComesBackGoesWhenTheOthersCanDoWithoutIt) {
+TEST_F(ShutdownCoordinatorTest, APodThatComesBackGoesWhenTheOthersCanDoWithoutIt) {
   broker.refuse_stop(409, "the others would have no majority");
   expect_wait(ask(), "no majority");
   EXPECT_TRUE(ask(Leaving::kDrains, seconds(10)).go) << "its time is over";
   broker.refuse_stop(503, "no leader at the moment");
   expect_wait(ask(), "no leader");
   broker.refuse_stop(0);
-  const DepartureAnswer answer = ask();
+  const ShutdownDecision answer = ask();
   EXPECT_TRUE(answer.go);
   EXPECT_TRUE(answer.drain);
   EXPECT_TRUE(ask(Leaving::kStops).go);
   EXPECT_EQ(broker.removed(), "") << "it stays a member";
 }
 
-TEST_F(DepartureTest, APodTooManyLeavesTheSetFirst) {
+TEST_F(ShutdownCoordinatorTest, APodTooManyLeavesTheSetFirst) {
   set.replicas = 1;
   broker.silence(0);
   expect_wait(ask(), "is unreachable");
@@ -79,7 +79,7 @@ TEST_F(DepartureTest, APodTooManyLeavesTheSetFirst) {
   EXPECT_TRUE(ask(Leaving::kStops).go) << "it is no member any more";
 }
 
-TEST_F(DepartureTest, AtTheEndOfItsTimeAPodTooManyLeavesIfTheRestKeepAMajority) {
+TEST_F(ShutdownCoordinatorTest, AtTheEndOfItsTimeAPodTooManyLeavesIfTheRestKeepAMajority) {
   set.replicas = 2;
   broker.silence(1);
   expect_wait(ask(Leaving::kStops), "is unreachable");
@@ -91,7 +91,7 @@ TEST_F(DepartureTest, AtTheEndOfItsTimeAPodTooManyLeavesIfTheRestKeepAMajority) 
   EXPECT_EQ(broker.removed(), "m2");
 }
 
-TEST_F(DepartureTest, NobodyWaitsWhenAllEnd) {
+TEST_F(ShutdownCoordinatorTest, NobodyWaitsWhenAllEnd) {
   broker.refuse_stop(409, "the others would have no majority");
   set.replicas = 0;
   EXPECT_TRUE(ask().go);
@@ -113,20 +113,20 @@ TEST_F(DepartureTest, NobodyWaitsWhenAllEnd) {
   EXPECT_FALSE(ask().drain);
 }
 
-TEST_F(DepartureTest, NobodyWaitsIfTheFirstLookFindsNoStatefulSet) {
+TEST_F(ShutdownCoordinatorTest, NobodyWaitsIfTheFirstLookFindsNoStatefulSet) {
   broker.refuse_stop(409, "the others would have no majority");
   set.status = 404;
   EXPECT_TRUE(ask().go);
 }
 
-TEST_F(DepartureTest, APodWhoseStatefulSetIsNotKnownWaitsForFiveMinutes) {
+TEST_F(ShutdownCoordinatorTest, APodWhoseStatefulSetIsNotKnownWaitsForFiveMinutes) {
   broker.refuse_stop(409, "the others would have no majority");
   set.status = 403;  // it was never allowed to look
   expect_wait(ask(), "no majority");
   clock.advance(seconds(200));
   expect_wait(ask(), "no majority");
   clock.advance(seconds(100));
-  const DepartureAnswer answer = ask();
+  const ShutdownDecision answer = ask();
   EXPECT_TRUE(answer.go);
   EXPECT_TRUE(answer.drain);
   set.status = 0;
@@ -137,7 +137,7 @@ TEST_F(DepartureTest, APodWhoseStatefulSetIsNotKnownWaitsForFiveMinutes) {
   EXPECT_TRUE(ask().go);
 }
 
-TEST_F(DepartureTest, TheHookWaitsUntilItIsTold) {
+TEST_F(ShutdownCoordinatorTest, TheHookWaitsUntilItIsTold) {
   int asked = 0;
   http::HttpServer sidecar;
   sidecar.get("/v1/departure", [&](const http::Request& request) -> http::Response {
@@ -146,35 +146,35 @@ TEST_F(DepartureTest, TheHookWaitsUntilItIsTold) {
   });
   const auto port = sidecar.listen("127.0.0.1", 0);
   ASSERT_TRUE(port);
-  StopPermitWaiter turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()),
-                        seconds(60));
-  const DepartureAnswer answer = turn.wait_for(Leaving::kDrains);
+  StopPermitWaiter waiter("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()),
+                          seconds(60));
+  const ShutdownDecision answer = waiter.wait_for(Leaving::kDrains);
   EXPECT_TRUE(answer.go);
   EXPECT_FALSE(answer.drain);
   EXPECT_EQ(answer.why, "because");
   EXPECT_EQ(asked, 2);
 }
 
-TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarNeverAnswers) {
+TEST_F(ShutdownCoordinatorTest, TheHookAsksTheBrokerSetIfItsSidecarNeverAnswers) {
   broker.refuse_stop(409, "the others would have no majority");
   broker.allow_stop_after(2);
   const testing::FreePort nobody;
-  StopPermitWaiter turn("127.0.0.1:" + std::to_string(nobody.number()),
-                        SetClient(broker.host_port()), seconds(1000));
-  EXPECT_EQ(turn.wait_for(Leaving::kDrains).why, "the set keeps its quorum without this member");
+  StopPermitWaiter waiter("127.0.0.1:" + std::to_string(nobody.number()),
+                          SetClient(broker.host_port()), seconds(1000));
+  EXPECT_EQ(waiter.wait_for(Leaving::kDrains).why, "the set keeps its quorum without this member");
 }
 
-TEST_F(DepartureTest, TheHookDoesNotWaitIfItsSidecarManagesNoMembers) {
+TEST_F(ShutdownCoordinatorTest, TheHookDoesNotWaitIfItsSidecarManagesNoMembers) {
   broker.refuse_stop(409, "the others would have no majority");
   http::HttpServer sidecar;
   const auto port = sidecar.listen("127.0.0.1", 0);
   ASSERT_TRUE(port);
-  StopPermitWaiter turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()),
-                        seconds(1000));
-  EXPECT_EQ(turn.wait_for(Leaving::kDrains).why, "the sidecar does not manage the members");
+  StopPermitWaiter waiter("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()),
+                          seconds(1000));
+  EXPECT_EQ(waiter.wait_for(Leaving::kDrains).why, "the sidecar does not manage the members");
 }
 
-TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarEndsWhileItWaits) {
+TEST_F(ShutdownCoordinatorTest, TheHookAsksTheBrokerSetIfItsSidecarEndsWhileItWaits) {
   broker.refuse_stop(409, "the others would have no majority");
   std::atomic<int> asked = 0;
   http::HttpServer sidecar;
@@ -184,16 +184,16 @@ TEST_F(DepartureTest, TheHookAsksTheBrokerSetIfItsSidecarEndsWhileItWaits) {
   });
   const auto port = sidecar.listen("127.0.0.1", 0);
   ASSERT_TRUE(port);
-  StopPermitWaiter turn("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()),
-                        seconds(1000));
+  StopPermitWaiter waiter("127.0.0.1:" + std::to_string(*port), SetClient(broker.host_port()),
+                          seconds(1000));
   broker.allow_stop_after(2);
-  const DepartureAnswer answer = turn.wait_for(Leaving::kDrains);
+  const ShutdownDecision answer = waiter.wait_for(Leaving::kDrains);
   EXPECT_TRUE(answer.go);
   EXPECT_EQ(answer.why, "the set keeps its quorum without this member");
 }
 
 // Its store is that of a removed member, and knows only members that have been replaced since.
-TEST(DepartureRulesTest, APodThatKnowsNoMemberAnyMoreAsksThePodsThatStay) {
+TEST(ShutdownRulesTest, APodThatKnowsNoMemberAnyMoreAsksThePodsThatStay) {
   struct Outsider final : OwnBroker {
     static SetMember member(const std::string& uuid, int ordinal) {
       return {.uuid = uuid, .address = "b-" + std::to_string(ordinal) + ".b:10912", .voter = true};
@@ -212,18 +212,18 @@ TEST(DepartureRulesTest, APodThatKnowsNoMemberAnyMoreAsksThePodsThatStay) {
     Result<void> waits(const std::string&) override { return {}; }
     bool has_leader = false;
   } broker;
-  DepartureRules rules({"b", 3}, broker, system_clock());
+  ShutdownRules rules({"b", 3}, broker, system_clock());
   const WantedSet::Look look{.known = WantedSet::Known::kThere,
                              .set = {.name = "b", .replicas = 3}};
   EXPECT_FALSE(rules.judge(look, Leaving::kDrains, seconds(1000)).go)
       << "it might still be a member";
   broker.has_leader = true;
-  const DepartureAnswer answer = rules.judge(look, Leaving::kDrains, seconds(1000));
+  const ShutdownDecision answer = rules.judge(look, Leaving::kDrains, seconds(1000));
   EXPECT_TRUE(answer.go);
   EXPECT_THAT(answer.why, HasSubstr("no longer belongs"));
 }
 
-TEST_F(DepartureTest, AMemberThatIsNotConnectedIsAskedAtTheHttpPortOfItsPod) {
+TEST_F(ShutdownCoordinatorTest, AMemberThatIsNotConnectedIsAskedAtTheHttpPortOfItsPod) {
   BrokerOverHttp own(
       SetClient("nowhere.invalid" + broker.host_port().substr(broker.host_port().find(':'))));
   const auto told = own.state_at({.address = "127.0.0.1:10912"});
