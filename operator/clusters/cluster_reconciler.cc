@@ -244,7 +244,8 @@ Condition ClusterReconciler::converge(const std::stop_token& stop) {
     return *problem;
   const auto maintained = maintain(*installed, *rollout, stop);
   if (problem) return *problem;
-  return maintained ? *maintained : progress_of(*installed, *rollout, *next);
+  if (!maintained) return failure_of(maintained.error());
+  return maintained->has_value() ? **maintained : progress_of(*installed, *rollout, *next);
 }
 
 Result<ReleasePlan> ClusterReconciler::plan(const Rollout& rollout, const std::stop_token& stop) {
@@ -273,8 +274,9 @@ Result<ReleasePlan> ClusterReconciler::plan(const Rollout& rollout, const std::s
 }
 
 // Renders the release again with its own chart and values, if the cluster has changed under it.
-std::optional<Condition> ClusterReconciler::maintain(const Release& release, const Rollout& rollout,
-                                                     const std::stop_token& stop) {
+Result<std::optional<Condition>> ClusterReconciler::maintain(const Release& release,
+                                                             const Rollout& rollout,
+                                                             const std::stop_token& stop) {
   HelmInput input{release.values, &release};
   set_step(input.values, installed_step(release));  // `auto` reads objects that may be missing
   if (rollout.state == Rollout::State::kRestored)
@@ -282,12 +284,9 @@ std::optional<Condition> ClusterReconciler::maintain(const Release& release, con
                   in_progress("Restored", "the backup is restored, and the brokers start"), stop);
   const std::int64_t now_us = dependencies_.clock.steady_us();
   if (now_us < drift_due_us_ && rollout.state != Rollout::State::kIncomplete) return std::nullopt;
-  if (const auto removed =
-          resource_.dry_run ? Result<void>() : remove_report_owner(own_, resource_, stop);
-      !removed)
-    return failure_of(removed.error());
+  if (!resource_.dry_run) GANTRY_TRY(remove_report_owner(own_, resource_, stop));
   const auto drift = live_.find_drift(release, stop);
-  if (!drift) return failure_of(drift.error());
+  if (!drift) return std::unexpected(drift.error());
   if (drift->empty()) {
     repair_ = {};
     drift_due_us_ = now_us + dependencies_.config.check_interval_ms * 1000;
@@ -299,8 +298,7 @@ std::optional<Condition> ClusterReconciler::maintain(const Release& release, con
     changes += (changes.empty() ? "" : ", ") + found.object->title() +
                (found.is_missing ? " was deleted" : " was changed");
     if (found.is_missing || resource_.dry_run) continue;
-    if (const auto repaired = live_.repair_custom_resource(*found.object, stop); !repaired)
-      return failure_of(repaired.error());
+    GANTRY_TRY(live_.repair_custom_resource(*found.object, stop));
   }
   return deploy(
       repair_, input,
@@ -336,7 +334,8 @@ Condition ClusterReconciler::deploy(Attempt& attempt, const HelmInput& input,
     publish(attempt.failure && attempt.failure->reason != kRefused ? *attempt.failure : progress,
             stop);
     drift_due_us_ = 0;
-    attempt.failure = run_helm(input, *rendered, stop);
+    const auto ran = run_helm(input, *rendered, stop);
+    attempt.failure = ran ? std::nullopt : std::optional(ran.error());
   }
   const Condition outcome = attempt.failure.value_or(progress);
   const int doublings = std::min(attempt.times++, is_failure(outcome) && outcome.reason != kRefused
@@ -367,15 +366,15 @@ Result<Release> ClusterReconciler::render_checked(const HelmInput& input,
 }
 
 // Helm is stopped when a hook cannot start. Its Job stays, and Helm runs again once that has ended.
-std::optional<Condition> ClusterReconciler::run_helm(HelmInput input, const Release& rendered,
-                                                     const std::stop_token& stop) {
+std::expected<void, Condition> ClusterReconciler::run_helm(HelmInput input, const Release& rendered,
+                                                           const std::stop_token& stop) {
   const Clock& clock = dependencies_.clock;
   const std::string& name_space = resource_.name_space;
   input.runs_hooks = needs_hooks(installer_, name_space, history_, rendered, stop);
   // The hook of a spec that was given up must not start later.
   if (const auto& failed = history_.latest; failed != history_.deployed) {
     const auto removed = remove_left_objects(installer_, target(), *failed, *failed, stop);
-    if (!removed) return failure_of(removed.error());
+    if (!removed) return std::unexpected(failure_of(removed.error()));
   }
   const std::int64_t began_us = clock.steady_us();
   std::int64_t checked_us = began_us, healthy_us = began_us;
@@ -394,13 +393,14 @@ std::optional<Condition> ClusterReconciler::run_helm(HelmInput input, const Rele
   };
   const auto upgraded = dependencies_.helm.upgrade(helm, input);
   has_just_deployed_ = upgraded.has_value();
-  if (upgraded) return std::nullopt;
+  if (upgraded) return {};
   if (!hook.problem.empty())
-    return in_progress(kHookBlocked, numbered(Cause::kKubernetesRefuses, hook.problem));
-  if (upgraded.error().code == ErrorCode::kBusy) return std::nullopt;
-  return failure_of(
+    return std::unexpected(
+        in_progress(kHookBlocked, numbered(Cause::kKubernetesRefuses, hook.problem)));
+  if (upgraded.error().code == ErrorCode::kBusy) return {};
+  return std::unexpected(failure_of(
       {ErrorCode::kUnavailable, "Helm has failed: " + upgraded.error().message +
-                                    ". Check the release's Jobs and the namespace's Events"});
+                                    ". Check the release's Jobs and the namespace's Events"}));
 }
 
 void ClusterReconciler::describe(const Release& release, const Rollout& rollout) {

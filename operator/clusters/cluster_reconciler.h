@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <stop_token>
@@ -59,14 +60,15 @@ class ClusterReconciler {
   Result<Rollout> follow_rollout(const std::stop_token& stop);
   Condition converge(const std::stop_token& stop);
   Result<ReleasePlan> plan(const Rollout& rollout, const std::stop_token& stop);
-  std::optional<Condition> maintain(const Release& release, const Rollout& rollout,
-                                    const std::stop_token& stop);
+  // Returns the state of the repair, or nullopt if no repair is due.
+  Result<std::optional<Condition>> maintain(const Release& release, const Rollout& rollout,
+                                            const std::stop_token& stop);
   Condition deploy(Attempt& attempt, const HelmInput& input, const Condition& progress,
                    const std::stop_token& stop);
   Result<Release> render_checked(const HelmInput& input, const std::stop_token& stop);
-  // Returns its failure.
-  std::optional<Condition> run_helm(HelmInput input, const Release& rendered,
-                                    const std::stop_token& stop);
+  // A run that was interrupted is not a failure, unless a hook is blocked.
+  std::expected<void, Condition> run_helm(HelmInput input, const Release& rendered,
+                                          const std::stop_token& stop);
   void describe(const Release& release, const Rollout& rollout);
   void publish(const Condition& condition, const std::stop_token& stop);
 

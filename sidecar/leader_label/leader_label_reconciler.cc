@@ -12,7 +12,7 @@ LeaderLabelReconciler::LeaderLabelReconciler(kube::Pods pods, PodIdentity identi
 Step LeaderLabelReconciler::step(std::optional<bool> leads, std::int64_t term, bool look,
                                  const std::stop_token& stop) {
   if (look || !pod_) {
-    if (auto end = look_at_pod(stop)) return *std::move(end);
+    if (auto read = look_at_pod(stop); !read) return std::move(read).error();
   }
   if (!leads) {
     return {.result = StepResult::kUnknown, .obstacle = "the broker's role is not known yet"};
@@ -29,18 +29,19 @@ Step LeaderLabelReconciler::step(std::optional<bool> leads, std::int64_t term, b
                       ", but the pod does not show it"};
 }
 
-std::optional<Step> LeaderLabelReconciler::look_at_pod(const std::stop_token& stop) {
+std::expected<void, Step> LeaderLabelReconciler::look_at_pod(const std::stop_token& stop) {
   auto found = pods_.get(identity_.name, stop);
-  if (!found) return fail(std::move(found).error());
+  if (!found) return std::unexpected(fail(std::move(found).error()));
   if (identity_.uid.empty()) identity_.uid = found->uid;
   if (found->uid != identity_.uid) {
     pod_.reset();
-    return Step{.result = StepResult::kLost,
-                .obstacle = "the name " + identity_.name + " belongs to another pod now, uid " +
-                            found->uid + " instead of " + identity_.uid};
+    return std::unexpected(Step{.result = StepResult::kLost,
+                                .obstacle = "the name " + identity_.name +
+                                            " belongs to another pod now, uid " + found->uid +
+                                            " instead of " + identity_.uid});
   }
   pod_ = *std::move(found);
-  return std::nullopt;
+  return {};
 }
 
 Step LeaderLabelReconciler::fail(kube::ApiError error) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -47,7 +48,7 @@ class LeaderLabelReconciler {
   const std::string& uid() const { return identity_.uid; }
 
  private:
-  std::optional<Step> look_at_pod(const std::stop_token& stop);
+  std::expected<void, Step> look_at_pod(const std::stop_token& stop);
   Step fail(kube::ApiError error);
   bool as_wanted(bool leads, std::int64_t term) const;
 
