@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/result.h"
 #include "namesrv/persist/file_writer.h"
 
@@ -80,10 +81,10 @@ class PersistedValue {
       if (accepted.empty()) continue;
       std::string bytes = encode_(next);
       writer_.write(path_, std::move(bytes),
-                    [this, next = std::move(next),
-                     accepted = std::move(accepted)](Result<void> result) mutable {
+                    lifetime_.guard([this, next = std::move(next),
+                                     accepted = std::move(accepted)](Result<void> result) mutable {
                       written(std::move(next), std::move(accepted), result);
-                    });
+                    }));
       return;
     }
     writing_ = false;
@@ -105,6 +106,7 @@ class PersistedValue {
   std::function<void(const T&)> observer_;
   std::vector<std::pair<Change, Done>> waiting_;
   bool writing_ = false;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::namesrv
