@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/bench/consume_load.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 
 #include "cli/bench/arrival_mark.h"
@@ -16,49 +14,22 @@ namespace gantry::cli {
 using client::PullConsumer;
 using std::chrono::steady_clock;
 
-class ConsumeLoad::Worker {
+// Pulls from some of the queues. Lives on the worker's shard.
+class ConsumeLoad::Puller {
  public:
-  Worker(int number, const ConsumeLoadOptions& options, Watched<Progress>& progress,
-         const std::vector<Start>& queues)
+  Puller(runtime::Shard& shard, LoadStats& stats, const ConsumeLoadOptions& options,
+         Watched<Progress>& progress, std::vector<Start> queues)
       : mark_prefix_(options.mark_prefix),
         progress_(progress),
-        shard_(fmt::format("consume-{}", number)) {
-    for (int i = number; i < options.connections; i += options.threads) {
-      PullConsumer::Options consumer_options;
-      consumer_options.pull = options.pull;
-      consumer_options.security = options.security;
-      consumers_.push_back(std::make_unique<PullConsumer>(shard_, consumer_options, events()));
-    }
-    shard_.post([this, queues, number, options] { start(queues, number, options); });
-    shard_.start();
-  }
+        stats_(stats),
+        queues_(std::move(queues)),
+        consumer_(shard, {.pull = options.pull, .security = options.security}, events()) {}
 
-  ~Worker() {
-    shard_.post([this] { consumers_.clear(); });
-    shard_.stop();
-    shard_.join();
-  }
-  Worker(const Worker&) = delete;
-  Worker& operator=(const Worker&) = delete;
-
-  void take_stats(LoadStats& into) {
-    shard_.call([&] {
-      into.merge(stats_);
-      stats_ = {};
-    });
+  void start() {
+    for (const Start& from : queues_) consumer_.add(from.queue, from.offset, from.stop_at);
   }
 
  private:
-  void start(const std::vector<Start>& queues, int number, const ConsumeLoadOptions& options) {
-    const auto connections = static_cast<std::size_t>(options.connections);
-    const auto threads = static_cast<std::size_t>(options.threads);
-    for (std::size_t i = 0; i < queues.size(); ++i) {
-      const std::size_t connection = i % connections;
-      if (connection % threads != static_cast<std::size_t>(number)) continue;
-      consumers_[connection / threads]->add(queues[i].queue, queues[i].offset, queues[i].stop_at);
-    }
-  }
-
   PullConsumer::Events events() {
     PullConsumer::Events events;
     events.on_batch = [this](client::PulledBatch batch) {
@@ -96,31 +67,31 @@ class ConsumeLoad::Worker {
 
   const std::string mark_prefix_;
   Watched<Progress>& progress_;
-  runtime::Shard shard_;
-  LoadStats stats_;
-  std::vector<std::unique_ptr<PullConsumer>> consumers_;
+  LoadStats& stats_;
+  const std::vector<Start> queues_;
+  PullConsumer consumer_;
 };
 
 ConsumeLoad::ConsumeLoad(ConsumeLoadOptions options, const std::vector<Start>& queues)
-    : count_(options.count), progress_(Progress{.messages = 0, .queues_left = queues.size()}) {
-  options.connections = std::clamp(options.connections, 1, static_cast<int>(queues.size()));
-  options.threads = std::clamp(options.threads, 1, options.connections);
-  for (int i = 0; i < options.threads; ++i) {
-    workers_.push_back(std::make_unique<Worker>(i, options, progress_, queues));
-  }
+    : options_(std::move(options)),
+      progress_(Progress{.messages = 0, .queues_left = queues.size()}) {
+  const int queue_count = static_cast<int>(queues.size());
+  const int connections = std::clamp(options_.connections, 1, queue_count);
+  workers_.start("consume", options_.threads, connections, [&](auto& worker, int first) {
+    std::vector<Start> own;
+    for (int i = first; i < queue_count; i += connections)
+      own.push_back(queues[static_cast<std::size_t>(i)]);
+    worker.add(options_, progress_, std::move(own));
+  });
 }
 
 ConsumeLoad::~ConsumeLoad() = default;
 
-LoadStats ConsumeLoad::take_stats() {
-  LoadStats stats;
-  for (auto& worker : workers_) worker->take_stats(stats);
-  return stats;
-}
+LoadStats ConsumeLoad::take_stats() { return workers_.take_stats(); }
 
 bool ConsumeLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
   return progress_.wait(stop, until, [this](const Progress& progress) {
-    return (count_ > 0 && progress.messages >= count_) || progress.queues_left == 0;
+    return (options_.count > 0 && progress.messages >= options_.count) || progress.queues_left == 0;
   });
 }
 

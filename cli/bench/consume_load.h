@@ -5,13 +5,12 @@
 
 #include <chrono>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
 
-#include "cli/bench/load_stats.h"
+#include "cli/bench/load_workers.h"
 #include "cli/bench/watched.h"
 #include "client/pull_request.h"
 #include "client/topic_queues.h"
@@ -56,10 +55,10 @@ class ConsumeLoad {
     std::int64_t messages = 0;
     std::size_t queues_left = 0;
   };
-  class Worker;
-  const std::int64_t count_;
+  class Puller;
+  const ConsumeLoadOptions options_;
   Watched<Progress> progress_;  // before workers_, who use it to their end
-  std::vector<std::unique_ptr<Worker>> workers_;
+  LoadWorkers<Puller> workers_;
 };
 
 }  // namespace gantry::cli

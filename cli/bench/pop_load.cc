@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/bench/pop_load.h"
 
-#include <fmt/core.h>
-
-#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -39,7 +36,7 @@ std::vector<BrokerAddress> brokers_of(const std::vector<client::QueueAddress>& q
 // One connection to one broker: takes messages, acknowledges them, and takes the next ones.
 class PopLoad::Taker {
  public:
-  Taker(runtime::Shard& shard, const PopLoadOptions& options, LoadStats& stats,
+  Taker(runtime::Shard& shard, LoadStats& stats, const PopLoadOptions& options,
         Watched<std::int64_t>& acknowledged, BrokerAddress broker)
       : shard_(shard),
         options_(options),
@@ -57,6 +54,9 @@ class PopLoad::Taker {
   Taker(const Taker&) = delete;
   Taker& operator=(const Taker&) = delete;
 
+  void start() { pop(); }
+
+ private:
   void pop() {
     const auto begin = steady_clock::now();
     client_->call(broker_.address,
@@ -67,7 +67,6 @@ class PopLoad::Taker {
                   });
   }
 
- private:
   void on_popped(steady_clock::time_point begin, const Result<protocol::Command>& answer) {
     if (!answer) return pop_later(answer.error());
     const auto messages =
@@ -124,64 +123,22 @@ class PopLoad::Taker {
   std::unique_ptr<runtime::Timer> pause_;
 };
 
-class PopLoad::Worker {
- public:
-  Worker(int number, const PopLoadOptions& options, Watched<std::int64_t>& acknowledged,
-         const std::vector<BrokerAddress>& brokers)
-      : options_(options), shard_(fmt::format("pop-{}", number)) {
-    for (int i = number; i < options.connections; i += options.threads) {
-      for (const BrokerAddress& broker : brokers) {
-        takers_.push_back(std::make_unique<Taker>(shard_, options_, stats_, acknowledged, broker));
-      }
-    }
-    shard_.post([this] {
-      for (auto& taker : takers_) taker->pop();
-    });
-    shard_.start();
-  }
-
-  ~Worker() {
-    shard_.post([this] { takers_.clear(); });
-    shard_.stop();
-    shard_.join();
-  }
-  Worker(const Worker&) = delete;
-  Worker& operator=(const Worker&) = delete;
-
-  void take_stats(LoadStats& into) {
-    shard_.call([&] {
-      into.merge(stats_);
-      stats_ = {};
-    });
-  }
-
- private:
-  const PopLoadOptions options_;
-  runtime::Shard shard_;
-  LoadStats stats_;
-  std::vector<std::unique_ptr<Taker>> takers_;
-};
-
 PopLoad::PopLoad(PopLoadOptions options, const std::vector<client::QueueAddress>& queues)
-    : count_(options.count), acknowledged_(0) {
-  options.threads = std::clamp(options.threads, 1, options.connections);
+    : options_(std::move(options)), acknowledged_(0) {
   const auto brokers = brokers_of(queues);
-  for (int i = 0; i < options.threads; ++i) {
-    workers_.push_back(std::make_unique<Worker>(i, options, acknowledged_, brokers));
-  }
+  workers_.start("pop", options_.threads, options_.connections, [&](auto& worker, int) {
+    for (const BrokerAddress& broker : brokers) worker.add(options_, acknowledged_, broker);
+  });
 }
 
 PopLoad::~PopLoad() = default;
 
-LoadStats PopLoad::take_stats() {
-  LoadStats stats;
-  for (auto& worker : workers_) worker->take_stats(stats);
-  return stats;
-}
+LoadStats PopLoad::take_stats() { return workers_.take_stats(); }
 
 bool PopLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {
-  return acknowledged_.wait(
-      stop, until, [this](std::int64_t messages) { return count_ > 0 && messages >= count_; });
+  return acknowledged_.wait(stop, until, [this](std::int64_t messages) {
+    return options_.count > 0 && messages >= options_.count;
+  });
 }
 
 }  // namespace gantry::cli

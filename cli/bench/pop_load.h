@@ -5,12 +5,11 @@
 
 #include <chrono>
 #include <cstdint>
-#include <memory>
 #include <stop_token>
 #include <string>
 #include <vector>
 
-#include "cli/bench/load_stats.h"
+#include "cli/bench/load_workers.h"
 #include "cli/bench/watched.h"
 #include "client/pop_request.h"
 #include "client/topic_queues.h"
@@ -43,10 +42,9 @@ class PopLoad {
 
  private:
   class Taker;
-  class Worker;
-  const std::int64_t count_;
+  const PopLoadOptions options_;
   Watched<std::int64_t> acknowledged_;  // before workers_, who use it to their end
-  std::vector<std::unique_ptr<Worker>> workers_;
+  LoadWorkers<Taker> workers_;
 };
 
 }  // namespace gantry::cli

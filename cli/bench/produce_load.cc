@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/bench/produce_load.h"
 
-#include <fmt/core.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -47,7 +46,7 @@ protocol::UniqueIdGenerator make_ids(std::uint32_t random) {
 // One connection to each broker. Lives on the worker's shard.
 class ProduceLoad::Sender {
  public:
-  Sender(runtime::Shard& shard, const ProduceLoadOptions& options, LoadStats& stats,
+  Sender(runtime::Shard& shard, LoadStats& stats, const ProduceLoadOptions& options,
          Watched<int>& busy, std::int64_t count, std::uint32_t random,
          std::vector<QueueAddress> queues)
       : shard_(shard),
@@ -199,81 +198,26 @@ class ProduceLoad::Sender {
   std::unique_ptr<runtime::Timer> pause_;
 };
 
-class ProduceLoad::Worker {
- public:
-  Worker(int number, const ProduceLoadOptions& options, Watched<int>& busy,
-         const std::vector<QueueAddress>& queues)
-      : options_(options), shard_(fmt::format("produce-{}", number)) {
-    std::random_device random;
-    for (int i = number; i < options.connections; i += options.threads) {
-      const std::int64_t count =
-          options.count / options.connections + (i < options.count % options.connections ? 1 : 0);
-      senders_.push_back(
-          std::make_unique<Sender>(shard_, options_, stats_, busy, count, random(), queues));
-    }
-    shard_.post([this] {
-      for (auto& sender : senders_) sender->start();
-    });
-    shard_.start();
-  }
-
-  ~Worker() {
-    shard_.post([this] { senders_.clear(); });
-    shard_.stop();
-    shard_.join();
-  }
-  Worker(const Worker&) = delete;
-  Worker& operator=(const Worker&) = delete;
-
-  void take_stats(LoadStats& into) {
-    shard_.call([&] {
-      into.merge(stats_);
-      stats_ = {};
-    });
-  }
-
-  void set_queues(const std::vector<QueueAddress>& queues) {
-    shard_.post([this, queues] {
-      for (auto& sender : senders_) sender->set_queues(queues);
-    });
-  }
-
-  void stop_sending() {
-    shard_.post([this] {
-      for (auto& sender : senders_) sender->stop();
-    });
-  }
-
- private:
-  const ProduceLoadOptions options_;
-  runtime::Shard shard_;
-  LoadStats stats_;
-  std::vector<std::unique_ptr<Sender>> senders_;
-};
-
 ProduceLoad::ProduceLoad(ProduceLoadOptions options, std::vector<QueueAddress> queues)
-    : timeout_(options.timeout), busy_(options.connections) {
-  options.threads = std::clamp(options.threads, 1, options.connections);
-  for (int i = 0; i < options.threads; ++i) {
-    workers_.push_back(std::make_unique<Worker>(i, options, busy_, queues));
-  }
+    : options_(std::move(options)), busy_(options_.connections) {
+  std::random_device random;
+  workers_.start("produce", options_.threads, options_.connections, [&](auto& worker, int i) {
+    worker.add(options_, busy_, count_for_connection(options_.count, options_.connections, i),
+               random(), queues);
+  });
 }
 
 ProduceLoad::~ProduceLoad() = default;
 
-LoadStats ProduceLoad::take_stats() {
-  LoadStats stats;
-  for (auto& worker : workers_) worker->take_stats(stats);
-  return stats;
-}
+LoadStats ProduceLoad::take_stats() { return workers_.take_stats(); }
 
 void ProduceLoad::set_queues(const std::vector<QueueAddress>& queues) {
-  for (auto& worker : workers_) worker->set_queues(queues);
+  workers_.post_to_all([queues](Sender& sender) { sender.set_queues(queues); });
 }
 
 void ProduceLoad::finish() {
-  for (auto& worker : workers_) worker->stop_sending();
-  wait_done({}, steady_clock::now() + timeout_ + std::chrono::seconds(1));
+  workers_.post_to_all([](Sender& sender) { sender.stop(); });
+  wait_done({}, steady_clock::now() + options_.timeout + std::chrono::seconds(1));
 }
 
 bool ProduceLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {

@@ -5,13 +5,12 @@
 
 #include <chrono>
 #include <cstdint>
-#include <memory>
 #include <stop_token>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "cli/bench/load_stats.h"
+#include "cli/bench/load_workers.h"
 #include "cli/bench/watched.h"
 #include "client/topic_queues.h"
 #include "net/client_security.h"
@@ -53,10 +52,9 @@ class ProduceLoad {
 
  private:
   class Sender;
-  class Worker;
-  const std::chrono::milliseconds timeout_;
+  const ProduceLoadOptions options_;
   Watched<int> busy_;  // senders with something to do; before workers_, who use it to their end
-  std::vector<std::unique_ptr<Worker>> workers_;
+  LoadWorkers<Sender> workers_;
 };
 
 }  // namespace gantry::cli

@@ -4,7 +4,6 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <random>
 #include <set>
 #include <unordered_map>
@@ -41,7 +40,7 @@ constexpr std::chrono::seconds kCheckPeriod{1};
 // One connection to each broker, on which replies come. Lives on the worker's shard.
 class RequestLoad::Asker final : public net::ConnectionHandler {
  public:
-  Asker(runtime::Shard& shard, const RequestLoadOptions& options, LoadStats& stats,
+  Asker(runtime::Shard& shard, LoadStats& stats, const RequestLoadOptions& options,
         Watched<int>& busy, std::int64_t count, std::string client_id,
         std::vector<QueueAddress> queues)
       : shard_(shard),
@@ -196,75 +195,29 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   std::unique_ptr<runtime::Timer> checks_;
 };
 
-class RequestLoad::Worker {
- public:
-  Worker(int number, const RequestLoadOptions& options, Watched<int>& busy,
-         const std::string& askers, const std::vector<QueueAddress>& queues)
-      : options_(options), shard_(fmt::format("request-{}", number)) {
-    for (int i = number; i < options.connections; i += options.threads) {
-      const std::int64_t count =
-          options.count / options.connections + (i < options.count % options.connections ? 1 : 0);
-      askers_.push_back(std::make_unique<Asker>(shard_, options_, stats_, busy, count,
-                                                fmt::format("{}-{}", askers, i), queues));
-    }
-    shard_.post([this] {
-      for (auto& asker : askers_) asker->start();
-    });
-    shard_.start();
-  }
-
-  ~Worker() {
-    shard_.post([this] { askers_.clear(); });
-    shard_.stop();
-    shard_.join();
-  }
-  Worker(const Worker&) = delete;
-  Worker& operator=(const Worker&) = delete;
-
-  void take_stats(LoadStats& into) {
-    shard_.call([&] {
-      into.merge(stats_);
-      stats_ = {};
-    });
-  }
-
-  void stop_asking() {
-    shard_.post([this] {
-      for (auto& asker : askers_) asker->stop();
-    });
-  }
-
- private:
-  const RequestLoadOptions options_;
-  runtime::Shard shard_;
-  LoadStats stats_;
-  std::vector<std::unique_ptr<Asker>> askers_;
-};
-
 RequestLoad::RequestLoad(RequestLoadOptions options, const std::vector<QueueAddress>& writable,
                          const std::vector<ConsumeLoad::Start>& readable)
-    : timeout_(options.timeout), busy_(options.connections) {
+    : options_(std::move(options)), busy_(options_.connections) {
   const std::string askers =
       fmt::format("gantry-bench@{}-{:08x}", ::getpid(), std::random_device{}());
-  replier_ = std::make_unique<Replier>(options.timeout, askers, options.security, readable);
-  options.threads = std::clamp(options.threads, 1, options.connections);
-  for (int i = 0; i < options.threads; ++i) {
-    workers_.push_back(std::make_unique<Worker>(i, options, busy_, askers, writable));
-  }
+  replier_ = std::make_unique<Replier>(options_.timeout, askers, options_.security, readable);
+  workers_.start("request", options_.threads, options_.connections, [&](auto& worker, int i) {
+    worker.add(options_, busy_, count_for_connection(options_.count, options_.connections, i),
+               fmt::format("{}-{}", askers, i), writable);
+  });
 }
 
 RequestLoad::~RequestLoad() = default;
 
 LoadStats RequestLoad::take_stats() {
-  LoadStats stats;
-  for (auto& worker : workers_) worker->take_stats(stats);
+  LoadStats stats = workers_.take_stats();
   replier_->take_stats(stats);
   return stats;
 }
 
 void RequestLoad::finish() {
-  for (auto& worker : workers_) worker->stop_asking();
-  wait_done({}, steady_clock::now() + timeout_ + 2 * kCheckPeriod);
+  workers_.post_to_all([](Asker& asker) { asker.stop(); });
+  wait_done({}, steady_clock::now() + options_.timeout + 2 * kCheckPeriod);
 }
 
 bool RequestLoad::wait_done(const std::stop_token& stop, steady_clock::time_point until) {

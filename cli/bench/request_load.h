@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "cli/bench/consume_load.h"
-#include "cli/bench/load_stats.h"
+#include "cli/bench/load_workers.h"
 #include "cli/bench/watched.h"
 #include "client/topic_queues.h"
 #include "net/client_security.h"
@@ -51,11 +51,10 @@ class RequestLoad {
 
  private:
   class Asker;
-  class Worker;
-  const std::chrono::milliseconds timeout_;
+  const RequestLoadOptions options_;
   Watched<int> busy_;  // askers with something to do; before workers_, who use it to their end
   std::unique_ptr<Replier> replier_;
-  std::vector<std::unique_ptr<Worker>> workers_;
+  LoadWorkers<Asker> workers_;
 };
 
 }  // namespace gantry::cli
