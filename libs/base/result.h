@@ -18,12 +18,12 @@ enum class ErrorCode {
   kDiskFull,  // ENOSPC or EDQUOT
   kBusy,      // a limit was reached; try again
   kTimeout,
-  kUnavailable,  // peer away, shutting down
+  kUnavailable,  // the peer is unreachable, or this process is shutting down
   kUnsupported,
   kConflict,  // locked, already exists, other owner
 };
 
-// What went wrong, where, and what was expected. The message is for people and complete in itself.
+// The message is for people and stands alone: it says what failed, where, and what was expected.
 struct [[nodiscard]] Error {
   ErrorCode code = ErrorCode::kInvalidArgument;
   std::string message;

@@ -113,7 +113,7 @@ void PullConsumer::go_on(Queue& queue, const PullResponse& answer, microseconds 
   const bool moved = answer.next_offset != queue.offset;
   const bool backwards = answer.next_offset < queue.offset;
   queue.offset = answer.next_offset;
-  if (queue.stop_at && backwards) queue.offset = *queue.stop_at;  // the queue was cut meanwhile
+  if (queue.stop_at && backwards) queue.offset = *queue.stop_at;  // it was truncated
   if (moved) {
     pull(queue);
   } else {

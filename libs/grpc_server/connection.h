@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/grpc_server: one HTTP/2 connection and its streams. Bytes are written, and the
-// ends of streams are announced, only at the end of a turn, so handlers may do anything at any
-// time.
+// ends of streams are announced, only at the end of a loop iteration, so handlers may do anything
+// at any time.
 #pragma once
 
 #include <memory>
@@ -61,12 +61,12 @@ class Connection final : private net::BufferHolder,
   const std::shared_ptr<Peer> peer_;
   nghttp2_session* session_ = nullptr;
   std::unordered_map<std::int32_t, std::shared_ptr<GrpcStream>> streams_;
-  std::vector<std::shared_ptr<GrpcStream>> ended_;  // in this turn
+  std::vector<std::shared_ptr<GrpcStream>> ended_;  // in this loop iteration
   // Responses that precede the PING in flight, and those that need the next one; by stream id.
   std::unordered_map<std::int32_t, std::move_only_function<void()>> before_ping_, after_ping_;
   std::uint64_t pings_sent_ = 0, pings_acknowledged_ = 0;  // they differ by at most 1
   std::size_t stream_bytes_ = 0;
-  std::string unread_;           // the turn was over before these bytes
+  std::string unread_;           // input left for the next loop iteration
   std::size_t unread_from_ = 0;  // the bytes before it have been handled
   std::string output_;           // frames that the socket has not taken
   Time moved_{};                 // when a request or an answer has last made progress

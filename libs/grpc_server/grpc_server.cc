@@ -8,7 +8,7 @@
 namespace gantry::grpc_server {
 namespace {
 
-// What one connection may bring before the others have their turn.
+// The most that one connection reads before the others are served.
 constexpr std::size_t kReadBytes = 64U << 10;
 
 }  // namespace

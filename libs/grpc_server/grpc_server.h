@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves gRPC calls over the byte streams that it is given. nghttp2 does the framing, header
-// compression and flow control. Everything that is answered during a turn of the loop leaves in one
-// write per connection. Lives on one shard.
+// compression and flow control. The responses of one loop iteration are sent in one write per
+// connection. Lives on one shard.
 #pragma once
 
 #include <chrono>

@@ -41,8 +41,8 @@ class GrpcStream {
   // The handler sets these; each may be empty.
   std::move_only_function<void(std::string_view message)> on_message;
   std::move_only_function<void()> on_last_message;  // the client will send no more
-  // Runs once, at the end of a turn. `complete`: the client's flow control let the whole answer
-  // out. Afterwards all three functions are destroyed, so they may own the stream.
+  // Runs once, at the end of a loop iteration. `complete`: the client's flow control let the whole
+  // response out. Afterwards all three functions are destroyed, so they may own the stream.
   std::move_only_function<void(bool complete)> on_end;
   // Runs when the peer has read the whole response, which it proves by acknowledging a PING that
   // followed. It never runs if the peer cancels the call or the connection closes first.

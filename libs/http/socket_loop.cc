@@ -25,7 +25,7 @@ namespace {
 
 constexpr Logger kLog("http");
 constexpr int kBacklog = 128;
-constexpr int kAcceptsPerIteration = 16;  // then those that are there get their turn
+constexpr int kAcceptsPerIteration = 16;  // so that open connections are served too
 constexpr std::size_t kReadBytes = 64 << 10;
 constexpr std::int64_t kLeavingUs = 1'000'000;
 constexpr std::int64_t kLastAnswersUs = 2'000'000;  // when the server stops

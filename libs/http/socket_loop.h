@@ -110,7 +110,7 @@ class SocketLoop {
   Connections connections_;
   ConnectionId next_id_ = 1;
   bool stopping_ = false;
-  bool accept_paused_ = false;  // there was no room
+  bool accept_paused_ = false;  // no capacity for another connection
   std::vector<pollfd> polled_;
   std::vector<ConnectionId> polled_ids_;
 

@@ -210,7 +210,7 @@ Result<void> KeyIndex::truncate(LogPosition end) {
   sealed_last_ = worker_->last_entry();
   apache_end_ = std::min(apache_end_, end);
   if (stopped_ || active_->begin() >= end) {
-    start_at_gap();  // what was dropped may have been cut away; if not, it is a gap from there
+    start_at_gap();  // dropped entries leave a gap, unless they were truncated too
     return done;
   }
   // Other threads may be reading the active buffer, so the shorter one is a copy.

@@ -49,7 +49,7 @@ struct SearchTask;
 inline constexpr std::size_t kKeyQueryMax = 64;  // RocketMQ's maxMsgsNumBatch
 
 struct KeyIndexOptions {
-  // The log's valid range at open: runs below are deleted, entries at or behind the end are cut.
+  // The log's range at open. Runs below it are deleted; entries from its end on are truncated.
   LogPosition log_begin{0};
   LogPosition log_end{std::numeric_limits<std::int64_t>::max()};
   // Answers for records that begin below `apache_end` (usually its indexed_up_to(), and not above
@@ -157,7 +157,7 @@ class KeyIndex {
   // The same on the calling thread; waits for the disk. For tools and tests.
   KeyQueryResult query(const KeyQuery& query);
 
-  // Seals the active buffer, so that it is written soon. No wait. kBusy if there is no room.
+  // Seals the active buffer, so that it is written soon. Never blocks; kBusy if at capacity.
   Result<void> seal();
   // Seals and waits until everything is durable. For a clean stop. kTimeout, or the disk's error.
   Result<void> flush(std::chrono::milliseconds timeout);

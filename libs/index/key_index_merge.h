@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Merging of runs: one sequential pass over neighbouring runs with bounded memory (256 KiB per
-// input). Worker thread only, except for cuts.
+// input). Worker thread only, except for truncation.
 #pragma once
 
 #include <cstdint>

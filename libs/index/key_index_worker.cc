@@ -397,7 +397,7 @@ void KeyIndexWorker::account_cpu() {
       static_cast<std::uint64_t>(t.tv_sec) * 1'000'000'000U + static_cast<std::uint64_t>(t.tv_nsec);
 }
 
-// ---- Cuts
+// ---- Truncation
 
 Result<void> KeyIndexWorker::truncate(LogPosition end) {
   Lock lock(mutex_);

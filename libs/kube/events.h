@@ -36,7 +36,7 @@ struct Reporter {
 struct Event {
   EventType type = EventType::kNormal;
   std::string reason{};   // UpperCamelCase, for programs
-  std::string message{};  // for people; cut to 1 KiB
+  std::string message{};  // for people; truncated to 1 KiB
 };
 
 // Equal for the same object (by uid), type and reason, so that a program continues the count after

@@ -24,7 +24,7 @@ using Json = nlohmann::json;
 constexpr Logger kLog("kube");
 constexpr const char* kHolder = "/spec/holderIdentity";
 
-// Of a Lease: with six digits behind the second, which no other type has.
+// Formats a Kubernetes MicroTime, as Leases require: six fractional digits.
 std::string micro_time(std::int64_t unix_ms) {
   std::string text = kube_time(unix_ms);
   text.pop_back();
@@ -94,7 +94,8 @@ ApiResult<void> LeaderElector::look(const std::stop_token& stop) {
   return take(&*lease, stop);
 }
 
-// Counted from before the request, and for two thirds: the next one waits for all of it.
+// Acquires or renews the Lease. held() lasts 2/3 of the duration, counted from before the request.
+// Other processes wait for the full duration, so two holders do not overlap.
 ApiResult<void> LeaderElector::take(const Object* lease, const std::stop_token& stop) {
   const std::int64_t until_us =
       clock_.steady_us() + microseconds(options_.duration).count() * 2 / 3;
@@ -105,7 +106,7 @@ ApiResult<void> LeaderElector::take(const Object* lease, const std::stop_token& 
     held_until_us_ = until_us;
     return {};
   }
-  if (taken.error().is_conflict()) return {};  // somebody was faster; the next look says who
+  if (taken.error().is_conflict()) return {};  // lost the race; the next look() sees the winner
   return std::unexpected(taken.error());
 }
 

@@ -20,30 +20,30 @@ namespace gantry::kube {
 
 struct LeaseOptions {
   std::string name{};
-  std::string holder{};  // this process: another name than any other has
+  std::string holder{};  // a unique name for this process
   std::chrono::milliseconds duration{15'000};
-  std::chrono::milliseconds interval{2'000};  // between two looks
+  std::chrono::milliseconds interval{2'000};  // between attempts to acquire or renew
 };
 
 class LeaderElector {
  public:
-  // `client`: nobody else's. `gained` is called by the thread when the lease has become ours.
+  // `client` must not be shared. `gained` runs on the elector's thread when it acquires the Lease.
   LeaderElector(ApiClient client, const std::string& name_space, LeaseOptions options,
                 std::function<void()> gained, const Clock& clock = system_clock());
   ~LeaderElector() { stop(); }
   LeaderElector(const LeaderElector&) = delete;
   LeaderElector& operator=(const LeaderElector&) = delete;
 
-  // Any thread. False well before anybody else may hold it.
+  // Any thread. Becomes false well before another process can acquire the Lease.
   bool held() const { return clock_.steady_us() < held_until_us_; }
 
   void start();
   void request_stop() { thread_.request_stop(); }
-  void stop();  // idempotent; gives the lease back
+  void stop();  // idempotent; releases the Lease
 
  private:
   void run(const std::stop_token& stop);
-  // Errors: it is not known whose it is.
+  // Reads the Lease, and acquires or renews it if allowed. After an error, the holder is unknown.
   ApiResult<void> look(const std::stop_token& stop);
   ApiResult<void> take(const Object* lease, const std::stop_token& stop);
   void give_back();

@@ -7,7 +7,7 @@
 namespace gantry::logging {
 namespace {
 
-// Subjects may be what a stranger says of itself.
+// Bounded, because a subject may come from an untrusted peer.
 constexpr std::size_t kSubjectBytesMax = 256;
 
 }  // namespace

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What values take in memory, with the overhead of the allocator. These are estimates from sizes
-// alone, so that an entry takes the same when it is added to a table and when it is removed.
+// Estimates of memory use, including allocator overhead. They depend only on sizes, so an entry
+// counts the same when it is added to a table and when it is removed.
 #pragma once
 
 #include <cstddef>
@@ -9,10 +9,10 @@
 
 namespace gantry::memory {
 
-// What a map or set adds to each of its values.
+// The overhead of a map or set per entry.
 inline constexpr std::size_t kNodeBytes = 48;
 
-// What a std::string takes besides itself.
+// The heap memory of a std::string.
 constexpr std::size_t text_bytes(std::string_view text) {
   constexpr std::size_t kInlineBytes = 15, kBlockBytes = 24;
   return text.size() <= kInlineBytes ? 0 : text.size() + kBlockBytes;

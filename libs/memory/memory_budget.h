@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of the memory that one table may fill. Only growth is refused. A table that is larger,
-// because it was filled with more memory, keeps what it has. Belongs to the thread of its table.
+// The memory that one table may use. Only growth is rejected: a table that was filled under a
+// larger budget keeps its entries. Belongs to the thread of its table.
 #pragma once
 
 #include <algorithm>
@@ -25,12 +25,12 @@ class MemoryBudget {
   void set_bytes_max(std::size_t bytes_max) { bytes_max_ = bytes_max; }
   std::size_t bytes_max() const { return bytes_max_; }
 
-  // Whether a table that takes `used` bytes may take `more`. The log tells of the first refusal,
-  // and of another one only after the table has shrunk.
+  // Checks whether a table of `used` bytes may grow by `more`. The first rejection is logged, and
+  // the next one only after the table has shrunk to half.
   Result<void> admit(std::size_t used, std::size_t more) {
     return admit_up_to(bytes_max_, used, more);
   }
-  // The same with a quarter on top, for what the entries that are there need to keep working.
+  // Like admit() with 25% more budget, for growth that existing entries need to keep working.
   Result<void> admit_to_reserve(std::size_t used, std::size_t more) {
     return admit_up_to(bytes_max_ + std::min(bytes_max_ / 4, kUnlimited - bytes_max_), used, more);
   }
@@ -41,13 +41,12 @@ class MemoryBudget {
   std::string_view of_what_;
   std::size_t bytes_max_;
   PressureLimit pressure_limit_;
-  std::size_t refused_at_ = 0;  // what the table took when the log told of it; 0: it has not
+  std::size_t refused_at_ = 0;  // the table's size at the last logged rejection, or 0
 };
 
-// Whether the error is one of MemoryBudget::admit().
+// Whether the error is a rejection by MemoryBudget::admit().
 bool is_refusal(const Error& error);
 
-// What a value adds when it replaces one of `before` bytes.
 constexpr std::size_t growth(std::size_t before, std::size_t after) {
   return after > before ? after - before : 0;
 }

@@ -27,7 +27,7 @@ void MemoryMonitor::look() {
   resident_bytes_ = memory_->resident_bytes();
   is_untrimmed_ = resident_bytes_ > sixteenths(kCacheMark);
   if (is_untrimmed_) trim_if_due();
-  // The gap between its start and its end keeps a shortage from coming and going with each look.
+  // Hysteresis keeps memory pressure from starting and ending with every sample.
   const std::size_t ends_below = sixteenths(kShortMark) - limit_bytes_ / 32;
   if (!pressure_ && resident_bytes_ > sixteenths(kShortMark)) {
     pressure_.emplace();
@@ -65,7 +65,7 @@ std::size_t MemoryMonitor::for_a_moment() const {
   return std::max(sixteenths(1), mark - std::min(mark, memory_->resident_bytes()));
 }
 
-// With how much of this part the process would be at the mark.
+// The size of this component that would bring the process to `mark`, within [least, full].
 std::size_t MemoryMonitor::up_to(std::size_t mark, std::size_t held, std::size_t least,
                                  std::size_t full) const {
   const std::size_t others = resident_bytes_ - std::min(resident_bytes_, held);

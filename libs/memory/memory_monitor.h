@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the process as a whole within its memory limit. The shares of all its parts add up to more
-// than that, because no real load fills them all. So the watch measures what is resident, and the
-// parts give way in this order (ADR 0030):
+// Keeps the process within its memory limit. The memory budgets add up to more than the limit,
+// because no real load fills them all. So the monitor measures resident memory (ADR 0030):
 //
 //   above 8/16 of the limit   caches shrink
-//   above 9/16                memory is short: see room/shortage.h
-//   above 10/16               buffers of connections shrink
+//   above 9/16                table growth is capped: see memory/memory_pressure.h
+//   above 10/16               connection buffers shrink
 //
-// The rest is for long answers, for the kernel, and for what grows between two looks. Belongs to
-// one thread.
+// The rest is for large responses, the kernel, and growth between samples. Belongs to one thread.
 #pragma once
 
 #include <chrono>
@@ -32,13 +30,13 @@ class MemoryMonitor {
 
   void look();
 
-  // What a part may hold until the next look, if it holds `held` now and `full` is its share.
+  // The limit until the next look() for a cache that holds `held` bytes of its budget `full`.
   std::size_t for_cache(std::size_t held, std::size_t full) const;
-  // Empty: it cannot be told now, because buffers that were freed may still count as resident.
+  // The same for buffers. Returns nullopt while freed buffers may still count as resident.
   std::optional<std::size_t> for_buffers(std::size_t held, std::size_t least,
                                          std::size_t full) const;
-  // What one piece of work may take for a moment. It measures anew, and leaves room for the work
-  // and the buffers that arrive meanwhile. Any thread.
+  // The memory that one operation may use briefly. Takes a new sample, and leaves a margin for work
+  // and buffers that arrive meanwhile. Any thread.
   std::size_t for_a_moment() const;
 
  private:

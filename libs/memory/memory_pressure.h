@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// While the memory of the process is short, every table is held near the size that it has. Its
-// clients can still come and go, but nobody can make it much larger.
+// Under memory pressure, every table is capped near its current size. Entries can still be
+// replaced, but the table cannot grow much.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace gantry::memory {
 
-// Memory is short as long as one of these exists. Any thread.
+// The process is under memory pressure while an instance exists. Any thread.
 class MemoryPressure {
  public:
   MemoryPressure() {
@@ -25,22 +25,21 @@ class MemoryPressure {
  private:
   friend class PressureLimit;
   static inline std::atomic<int> count{0};
-  static inline std::atomic<std::uint64_t> number{0};  // of the newest shortage
+  static inline std::atomic<std::uint64_t> number{0};  // counts the periods of pressure
 };
 
-// What a table holds: entries that stay, or entries of clients that are connected. The second kind
-// is empty after a restart or a failover, and must let its clients in even during a shortage.
+// Whether a table's entries persist or belong to connected clients. The second kind of table is
+// empty after a restart or failover, so it must admit its clients even under memory pressure.
 enum class Holds : std::uint8_t { kLasting, kOfConnections };
 
-// Lowers the limit of one table during a shortage. Belongs to the thread of that table.
+// Lowers the limit of one table under memory pressure. Belongs to the thread of that table.
 class PressureLimit {
  public:
   PressureLimit() = default;
   explicit PressureLimit(Holds holds) : holds_(holds) {}
 
-  // The limit that is in force for a table of size `used`, in bytes or in entries. During a
-  // shortage, that is its size at the first call plus a thirty-second of the usual limit.
-  // Entries of connections get at least a quarter.
+  // The effective limit for a table of size `used`, in bytes or entries. Under pressure it is
+  // min(usual, size at the first call + usual / 32), and at least usual / 4 for kOfConnections.
   std::size_t of(std::size_t usual, std::size_t used) const {
     if (!MemoryPressure::exists()) return usual;
     if (const std::uint64_t now = MemoryPressure::number; pressure_ != now) {

@@ -13,12 +13,12 @@ namespace gantry::memory {
 
 class Pool {
  public:
-  // Gives its bytes back when it goes, and may outlive the pool.
+  // Releases its bytes when destroyed, and may outlive the pool.
   using Claim = std::shared_ptr<void>;
 
   explicit Pool(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  // Null: the pool is full.
+  // Returns null if the pool is full.
   Claim claim(std::size_t bytes) {
     if (!pressure_limit_.has_capacity(bytes_max_, *used_)) return nullptr;
     *used_ += bytes;

@@ -10,10 +10,9 @@ namespace gantry::memory {
 class ProcessMemory {
  public:
   virtual ~ProcessMemory() = default;
-  // Without the pages of files, which the kernel can take back. 0: the kernel does not tell.
-  // Any thread.
+  // Excludes file-backed pages, which the kernel can reclaim. Returns 0 if unknown. Any thread.
   virtual std::size_t resident_bytes() = 0;
-  // Returns to the kernel what the allocator keeps for later. Takes milliseconds.
+  // Returns the allocator's free memory to the kernel. Takes milliseconds.
   virtual void trim() = 0;
 };
 

@@ -64,8 +64,7 @@ class BufferBudget {
   void note(BufferHolder& holder, std::size_t bytes) {
     if (bytes != holder.held_) change(holder, bytes);
   }
-  // Whether `bytes` more fit. Drops only those that have not moved for a while: the others go on,
-  // and there will be room soon.
+  // Whether `bytes` more fit the budget. Drops only stalled holders; the others free memory soon.
   bool ensure_capacity(std::size_t bytes);
   // Drops holders if they have more than that.
   void set_bytes_max(std::size_t bytes_max);

@@ -13,7 +13,7 @@ namespace gantry::net {
 
 class CommandReader final : public CommandInput {
  public:
-  // One read() stops receiving once it has `bytes_per_read`, so that others have their turn.
+  // One read() stops receiving once it has `bytes_per_read`, so that others are not starved.
   CommandReader(ByteStream& stream, std::size_t bytes_per_read)
       : stream_(stream), bytes_per_read_(bytes_per_read) {}
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One remoting connection, accepted or dialled: bytes in, decoded commands out, answers gathered
-// and written once per turn. Remoting is symmetric: either side may send requests. Knows no request
-// codes. Belongs to the shard it was made on; every call is made there.
+// One remoting connection, accepted or dialled: bytes in, decoded commands out, responses batched
+// and written once per loop iteration. Remoting is symmetric: either side may send requests. Knows
+// no request codes. Belongs to the shard it was made on; every call is made there.
 #pragma once
 
 #include <chrono>
@@ -38,8 +38,8 @@ class Connection {
   virtual const HostPort& local() const = 0;
   virtual bool open() const = 0;
 
-  // The buffer answers are appended to as whole frames. Call touch() after appending; the bytes
-  // leave at the end of the turn in one write.
+  // Append whole frames to this buffer, then call touch(). The bytes are sent in one write at the
+  // end of the loop iteration.
   virtual std::string& output() = 0;
   // Like output().append(), but it can keep the block instead of a copy.
   virtual void append_shared(const SharedBytes& block) { output().append(*block); }
@@ -47,19 +47,19 @@ class Connection {
   // Bytes appended and not yet taken by the kernel.
   virtual std::size_t output_pending() const = 0;
 
-  // encode + touch.
+  // Encodes the command into output() and calls touch().
   virtual void send(const protocol::Command& command) = 0;
-  // A request to the peer with an opaque of our own; `reply` runs on this shard exactly once, never
-  // inside call(): the answer, kTimeout, or kUnavailable when the connection closes.
+  // Sends a request with a new opaque (request id). `reply` runs on this shard exactly once, never
+  // inside call(), with the response, kTimeout, or kUnavailable if the connection closes.
   virtual void call(protocol::Command request, std::chrono::milliseconds timeout, Reply reply) = 0;
   virtual void send_oneway(protocol::Command request) = 0;
 
-  // Closes after what is already in output() was offered once to the kernel. `reason` goes to the
-  // log. open() is false at once; on_close() follows at the end of the turn, never inside close().
+  // Tries once to write the pending output, then closes and logs `reason`. open() is false at once;
+  // on_close() follows at the end of the loop iteration, never inside close().
   virtual void close(std::string_view reason) = 0;
 };
 
-// What a server does with commands. Calls come on the connection's shard.
+// Receives the events of a connection, on that connection's shard.
 class ConnectionHandler {
  public:
   virtual ~ConnectionHandler() = default;

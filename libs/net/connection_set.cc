@@ -18,7 +18,7 @@ namespace {
 
 constexpr Logger kLog("net");
 
-// What one connection may read before others have their turn.
+// Limits one connection's reads, so that others are not starved.
 constexpr std::size_t kCommandBytesPerIteration = 1U << 20;
 constexpr unsigned kSlotBits = 20;
 constexpr std::size_t kSlotsMax = std::size_t{1} << kSlotBits;

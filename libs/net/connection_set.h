@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: the connections of one server or client and what they share: the read
-// buffer, the hook that writes at the end of a turn, the timer that finds idle and stalled
-// connections, and the deadlines of calls. Lives on one shard. Held by shared_ptr, because a
-// callback may destroy the server while the set is working.
+// buffer, the hook that writes at the end of a loop iteration, the timer that finds idle and
+// stalled connections, and the deadlines of calls. Lives on one shard. Held by shared_ptr, because
+// a callback may destroy the server while the set is working.
 #pragma once
 
 #include <chrono>

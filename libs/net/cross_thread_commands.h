@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: the commands of a socket whose own thread frames and decodes them. Shard
-// only.
+// Private to libs/net: receives commands that a socket thread has framed and decoded. Shard only.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +13,7 @@ namespace gantry::net {
 
 class CrossThreadCommands final : public CommandInput {
  public:
-  // The stream was made with Delivers::kCommands.
+  // The stream must have been created with Delivers::kCommands.
   explicit CrossThreadCommands(CrossThreadStream& stream) : stream_(stream) {}
 
   void read(CommandSink& sink, ReadScratch scratch) override;
@@ -28,7 +27,7 @@ class CrossThreadCommands final : public CommandInput {
                                   protocol::CommandView& view);
 
   CrossThreadStream& stream_;
-  ByteBuffer kept_;  // packed commands, during a pause
+  ByteBuffer kept_;  // packed commands that wait while the sink is paused
   std::size_t held_by_thread_ = 0;
 };
 

@@ -64,7 +64,7 @@ void CrossThreadStream::close() {
   lane_->order({id_, SocketOrders::Kind::kClose});
   lane_->forget(id_);
   lane_ = nullptr;
-  // They hold whoever owns this stream.
+  // These callbacks keep the stream's owner alive, so they must not be destroyed inside close().
   if (readable_) shard.post(std::exchange(readable_, nullptr));
   if (writable_) shard.post(std::exchange(writable_, nullptr));
 }
@@ -84,7 +84,7 @@ void CrossThreadStream::on_arrived(std::string_view bytes) {
   assert(unread_.empty());
   unread_ = bytes;
   Ready ready = std::exchange(readable_, nullptr);
-  if (ready) ready();  // holds this stream until it is gone itself
+  if (ready) ready();  // `ready` keeps this stream alive until the function returns
   if (unread_.empty()) return;
   kept_.assign(unread_);
   unread_ = kept_;

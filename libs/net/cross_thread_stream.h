@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: the stream of a socket that another thread reads and writes. It behaves like
-// the socket: bytes come only when somebody waits for them, and it takes no more than a bounded
-// amount that the peer has not. Shard only.
+// Private to libs/net: the stream of a socket that another thread reads and writes. It preserves
+// backpressure: bytes are read only on demand, and unsent output is bounded. Shard only.
 #pragma once
 
 #include <cstddef>
@@ -31,8 +30,8 @@ class CrossThreadStream final : public ByteStream {
   void close() override;
   void abandon() override;
 
-  // Takes the place of read() with Delivers::kCommands. It is called by what when_readable() runs,
-  // and the views are valid until that returns.
+  // Replaces read() with Delivers::kCommands. Call it from the when_readable() callback; the views
+  // are valid until that callback returns.
   struct Commands {
     std::string_view packed;
     Decoding decoding;
@@ -40,7 +39,7 @@ class CrossThreadStream final : public ByteStream {
   };
   Commands take_commands();
 
-  // For its lane. `arrived` is valid during the call.
+  // Called by the SocketLane. `arrived` is valid during the call.
   void on_answer(const SocketNews::Answer& answer, std::string_view arrived);
 
  private:
@@ -49,11 +48,11 @@ class CrossThreadStream final : public ByteStream {
   SocketLane* lane_;  // null once closed
   const StreamId id_;
 
-  std::string_view unread_;  // in the batch that has just come, or in kept_
+  std::string_view unread_;  // points into the current batch, or into kept_
   std::string kept_;
   Decoding decoding_;
-  std::uint64_t handed_ = 0;   // to the thread
-  std::uint64_t written_ = 0;  // to the socket, as far as is known here
+  std::uint64_t handed_ = 0;   // bytes given to the socket thread
+  std::uint64_t written_ = 0;  // bytes it reported written; handed_ - written_ <= kUnsentBytesMax
   std::string read_failure_, write_failure_;
   Ready readable_, writable_;
 };

@@ -33,17 +33,17 @@ class FrameChannel {
   virtual const std::string& dialled() const = 0;
   virtual bool open() const = 0;
 
-  // Copies the frame into the output queue, which leaves at the end of the turn. `body` is the
-  // concatenation of its pieces. False: not sent, because the queue is full, the frame is over the
-  // limits or the channel is closed.
+  // Copies the frame into the output queue, which is sent at the end of the loop iteration. `body`
+  // is the concatenation of its pieces. False: not sent, because the queue is full, the frame is
+  // over the limits or the channel is closed.
   virtual bool send(std::string_view header, std::span<const std::string_view> body) = 0;
   // Offers the queue to the kernel now.
   virtual void flush() = 0;
   // The handler is content with the peer. Until it says so, a dialled channel that ends counts as a
   // failed attempt, and the pause before the next one grows.
   virtual void accept_peer() = 0;
-  // Offers what is queued to the kernel once more, then closes. open() is false at once; on_close()
-  // follows at the end of the turn, never inside close(). `reason` goes to the log.
+  // Tries once to write the queued frames, then closes and logs `reason`. open() is false at once;
+  // on_close() follows at the end of the loop iteration, never inside close().
   virtual void close(std::string_view reason) = 0;
   // The same because the peer broke the protocol: logged as a warning, counted.
   virtual void reject(std::string_view reason) = 0;

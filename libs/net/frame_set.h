@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: the channels of one endpoint and what they share: the read buffer, the
-// counters and the hook that writes at the end of a turn. Lives on one shard.
+// counters and the hook that writes at the end of a loop iteration. Lives on one shard.
 #pragma once
 
 #include <cstdint>

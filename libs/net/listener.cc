@@ -18,7 +18,7 @@ constexpr Logger kLog("net");
 
 constexpr std::chrono::milliseconds kAcceptPause{100};
 
-// The process or the machine has no room for another socket; others may free some.
+// The process or the machine has no resources for another socket; others may free some.
 bool out_of_resources(const SystemError& error) {
   return error == boost::asio::error::no_descriptors || error == boost::asio::error::no_memory ||
          error == boost::asio::error::no_buffer_space ||

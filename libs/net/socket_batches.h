@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: what a shard and a thread that works its sockets tell each other. A batch
-// holds what one turn has gathered.
+// Private to libs/net: the messages between a shard and its socket thread, batched per iteration.
 #pragma once
 
 #include <cstddef>

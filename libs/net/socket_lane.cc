@@ -33,7 +33,7 @@ std::unique_ptr<CrossThreadStream> SocketLane::take(TcpSocket socket, const Stre
   SystemError error;
   const Tcp protocol = socket.local_endpoint(error).protocol();
   const int descriptor = socket.release(error);
-  // At once: the first order for it follows at the end of the turn.
+  // Posted at once, to arrive before the socket's first order at the end of the loop iteration.
   thread_.post([this, id, protocol, descriptor, layer, delivers] {
     worker_.take(id, protocol, descriptor, layer, delivers);
   });

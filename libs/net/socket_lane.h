@@ -44,7 +44,7 @@ class SocketLane final : private runtime::IterationHook {
   Lifetime lifetime_;
   StreamId last_id_ = 0;
   std::unordered_map<StreamId, CrossThreadStream*> streams_;
-  std::unique_ptr<SocketOrders> orders_;  // of this turn; null: none yet
+  std::unique_ptr<SocketOrders> orders_;  // this loop iteration's batch, or null
 
   SpareBatches<SocketOrders> spare_orders_;
   SpareBatches<SocketNews> spare_news_;

@@ -95,7 +95,7 @@ void SocketWorker::take(StreamId id, const Tcp& protocol, int descriptor, const 
 
 void SocketWorker::follow(const SocketOrders& batch) {
   untaken_ -= batch.taken;
-  // These go first, or the sockets that were just served would take all the room again.
+  // Waiting sockets go first, or those just served would use up the budget again.
   while (!backpressured_.empty() && untaken_ < kUntakenBytesMax) {
     const SocketPtr next = std::move(backpressured_.front());
     backpressured_.pop_front();

@@ -23,7 +23,7 @@ namespace gantry::net {
 
 class SocketWorker final : private runtime::IterationHook {
  public:
-  // Called at the end of a turn that has news, or earlier if there is much.
+  // Called with a batch at the end of the loop iteration, or earlier if the batch is full.
   using Tell = std::function<void(std::unique_ptr<SocketNews>)>;
 
   SocketWorker(runtime::Shard& thread, SpareBatches<SocketNews>& spare, Tell tell);
@@ -59,7 +59,7 @@ class SocketWorker final : private runtime::IterationHook {
   std::unique_ptr<char[]> buffer_;
   protocol::CommandView view_;
   std::vector<std::string_view> pieces_;  // of the next write
-  std::unique_ptr<SocketNews> news_;      // of this turn
+  std::unique_ptr<SocketNews> news_;      // this loop iteration's batch
   std::size_t untaken_ = 0;               // the weight of news that the shard has not taken yet
   std::deque<SocketPtr> backpressured_;   // to be read when it has
 };

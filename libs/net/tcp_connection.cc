@@ -16,7 +16,7 @@ namespace {
 
 constexpr Logger kLog("net");
 
-// What the requests of one turn may cause; less while the peer has not taken earlier answers.
+// Limits a connection's responses per loop iteration; lower while the peer has unread responses.
 constexpr std::size_t kResponseBytesPerIteration = 1U << 20,
                       kResponseBytesPerIterationIfFull = 64U << 10;
 
@@ -169,7 +169,7 @@ void TcpConnection::handle_commands(void (CommandInput::*from)(CommandSink&, Rea
   if (set_ == nullptr) return;  // a callback destroyed the server
   if (input_->memory() > 0) input_moved_ = Time::clock::now();
   note_buffers();
-  arm_read();  // after a full read the socket is still readable: that only ends this turn's share
+  arm_read();  // after a full read, the rest is read in a later loop iteration
 }
 
 void TcpConnection::on_received(std::size_t bytes) {
@@ -195,7 +195,7 @@ void TcpConnection::on_command(protocol::CommandView& command) {
   is_over_time_ = reads_clock && Time::clock::now() >= iteration_end_;
   if (open_ && (output_pending() >= iteration_output_ || is_over_time_)) {
     read_paused_ = true;
-    touch();  // the end of the turn lets it go on in a later one
+    touch();  // end_iteration() schedules the remaining work
   }
 }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: a connection over one TCP socket, whose bytes come through a ByteStream.
 //
-// Reading: a CommandInput brings decoded commands. The connection decides how many of them are
-// handled in one turn, and pauses while its peer does not take the answers.
-// Writing: touch() puts the connection on the set's list; end_iteration() does one send for
-// everything the turn has appended. What the kernel does not take waits until the socket is
-// writable. Closing: close() only marks; the socket is closed and callbacks run in finish_close(),
-// at the turn's end, so that nobody who holds a reference is surprised.
+// Reading: a CommandInput supplies decoded commands. The connection limits how many are handled per
+// loop iteration, and pauses while its peer does not read the responses.
+// Writing: touch() puts the connection on the set's list; end_iteration() sends the iteration's
+// output in one call. Bytes that the kernel does not take wait until the socket is writable.
+// Closing: close() only sets a flag. finish_close() closes the socket and runs the callbacks at the
+// end of the iteration, so that references stay valid until then.
 #pragma once
 
 #include <chrono>
@@ -100,7 +100,7 @@ class TcpConnection final : public Connection,
   bool dirty_ = false;
   bool read_armed_ = false;
   bool read_paused_ = false;
-  bool is_over_time_ = false;  // its last request has ended after its turn
+  bool is_over_time_ = false;  // its last request overran the iteration budget
   bool write_waiting_ = false;
   bool write_failed_ = false;
   std::string close_reason_;
@@ -108,7 +108,7 @@ class TcpConnection final : public Connection,
   OutputQueue output_;
   std::uint64_t received_ = 0;
   Time iteration_end_{};              // of its requests
-  std::size_t iteration_output_ = 0;  // its turn also ends when this much output is pending
+  std::size_t iteration_output_ = 0;  // it also yields when this much output is pending
   std::size_t cheap_commands_ = 0;    // in this loop iteration
   Time input_moved_{};                // while a frame is incomplete
   Time output_moved_{};               // while output waits for the peer

@@ -17,7 +17,7 @@ namespace {
 constexpr Logger kLog("net");
 
 constexpr std::size_t kLengthsBytes = 8;
-// Bytes one channel may read before others have their turn.
+// Limits one channel's reads, so that others are not starved.
 constexpr std::size_t kChannelBytesPerIteration = 4U << 20;
 constexpr std::size_t kChannelFrameStep = 256U << 10;
 constexpr std::size_t kChunkBytes = 256U << 10;
@@ -108,7 +108,7 @@ void TcpFrameChannel::on_readable() {
   input_.read(*this, set_->read_buffer(), kChannelBytesPerIteration);
   if (input_.memory() > 0) input_moved_ = Time::clock::now();
   note_buffers();
-  arm_read();  // after a full read the socket is still readable: that only ends this turn's share
+  arm_read();  // after a full read, the rest is read in a later loop iteration
 }
 
 // Bytes received; 0 when there are none now or the channel has failed.

@@ -4,8 +4,8 @@
 // Reading: bytes go into the set's shared buffer, all complete frames are handled, only a partial
 // rest is kept here. A large frame is received straight into its own memory, which grows with what
 // arrives and not with what the length field claims.
-// Writing: frames are copied into chunks; one writev at the end of the turn offers them.
-// Closing: close() only marks; socket and callbacks follow in finish_close(), at the turn's end.
+// Writing: frames are copied into chunks; one writev at the end of the loop iteration sends them.
+// Closing: close() only marks; socket and callbacks follow in finish_close(), after the iteration.
 #pragma once
 
 #include <cstdint>

@@ -171,7 +171,7 @@ Command to_command(const CommandView& view);
 // Valid as long as the command.
 CommandView to_view(const Command& command);
 
-// Longer remarks are cut when written: they are for people, and a header has 24 bits of length.
+// Longer remarks are truncated when written: they are for people, and a header's length is 24 bits.
 inline constexpr std::size_t kRemarkBytesMax = 65536;
 
 // Appends the whole frame, length field included, with a JSON header; extFields values are always
@@ -187,7 +187,7 @@ class ResponseWriter {
   // The value is escaped; the key is a name of ours and needs none.
   void ext(std::string_view key, std::string_view value);
   void ext(std::string_view key, std::int64_t value);
-  // Escaped, cut after kRemarkBytesMax; call after the last ext().
+  // Escaped, truncated to kRemarkBytesMax; call after the last ext().
   void remark(std::string_view text);
   void finish(std::size_t body_size);
 

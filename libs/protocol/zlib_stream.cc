@@ -57,7 +57,7 @@ Result<std::string> zlib_inflate(std::string_view stream, std::size_t bytes_max)
     z.avail_out = static_cast<uInt>(out.size() - done);
     code = inflate(&z, Z_NO_FLUSH);
     out.resize(out.size() - z.avail_out);
-    if (code == Z_OK && z.avail_in == 0 && z.avail_out != 0) break;  // wants more input: cut off
+    if (code == Z_OK && z.avail_in == 0 && z.avail_out != 0) break;  // the input is truncated
   }
   if (code != Z_STREAM_END) {
     return make_error(ErrorCode::kCorrupt,

@@ -7,7 +7,7 @@
 namespace gantry::raft {
 namespace {
 
-// Election timeouts that a passive member leaves to the others, so that one of them leads.
+// A passive member campaigns only after this many election timeouts, so that another one wins.
 constexpr int kPassivePatience = 3;
 
 }  // namespace
@@ -73,7 +73,7 @@ void Core::step(const Message& message) {
     return on_vote_answer(message, *vote);
   }
   if (message.term < hard_.term) {
-    // A leader of an earlier term has to learn that it is none any more.
+    // Tell a leader of an earlier term to step down.
     if (std::holds_alternative<Append>(message.body) ||
         std::holds_alternative<InstallSnapshot>(message.body) ||
         std::holds_alternative<SnapshotPiece>(message.body)) {
@@ -152,7 +152,7 @@ Message Core::compose(const MemberId& to, decltype(Message::body) body) const {
 std::vector<Message> Core::signs_of_life() const {
   std::vector<Message> signs;
   if (output_.save || output_.truncate || output_.accept)
-    return signs;  // they have to happen first
+    return signs;  // the pending output must be carried out first
   if (has_leader_to_answer()) signs.push_back(compose(leader_, append_answer()));
   if (!leading()) return signs;
   for (const auto& [id, progress] : progress_)

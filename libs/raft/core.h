@@ -4,23 +4,21 @@
 // the own disk go in; what to store, send and commit comes out as Output. No I/O, clock, thread or
 // randomness of its own: equal inputs give equal outputs.
 //
-// Owned by whoever drives the log (replog), used on the log shard only. After every call the driver
+// The driver (replog::Replica) owns the core and uses it on the log shard only. After every call it
 // takes the Output and carries it out in the order of its fields.
 //
-// What is not textbook:
-//  - a follower's match is reported as three positions: in memory, written, durable; the group's
-//    flush mode says which one counts for commits, for the leader like for anybody else;
-//  - a member that may have lost acknowledged bytes is `recovering`: until it has reached the end
-//    that a leader reported, its vote counts only when every voter grants, and its positions not at
-//    all;
-//  - a change of the membership is committed by durable positions in every flush mode: members that
-//    lose it together with their power would count the votes of a group that is no more; what lies
-//    before it is committed by the voters before it;
-//  - a log that begins behind 0 (retention) is installed with a state snapshot, then filled. In how
-//    many pieces the snapshot goes is the driver's business; their messages pass through here as
-//    signs of life of leader and member;
-//  - a group that has lost its majority for good begins again as another group of one voter when an
-//    operator says so (recover(); docs/adr/0009-recovery-without-a-majority.md).
+// Differences from textbook Raft:
+//  - A follower reports three positions: durable <= written <= matched (in memory). Commits count
+//    `written` under ASYNC_FLUSH and `durable` under SYNC_FLUSH, on the leader as well.
+//  - A member that may have lost acknowledged bytes is `recovering` until it has caught up with a
+//    leader. It could help elect a leader that lacks those bytes, so its vote counts only in a
+//    unanimous election. Its positions as a follower do not count for commits.
+//  - A membership change commits by durable positions in every flush mode. Otherwise a power
+//    failure could make members count votes by an obsolete membership. See committable().
+//  - If retention has trimmed the log that a member needs, it gets a state snapshot and then the
+//    remaining log. The driver splits the snapshot; to the core, the pieces only prove liveness.
+//  - If a quorum is lost for good, an operator can restart the broker set as a new Raft group of
+//    one voter (recover(); docs/adr/0009-recovery-without-a-majority.md).
 #pragma once
 
 #include <cstdint>
@@ -45,54 +43,54 @@ enum class CommitMode : std::uint8_t { kWritten, kDurable };  // ASYNC_FLUSH, SY
 
 const char* to_string(Role role);
 
-// What a member must not forget; durable before the messages of the same Output leave.
+// Persistent state. It must be durable before the messages of the same Output are sent.
 struct HardState {
   Term term;
   MemberId voted_for;  // empty: no vote in `term`
   // Acknowledged bytes may be missing from the log.
   bool recovering = false;
-  // Counts over every membership of the log that knows less recoveries; empty: there was none.
+  // The result of the last recover(), or empty. It overrides memberships with fewer recoveries.
   Membership recovered{};
-  // `recovered` has begun again without this member: what its log holds is of another history.
+  // The group `recovered` excludes this member, so this log may have diverged from the group's.
   bool given_up = false;
   bool operator==(const HardState&) const = default;
 };
 
 struct Options {
   MemberId self;
-  std::uint64_t start = 1;  // how often this member has started; grows with every start
+  std::uint64_t start = 1;  // incremented each time this member's process starts
   int election_ticks = 10;  // an election timeout is 1 to 2 times this
   int heartbeat_ticks = 1;
-  int resend_ticks = 10;  // silence after which unanswered appends are sent again
+  int resend_ticks = 10;  // unanswered appends are resent after this long
   std::size_t inflight_max = 256;
   std::int64_t inflight_bytes_max = 16 << 20;
   std::int64_t append_bytes_max = 256 << 10;
   std::uint64_t seed = 1;  // of the election timeouts
 };
 
-// What another voter has said of its log while nobody leads.
+// Another voter's log positions, as it reported them during an election.
 struct Heard {
   LogEnd log, committed;
   bool recovering = false;
-  int ticks = 0;  // since then
+  int ticks = 0;  // age of the report
 };
 
-// What another member says the group is, in its hello.
+// The membership that a peer announces in its hello (the transport's handshake).
 struct Introduction {
   MemberId from;
   Membership group;
-  // It has proved that it belongs to the group (libs/raft_transport); or this member belongs to
-  // none, and was configured to ask there.
+  // The peer has proved that it belongs to the group (libs/raft_transport), or this member has no
+  // group yet and was configured to contact that peer.
   bool trusted = false;
 };
 
-// Where the records of the own log end. Implemented by the log.
+// Finds record boundaries in the local log, so that an append never splits a record.
 class RecordBounds {
  public:
   virtual ~RecordBounds() = default;
-  // The largest end of a record in (from, from + bytes_max], or the end of the first record behind
-  // `from`. `from` is the start of a record and below the log's end. A record at the head of a file
-  // and the blank before it are one. nullopt: not in memory yet; Core::retry() when it is.
+  // Returns the last record end in (from, from + bytes_max], or else the end of the first record.
+  // `from` is a record's start, below the log's end. A file's first record and the padding before
+  // it count as one. Returns nullopt if the bytes must be loaded first; Core::retry() follows.
   virtual std::optional<LogPosition> bound(LogPosition from, std::int64_t bytes_max) = 0;
 };
 
@@ -107,11 +105,11 @@ struct InitialLog {
 
 struct Output {
   std::optional<HardState> save;  // durable before anything below happens
-  // The log from here on is void: cut, zeroed, synced before anything else is written.
+  // Truncate the log here. Zero and sync the removed range before writing anything else.
   std::optional<LogPosition> truncate;
-  // Forget the log and begin again at `begin` with the snapshot that came with the message.
+  // Discard the log and restart it at `begin`, with the snapshot that came with the message.
   std::optional<InstallSnapshot> install;
-  // Take [from, to) of the append just stepped into the log.
+  // Write [from, to) of the Append that was just passed to step() into the log.
   struct Accept {
     LogPosition from, to;
   };
@@ -121,8 +119,8 @@ struct Output {
   bool role_changed = false;     // role(), leader() or term()
   bool commit_advanced = false;  // committed()
   bool recovered = false;        // caught up with the leader's end, durably
-  // Appends name their range; the driver puts the bytes beside them. An InstallSnapshot asks it to
-  // bring the member a state snapshot.
+  // An Append names only a range, and the driver attaches the bytes. An InstallSnapshot asks the
+  // driver to send the member a state snapshot.
   std::vector<Message> messages;
   // A state that a correct group cannot reach: end the process, the log must not be touched.
   std::optional<std::string> fault;
@@ -133,43 +131,41 @@ class Core {
   Core(Options options, InitialLog log, RecordBounds& bounds);
 
   void tick();
-  // What check() refuses has no effect.
+  // Ignores a message that check() rejects.
   void step(const Message& message);
-  // Whether a message counts: a member has sent it, and its numbers can be true. kCorrupt: no
-  // correct member would ever send it.
+  // Checks that the sender is a known member and the numbers are plausible. Returns kCorrupt for a
+  // message that no correct member would send.
   Result<void> check(const Message& message) const;
-  // Who is connected, all of them. A member that was away while the membership changed, or that
-  // belongs to no group yet, learns from them whom to listen to besides those that its own log
-  // names. Only what names this member counts; and only if a known member says it, or somebody who
-  // is trusted.
+  // Replaces the list of connected peers. A member that missed a membership change, or has no group
+  // yet, learns from it which senders to accept besides those in its log. An introduction counts
+  // only if it names this member and comes from a known or trusted peer.
   void set_introductions(const std::vector<Introduction>& introductions);
   // Begins an election now if this member may; for a group of one at start, and for operators.
   void campaign();
 
-  // Reports of the own log. Leader: `end` after appending, once a turn.
+  // Events of the local log. A leader reports its new `end` once per loop iteration.
   void on_appended(LogPosition end);
-  // An epoch before the own term that is known only now (a range written by Apache RocketMQ).
+  // Adds an earlier epoch that was discovered late: a range written by Apache RocketMQ.
   void note_epoch(const Epoch& epoch) { epochs_.add(epoch); }
   void on_term_started(LogPosition start, LogPosition end, CommitMode mode);
   void on_membership_appended(const MembershipLog::Entry& entry);
-  // Positions only grow, except by a cut, which the core itself asked for.
-  // `answer`: a follower tells its leader at once; false: on_durable() for it follows soon.
+  // Positions only grow, except after Output::truncate. With `answer`, a follower responds to its
+  // leader at once; pass false if on_durable() follows soon.
   void on_written(LogPosition position, bool answer = true);
   void on_durable(LogPosition position);
-  // A record bound that was missing is known now.
+  // Resumes sending once a bound that RecordBounds lacked has been loaded.
   void retry();
   // The snapshot of an Output::install is in place.
   void on_installed();
-  // A leader's flush has not come back for this long, in ticks; 0: none is running.
+  // Sets how long the current flush has been running, or 0. Lets a leader detect a hung disk.
   void set_flush_ticks(int ticks) { flush_ticks_ = ticks; }
-  // A passive member (maintenance) votes, and leads only if nobody else does it: it is the last one
-  // to ask for votes, and tells its leader, who then offers leadership to others. What it leads
-  // stays with it until it is handed over.
+  // A passive member (in maintenance) votes, but leads only as a last resort: it campaigns late,
+  // and its leader prefers other transfer targets. A passive leader leads until transfer().
   void set_passive(bool passive);
   // Retention removed the log below `begin`.
   void on_trimmed(LogPosition begin);
 
-  // The member was heard of within an election timeout.
+  // Whether the member has responded within an election timeout.
   bool answers(const Progress& progress) const {
     return progress.silent_ticks < options_.election_ticks;
   }
@@ -177,52 +173,51 @@ class Core {
   // Whether `next` may be appended as the membership now (kConflict, kUnavailable,
   // kInvalidArgument).
   Result<void> may_change(const Membership& next) const;
-  // Hands leadership to `target`, or, if that is empty, to the reachable voter that has been there
-  // longest and is not far behind. The target gets the whole log first, and all of it is committed.
-  // Until then, for one election timeout at most, accepting() is false. `leaves`: this member goes,
-  // so even a passive one is better than none. kUnavailable: this is not the leader, or nobody can
-  // take over. kConflict: the target should not lead now.
+  // Transfers leadership to `target`, or to best_target() if it is empty. First the target gets the
+  // whole log and all of it is committed. Meanwhile accepting() is false, for one election timeout
+  // at most. `leaves`: this member is leaving, so even a passive target will do.
+  // kUnavailable: not the leader, or no voter can take over. kConflict: the target should not lead.
   Result<void> transfer(const MemberId& target, bool leaves = false);
 
-  // The way out when the majority of the voters is lost for good, or when members that may have
-  // forgotten something wait for a voter that is: a new group, named `id`, with this member's log
-  // and with this member as its only voter, durable with the next Output. `survivors`: the voters
-  // that are left; all others are given up. kConflict: it is not the way out, or not from this
-  // member. kInvalidArgument: a survivor is no voter. kUnavailable: a survivor has not said yet how
-  // far its log goes, or one that is given up was heard of a moment ago.
+  // Forms a new group `id` with this member's log and this member as its only voter, durable with
+  // the next Output. Use it when a quorum is lost for good, or recovering members wait for a lost
+  // voter. All voters but the `survivors` are excluded.
+  // kConflict: recovery is not needed, or must start from another member.
+  // kInvalidArgument: a survivor is not a voter.
+  // kUnavailable: a survivor has not reported its log's end, or an excluded voter was just active.
   Result<void> may_recover(const std::vector<MemberId>& survivors) const;
   Result<void> recover(const std::vector<MemberId>& survivors, const std::string& id);
-  // `newer` has recovered without this member, which decides nothing from now on and takes nothing.
-  // False: it is known, or not so.
+  // Records that the group `newer` has recovered without this member, which ignores all messages
+  // from now on. Returns false if that is already known, or is not the case.
   bool give_up(const Membership& newer);
 
   Output take_output();
 
-  // A message of this member as it is now, for what the driver says on its own.
+  // Builds a message with the current term and start, for the driver to send itself.
   Message compose(const MemberId& to, decltype(Message::body) body) const;
-  // A leader's heartbeats, or a follower's answer: for a driver that cannot tick for a while.
+  // Returns a leader's heartbeats or a follower's response, for a driver that is too busy to tick.
   std::vector<Message> signs_of_life() const;
-  // What a member is told that needs a snapshot of this leader.
+  // Builds the offer for a member that needs a snapshot from this leader.
   InstallSnapshot describe_install() const;
-  // Whether this member would have to be replaced by what is offered.
+  // Whether this member must replace its log and state with the offered snapshot.
   bool needs(const InstallSnapshot& install) const;
 
   Role role() const { return role_; }
   Term term() const { return hard_.term; }
   const MemberId& self() const { return options_.self; }
   const MemberId& leader() const { return leader_; }  // empty: not known
-  // Of a follower: ticks since it last heard of its leader. 0 without one.
+  // Ticks since a follower last heard from its leader; 0 if it has none.
   int leader_silent_ticks() const { return leading() || leader_.empty() ? 0 : election_elapsed_; }
   bool leading() const { return role_ == Role::kLeader; }
-  // Leads, has begun its term and is not handing it over: appends are welcome.
+  // Whether appends are allowed: the leader has begun its term and is not transferring leadership.
   bool accepting() const { return leading() && !term_pending_ && transfer_to_.empty(); }
   bool recovering() const { return hard_.recovering; }
-  // Since its start, this member has led, or has lacked no more than may be on its way to it.
+  // Whether, since it started, this member has led or been within inflight_bytes_max of the commit.
   bool has_caught_up() const { return has_caught_up_; }
   LogPosition committed() const { return commit_; }
   LogPosition begin() const { return begin_; }
   LogPosition end() const { return end_; }
-  // The leader's end when it was last heard of; the own end on the leader.
+  // The end of the leader's log, as last reported.
   LogPosition leader_end() const { return leading() ? end_ : std::max(leader_end_, end_); }
   bool passive() const { return passive_; }
   const EpochTable& epochs() const { return epochs_; }
@@ -230,11 +225,10 @@ class Core {
   const MembershipLog& membership_log() const { return memberships_; }
   const HardState& hard_state() const { return hard_; }
   const std::map<MemberId, Progress>& progress() const { return progress_; }
-  // Voters that have answered in the election that is going on; for a message that says who is
-  // missing.
+  // The votes of the current election, so that diagnostics can name the missing voters.
   const std::map<MemberId, Ballot>& ballots() const { return ballots_; }
   const MemberId& transfer_target() const { return transfer_to_; }
-  // While nobody leads: the voters that have spoken lately.
+  // Recent reports of other voters, while there is no leader.
   const std::map<MemberId, Heard>& heard() const { return heard_; }
   bool given_up() const { return hard_.given_up; }
   LogEnd log_end() const { return {epochs_.term_before(end_), end_}; }
@@ -315,12 +309,13 @@ class Core {
   Role role_ = Role::kFollower;
   MemberId leader_;
 
+  // begin_, written_, durable_, commit_ <= end_. invariants.cc checks this and more.
   LogPosition begin_, end_, written_, durable_, commit_;
   EpochTable epochs_;
   MembershipLog memberships_;
   std::set<MemberId> introduced_;
 
-  // Follower: the log is known to equal the leader's up to here, in this term.
+  // Follower: the log equals the current leader's up to here. matched_ <= end_.
   LogPosition matched_;
   LogPosition leader_end_;
   bool answer_due_ = false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Core: who leads. Pre-vote, stickiness, votes, check-quorum, transfer of leadership.
+// Elections in Core: pre-vote, leader stickiness, votes, check-quorum and leadership transfer.
 #include <algorithm>
 #include <cassert>
 #include <limits>
@@ -11,8 +11,8 @@
 namespace gantry::raft {
 namespace {
 
-// Election timeouts for which a member that did not take over is not chosen again: each try costs
-// clients one. A member in maintenance of an earlier release does not say that it is.
+// After a failed leadership transfer, the target is skipped for this many election timeouts: each
+// attempt stalls clients for one. Members of older releases do not report being in maintenance.
 constexpr int kShunnedTimeouts = 10;
 
 }  // namespace
@@ -22,8 +22,8 @@ void Core::reset_election_timer() {
   election_timeout_ = random_timeout();
 }
 
-// Also a voter whose removal is not known to be committed: the others may need what only it has
-// (thesis, 4.2.2).
+// A removed voter may campaign until it knows that its removal is committed, because it may hold
+// records that the others need (thesis, 4.2.2).
 bool Core::may_campaign() const {
   if (installing_) return false;
   return std::ranges::any_of(memberships_.all(), [&](const MembershipLog::Entry& entry) {
@@ -31,7 +31,7 @@ bool Core::may_campaign() const {
   });
 }
 
-// Stickiness: while a leader is heard of, nobody else is voted for.
+// Stickiness: a member with a live leader does not vote, so a returning peer cannot depose it.
 bool Core::follows_live_leader() const {
   if (role_ == Role::kLeader) return true;
   return !leader_.empty() && election_elapsed_ < options_.election_ticks;
@@ -102,8 +102,7 @@ void Core::become_follower(Term term, const MemberId& leader) {
   }
   if (role_ != Role::kFollower || leader_ != leader) output_.role_changed = true;
   if (role_ == Role::kLeader) {
-    // What was appended and not committed may be cut by the next leader; what is equal is not
-    // known.
+    // The next leader may truncate uncommitted records, so only committed ones are known to match.
     progress_.clear();
     transfer_to_.clear();
     term_pending_ = false;
@@ -128,7 +127,7 @@ void Core::become_leader() {
   flush_ticks_ = 0;
   progress_.clear();
   follow_membership();
-  // Whoever leads has every byte that can be known to be committed.
+  // An elected leader has nobody to catch up with, so it has recovered once its log is durable.
   recover_to_ = end_;
   note_recovered();
 }
@@ -140,7 +139,7 @@ void Core::on_vote_request(const Message& message, const VoteRequest& request) {
   };
   note_heard(message.from, request.log, request.committed);
   if (message.term < hard_.term) return answer(hard_.term, false);
-  if (!request.transfer && follows_live_leader()) return;  // silence: the leader is alive
+  if (!request.transfer && follows_live_leader()) return;  // stickiness: send no response
   const bool up_to_date = request.log >= log_end();
   if (request.pre) {
     // A pre-vote promises nothing and changes nothing.
@@ -194,7 +193,7 @@ void Core::check_quorum() {
   if (voters < memberships_.current().quorum()) become_follower(hard_.term, {});
 }
 
-// Heard of lately: leadership that is offered to a dead member is lost time for everybody.
+// Stricter than answers(), because a transfer to a dead member blocks appends until it times out.
 bool Core::reachable(const Progress& progress) const {
   return progress.silent_ticks <
          std::max(2 * options_.heartbeat_ticks, options_.election_ticks / 2);
@@ -213,8 +212,8 @@ Result<void> Core::may_lead(const MemberId& id, const Progress& progress) const 
   return {};
 }
 
-// Those that should not lead come last, and only for a leader that leaves. Of those that have the
-// rest of the log in a moment, who has been there longest comes first.
+// Ranks reachable voters by, in order: willing to lead (required unless the leader `leaves`),
+// nearly caught up, connected for longest, most bytes written.
 MemberId Core::best_target(bool leaves) const {
   MemberId best;
   std::tuple reached{false, false, std::numeric_limits<int>::min(), LogPosition(-1)};
@@ -278,7 +277,7 @@ void Core::drive_transfer() {
   const auto it = progress_.find(transfer_to_);
   if (it == progress_.end()) return give_up_transfer();
   if (it->second.written() < end_) return send_appends(it->first, it->second);
-  // Whoever waits for a commit gets it from this leader, unless its own disk is what hangs.
+  // Commit pending requests first, so that they succeed, unless this leader's disk is hung.
   if (commit_ < end_ && flush_ticks_ <= options_.election_ticks) return;
   transfer_sent_ = true;
   send(transfer_to_, TimeoutNow{});

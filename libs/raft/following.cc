@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Core: what a follower does. Checks where the leader's bytes fit, cuts what contradicts them, says
-// how far it has come.
+// The follower's part of Core: matches appends to the log, truncates conflicts, reports progress.
 #include <algorithm>
 #include <cassert>
 
@@ -13,7 +12,7 @@ constexpr std::size_t kRefusalEpochsMax = 64;
 
 }  // namespace
 
-// Whoever speaks as the leader of a term that is not over is followed. False: that cannot be.
+// Accepts the sender as leader. Faults and returns false if this member leads the same term.
 bool Core::follow(const Message& message) {
   if (role_ == Role::kLeader && message.term == hard_.term) {
     fault("member " + message.from + " leads term " + std::to_string(hard_.term.v) + " too");
@@ -31,7 +30,7 @@ void Core::on_append(const Message& message, const Append& append) {
 
   LogPosition from = append.from;
   if (from <= commit_) {
-    // Whoever leads holds everything that is committed: the logs are equal up to there.
+    // Every leader has all committed records, so the logs are equal up to commit_.
     from = std::min(commit_, append.to);
   } else if (from > end_ || epochs_.term_before(from) != append.term_before) {
     return refuse(message, append);
@@ -68,7 +67,7 @@ void Core::advance_commit_to(LogPosition commit) {
   output_.commit_advanced = true;
 }
 
-// Where the terms of [from, min(to, end)) differ between the append and the own log.
+// The first position in [from, min(append.to, end_)) whose term differs in the append and the log.
 std::optional<LogPosition> Core::first_difference(const Append& append, LogPosition from) const {
   const LogPosition to = std::min(append.to, end_);
   const auto term_there = [&](LogPosition position) {
@@ -139,14 +138,15 @@ void Core::answer_append() {
   if (has_leader_to_answer()) send(leader_, append_answer());
 }
 
-// How far a recovering member has to come: the leader's end at a time when it knew of this start,
-// and so behind everything that an earlier start has acknowledged.
+// Sets the position that a recovering member must reach. The leader must already know of this
+// restart: only then is leader_end >= every position that the member acknowledged before it.
 void Core::note_leader_end(const Message& message, LogPosition leader_end) {
   if (!hard_.recovering || recover_to_ || message.receiver_start != options_.start) return;
   recover_to_ = leader_end;
 }
 
-// On the disk, since the mark that says otherwise is taken from the disk.
+// Recovery ends at a durable position. Otherwise a crash could lose the bytes again while the
+// `recovering` flag stays cleared on disk.
 void Core::note_recovered() {
   if (!hard_.recovering || !recover_to_ || installing_) return;
   LogPosition reached = std::min(written_, durable_);
@@ -168,12 +168,12 @@ bool Core::needs(const InstallSnapshot& install) const {
 void Core::on_install(const Message& message, const InstallSnapshot& install) {
   if (!follow(message) || installing_) return;
   if (install.begin <= commit_) {
-    // A late copy: the log has grown into what the leader holds.
+    // The offer is stale: the committed log already reaches the start of the leader's.
     send(message.from, InstallAnswer{commit_});
     return;
   }
   if (!needs(install)) {
-    // The log reaches the leader's and is equal to it up to there.
+    // The log matches the leader's at install.begin, so appends can continue from there.
     note_leader_end(message, std::max(install.leader_end, install.position));
     matched_ = std::max(matched_, install.begin);
     advance_commit_to(install.begin);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Core: what a leader does. Sends its log, counts who has it, commits, changes the membership.
+// The leader's part of Core: replication, commits and membership changes.
 #include <algorithm>
 #include <cassert>
 
@@ -8,8 +8,8 @@
 namespace gantry::raft {
 namespace {
 
-// Election timeouts for which others are preferred as the next leader to a member that has come
-// back: clients may look for it at its former address, and NameServers may not know it yet.
+// For this many election timeouts after a member returns, leadership transfers prefer others:
+// clients may still use its old address, and NameServers may not know it yet.
 constexpr int kNewTimeouts = 10;
 
 }  // namespace
@@ -21,7 +21,7 @@ void Core::tick_leader() {
     if (role_ != Role::kLeader) return;
   }
   if (!transfer_to_.empty() && ++transfer_elapsed_ >= options_.election_ticks) give_up_transfer();
-  // A leader whose disk hangs holds everybody up.
+  // A leader with a hung disk stalls the broker set, so it transfers leadership.
   if (flush_ticks_ > options_.election_ticks && transfer_to_.empty()) {
     ignore_result(transfer({}, true), "the next tick tries again");
   }
@@ -91,7 +91,7 @@ void Core::send_appends(const MemberId& to, Progress& progress) {
     }
     const auto bound = bounds_.bound(progress.next(), options_.append_bytes_max);
     if (!bound) break;
-    // The log may hold what this core has not been told of yet.
+    // The log may extend beyond end_, because on_appended() reports appends in batches.
     send_append(to, progress, progress.next(), std::min(*bound, end_));
   }
 }
@@ -105,8 +105,8 @@ void Core::send_append(const MemberId& to, Progress& progress, LogPosition from,
   append.leader_end = end_;
   append.epochs = epochs_.starting_in(from, end);
   append.memberships = memberships_.starting_in(from, end);
-  // Older memberships than the newest committed one are not kept. Whoever is behind it counts by it
-  // as well: by an older one it could win a vote without those that decide now.
+  // Memberships before the newest committed one are not kept, so a lagging follower gets that one
+  // ahead of its record. With an older one, it could win an election without the current voters.
   const MembershipLog::Entry& newest = memberships_.all().front();
   if (newest.start >= end && newest.end.v > 0) append.memberships.push_back(newest);
   progress.sent(end);
@@ -114,7 +114,7 @@ void Core::send_append(const MemberId& to, Progress& progress, LogPosition from,
   send(to, std::move(append));
 }
 
-// An append without bytes at a place that is known to match, so that it is never refused.
+// A heartbeat is an empty append at the matched position, so it is never rejected.
 Append Core::heartbeat_for(const Progress& progress) const {
   Append beat;
   beat.from = beat.to = progress.matched();
@@ -142,7 +142,7 @@ InstallSnapshot Core::describe_install() const {
   return install;
 }
 
-// Null: the message says nothing about the member as it is now.
+// Marks the sender as active. Returns null for a non-member, or if it has restarted since sending.
 Progress* Core::progress_of(const Message& message) {
   const auto it = progress_.find(message.from);
   if (it == progress_.end() || message.start < it->second.start) return nullptr;
@@ -171,7 +171,7 @@ void Core::on_append_answer(const Message& message, const AppendAnswer& answer) 
     advance_commit();
   }
   if (role_ != Role::kLeader) return;
-  // The snapshot is in place, or was not needed; its answer was lost.
+  // The snapshot was installed or not needed, but the InstallAnswer was lost.
   if (progress->state() == Progress::State::kSnapshot && progress->matched() >= begin_) {
     progress->probe(progress->matched());
   }
@@ -183,7 +183,7 @@ void Core::on_append_refusal(const Message& message, const AppendRefusal& refusa
   Progress* progress = progress_of(message);
   if (progress == nullptr) return;
   progress->recovering = refusal.recovering;
-  // An answer to something that has been settled meanwhile.
+  // Ignore stale rejections.
   if (progress->state() == Progress::State::kSnapshot) return;
   if (progress->state() == Progress::State::kReplicate &&
       (refusal.from <= progress->matched() || refusal.end < progress->matched())) {
@@ -204,7 +204,7 @@ void Core::on_install_answer(const Message& message, const InstallAnswer& answer
   send_appends(message.from, *progress);
 }
 
-// Pieces of a snapshot are on their way and arrive.
+// The snapshot transfer is making progress, so postpone the resend.
 void Core::on_snapshot_answer(const Message& message) {
   Progress* progress = progress_of(message);
   if (progress != nullptr && progress->state() == Progress::State::kSnapshot) {
@@ -212,7 +212,7 @@ void Core::on_snapshot_answer(const Message& message) {
   }
 }
 
-// What a majority of the membership has reached, as the mode counts it.
+// The highest position that a quorum has written or made durable, depending on `mode`.
 LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) const {
   std::vector<LogPosition> positions;
   for (const Member& member : membership.members) {
@@ -232,15 +232,15 @@ LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) 
   return quorum_position(std::move(positions), membership.quorum());
 }
 
-// With ASYNC_FLUSH a member may forget what it has written, a new membership as well; then it votes
-// by the old one. So a membership is committed when it is durable at a majority of its voters, and
-// until then what lies before it needs a majority of the voters before it.
+// Under ASYNC_FLUSH a member can lose a written membership record, and then votes by the old one.
+// So a membership commits only once it is durable on a quorum of its voters. Until then, earlier
+// records that are merely written need a quorum of the previous voters.
 LogPosition Core::committable() const {
   const Membership& newest = memberships_.current();
   if (mode_ == CommitMode::kDurable) return quorum_reached(mode_, newest);
   const LogPosition durable = quorum_reached(CommitMode::kDurable, newest);
   const auto& all = memberships_.all();
-  // From the newest on: with a later one everything before it is committed.
+  // Search from the newest membership, because committing it commits everything before it.
   for (std::size_t i = all.size(); i-- > 0;) {
     const Membership& voters = all[i].membership;
     if (all[i].end > std::max(commit_, quorum_reached(CommitMode::kDurable, voters))) continue;
@@ -253,7 +253,7 @@ LogPosition Core::committable() const {
 void Core::advance_commit() {
   if (role_ != Role::kLeader || term_pending_) return;
   const LogPosition position = committable();
-  // Only bytes of the own term are committed by counting; earlier ones with them.
+  // Only this term's records commit by counting replicas; earlier ones follow (Raft, 5.4.2).
   if (position <= commit_ || position <= term_start_) return;
   const bool membership_pending = memberships_.pending(commit_);
   assert(position <= end_);
@@ -262,15 +262,15 @@ void Core::advance_commit() {
   output_.commit_advanced = true;
   for (auto& [id, progress] : progress_) progress.commit_told = false;
   broadcast();
-  // Followers hear of it with the next append, or with the next tick: a message of its own for
-  // every commit, and its answer, would cost as much as the append. Not while who decides changes.
+  // Followers normally learn of a commit with the next append or tick, because an extra round trip
+  // costs as much as an append. During a membership change or leadership transfer, tell them now.
   if (membership_pending || !transfer_to_.empty()) {
     for (auto& [id, progress] : progress_) {
       if (!progress.commit_told) heartbeat(id, progress);
     }
   }
   drive_transfer();
-  // A leader that has been removed leaves when its removal is committed.
+  // A removed leader steps down once its removal is committed.
   if (!memberships_.pending(commit_) && !memberships_.current().is_voter(options_.self)) {
     const MemberId target = best_target(true);
     if (!target.empty()) send(target, TimeoutNow{});

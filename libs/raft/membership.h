@@ -76,7 +76,7 @@ Result<void> check_change(const Membership& current, const Membership& next);
 class MembershipLog {
  public:
   struct Entry {
-    LogPosition start;  // of the record; entries at or beyond a cut go with it
+    LogPosition start;  // of the record; truncation at or below it removes the entry
     LogPosition end;
     Membership membership;
     bool operator==(const Entry&) const = default;
@@ -95,7 +95,7 @@ class MembershipLog {
   // Entries before the newest one that ends at or below `committed` are forgotten.
   void commit(LogPosition committed);
   const Membership& current() const { return entries_.back().membership; }
-  // The newest membership may still be cut off.
+  // Whether the newest membership is uncommitted, and so may still be truncated.
   bool pending(LogPosition committed) const { return entries_.back().end > committed; }
   std::vector<Entry> starting_in(LogPosition from, LogPosition to) const;
   const std::vector<Entry>& all() const { return entries_; }

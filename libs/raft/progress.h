@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a leader knows about one other member, and how much it may send it.
+// The leader's replication state and flow control for one other member.
 //
-//   probe:     it is not known where the logs part; one append at a time
-//   replicate: appends are sent ahead of their answers, within the window; after a refusal it opens
-//              again as answers come, from one append on
-//   snapshot:  the log the member needs is gone; a state snapshot is on its way
+//   probe:     the point where the logs diverge is unknown; one append is in flight at a time
+//   replicate: appends are pipelined within a window, which a rejection shrinks to one append
+//              and responses widen again
+//   snapshot:  the log that the member needs was trimmed; a state snapshot is in flight
 #pragma once
 
 #include <cstdint>
@@ -26,38 +26,37 @@ class Progress {
   LogPosition written() const { return written_; }
   LogPosition durable() const { return durable_; }
 
-  // An append may be sent now.
   bool may_send(std::size_t inflight_max, std::int64_t inflight_bytes_max) const;
   void sent(LogPosition to);
-  // The answer's positions; they only grow. True when something changed.
+  // Records a response's positions, which only grow. Returns true if any changed.
   bool acknowledged(LogPosition matched, LogPosition written, LogPosition durable);
   void probe(LogPosition next);
-  // As probe(), and the window closes: what was sent ahead was in vain. A whole window at once for
-  // every refusal would keep a network that reorders busy with nothing else.
+  // Like probe(), but also shrinks the window. Resending a full window after each rejection would
+  // saturate a network that reorders messages.
   void refused(LogPosition next);
   void snapshot() { state_ = State::kSnapshot; }
-  // The member has answered how much of the snapshot it has.
+  // Call when the member reports progress in receiving the snapshot.
   void snapshot_moves() { unanswered_ticks_ = 0; }
-  // Nothing came back for a while: send again from what is known to match.
+  // After a timeout, sends again from the matched position.
   void resend() { probe(matched_); }
-  // Another start of the member: what it had in memory may be gone.
+  // Call when the member has restarted, because it may have lost bytes that were not durable.
   void forget();
-  // One append may be sent although the last one was not answered (a heartbeat went by).
+  // Allows another probe although the last one is unanswered. Called with each heartbeat.
   void release_probe() { probe_sent_ = false; }
 
-  // A probe is on its way.
+  // Whether a probe is in flight.
   bool probing() const { return state_ == State::kProbe && probe_sent_; }
 
-  bool active = false;      // heard of since the last check of the quorum
-  int silent_ticks = 0;     // since it was last heard of
+  bool active = false;      // has responded since the last quorum check
+  int silent_ticks = 0;     // since its last response
   bool recovering = false;  // does not count for commits
   bool passive = false;     // leads only if nobody else can
-  int shunned_ticks = 0;    // has not taken leadership when it was offered: not again so soon
-  int new_ticks = 0;        // has come back a moment ago: others lead rather than it
-  std::uint64_t start = 0;  // the newest start of the member that was heard of
-  bool commit_told = true;  // an append with the current commit position is on its way
+  int shunned_ticks = 0;    // > 0: failed a recent leadership transfer, so it is skipped
+  int new_ticks = 0;        // > 0: returned recently, so other transfer targets are preferred
+  std::uint64_t start = 0;  // the highest Options::start seen from the member
+  bool commit_told = true;  // the current commit position has been sent to it
 
-  // Call once a tick: nothing has moved for `ticks` although something is on its way.
+  // Call once per tick. Returns true if data in flight has made no progress for `ticks`.
   bool unanswered(int ticks);
 
  private:
@@ -66,7 +65,7 @@ class Progress {
   State state_ = State::kProbe;
   LogPosition next_, matched_, written_, durable_;
   std::deque<LogPosition> inflight_;  // ends of unanswered appends
-  std::size_t window_ = kWindowMax;   // how many there may be
+  std::size_t window_ = kWindowMax;   // limit on inflight_.size()
   bool probe_sent_ = false;
   int unanswered_ticks_ = 0;
 };

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The messages of one member to the others over TCP. Every member listens and dials the others, so
-// between two of them there are usually two connections; the newest one whose hello named the
-// receiver carries what is sent. What cannot be sent at once is dropped and counted: Raft repeats
-// itself.
+// Carries Raft messages over TCP. Each connection starts with a hello, in which each side
+// identifies itself. Every member dials the others, so a pair usually has two connections, and
+// sends on the newest. A message that cannot be queued is dropped and counted, as Raft resends.
 //
-// Owned by whoever owns the replica; everything runs on the log shard. Must not be destroyed from
-// inside a callback.
+// Belongs to the replica's owner. Log shard only. Must not be destroyed from inside a callback.
 #pragma once
 
 #include <cstdint>
@@ -40,7 +38,7 @@ namespace gantry::raft_transport {
 struct Peer {
   Hello hello;
   std::string dialled;  // the address that was dialled for it; empty: it dialled us
-  // How far its clock is ahead of ours, less the time that its first hello was on its way.
+  // The peer's clock minus ours, minus the transit time of its first hello.
   std::int64_t clock_ahead_ms = 0;
   bool proven = false;  // it knows the secret
 };
@@ -50,16 +48,16 @@ struct TransportStats {
   std::uint64_t bytes_in = 0, bytes_out = 0;
   std::uint64_t dropped_messages = 0;  // no connection to the member, or its queue was full
   std::uint64_t reconnects = 0;        // dialled connections that replaced an earlier one
-  std::uint64_t refused = 0;           // hellos that did not fit
+  std::uint64_t refused = 0;           // rejected hellos
   std::uint64_t protocol_errors = 0;
 };
 
 class TcpTransport final : public replog::PeerTransport, private net::FrameHandler {
  public:
   struct Callbacks {
-    // A message of a member to this one with the bytes beside it, valid during the call.
+    // Delivers a member's message. `body` is valid during the call.
     std::function<void(raft::Message message, std::string_view body)> receive;
-    // peers(), own_addresses() or problems() are not what they were.
+    // Called when peers(), own_addresses() or problems() change.
     std::function<void()> peers_changed;
     // `newer` is the membership of a group that has recovered without this member.
     std::function<void(const raft::Membership& newer)> given_up{};
@@ -73,28 +71,26 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
                Clock& clock = system_clock());
   ~TcpTransport() override;
 
-  // First: the listener. `address` is an IP address; port 0 picks a free one. Returns the bound
-  // port.
+  // Call before start(). `address` is an IP address; port 0 picks a free one. Returns the port.
   Result<std::uint16_t> listen(const std::string& address, std::uint16_t port);
   // Peers that know a secret too have to prove it. Call it before start(), and again when the
   // secrets change; open connections stay.
   void set_secrets(Secrets secrets) { secrets_ = std::move(secrets); }
-  // Whether who knows no secret is refused, over connections that are there as well. No effect
-  // without secrets.
+  // Sets whether peers without a secret are rejected, including those already connected. Has no
+  // effect if this member has no secrets.
   void require_proofs(bool required);
   bool requires_proofs() const { return proofs_required_; }
-  // Then: what this member says of itself. Connections before it are closed.
+  // Starts handshakes with `self` as this member's hello. Connections made earlier are closed.
   void start(Hello self);
   // Closes the port and all connections. Afterwards it may only be destroyed.
   void close();
 
-  // The group this member belongs to, empty: none yet. Its addresses are dialled, and the others
-  // hear of it; who must not be talked to any more is refused. `given_up`: it has recovered without
-  // this member.
+  // Sets the membership, which is empty before the group forms. Dials its members, announces it to
+  // peers, and rejects peers that it rules out. `given_up`: it has recovered without this member.
   void set_members(const raft::Membership& membership, bool given_up = false);
-  // Peers hear of a change.
+  // A change is announced to the peers.
   void set_tier_settings(std::vector<std::int64_t> numbers);
-  // Addresses to dial besides (raftInitialMembers while the group is not formed).
+  // Sets additional addresses to dial (raftInitialMembers while the group is not formed).
   void set_seeds(std::vector<std::string> seeds);
 
   void send(const raft::Member& to, const raft::Message& message,
@@ -108,7 +104,7 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   std::vector<Peer> peers() const;  // newest first
   // Addresses that are this member itself: its own, and those that answered with its uuid.
   const std::set<std::string>& own_addresses() const { return own_addresses_; }
-  // Why a dialled address is not a peer, as far as the two have said.
+  // The reason for each dialled address whose handshake was rejected, by either side.
   const std::map<std::string, std::string>& problems() const { return problems_; }
   TransportStats stats() const;
 
@@ -116,13 +112,13 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   struct Link {
     net::FrameChannel* channel = nullptr;
     std::optional<Hello> hello;
-    // When its first hello came: how far its clock was ahead, and ours of our monotonic one. The
-    // former includes by how much the peer has set its clock since.
+    // Measured at the peer's first hello: its wall clock minus ours, and our wall clock minus our
+    // monotonic one. The former is adjusted when the peer reports that its clock was set.
     std::int64_t clock_ahead_ms = 0, own_start_ms = 0;
     bool refused = false;  // by either side
-    // Digests of the first hellos, which the proofs are of.
+    // Digests of the first hellos sent and received. The proofs cover them.
     std::string said{}, heard{};
-    std::optional<Hello> claimed{};  // the hello of who has not proved it yet
+    std::optional<Hello> claimed{};  // the peer's hello, until its proof arrives
     bool proven = false;
   };
 
@@ -131,23 +127,23 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
                 std::string_view body) override;
   void on_close(net::FrameChannel& channel) override;
 
-  // The one that carries what is sent; null: none.
+  // Returns the link used for sending to the member, or null.
   const Link* link_to(const raft::MemberId& to) const;
   std::string own_hello() const;
-  // Two processes with one uuid: one store is a copy of the other's. The one at the member's
-  // address stays, else the one that was first. False: the newcomer on `channel` was refused.
+  // Resolves two peers with one uuid, which means that a store was copied. Keeps the one at the
+  // member's address, or else the first. Returns false if the peer on `channel` was rejected.
   bool settle_copies(net::FrameChannel& channel, const Hello& hello);
   bool at_member_address(const net::FrameChannel& channel, const Hello& hello) const;
-  // Also where the peer's hello has not come yet: ours has left with what was true before.
+  // Resends our hello, even to peers that have not sent theirs: they too got the outdated one.
   void repeat_hello();
-  // Peers measure a clock once per connection, so they have to hear when it is set.
+  // Peers measure our clock once per connection, so they must be told when it is set.
   void report_clock();
   void note_clock(Link& link, const Hello& hello) const;
   std::int64_t clock_ahead_ms(const Link& link) const;
   std::int64_t own_start_ms() const { return clock_.wall_ms() - clock_.steady_us() / 1000; }
   void on_hello(net::FrameChannel& channel, Hello hello);
   void on_proof(net::FrameChannel& channel, const Proof& proof);
-  // Who it says it is counts from now on.
+  // Accepts the identity in `hello`, which makes the connection a peer.
   void admit(net::FrameChannel& channel, Hello hello);
   void on_own_uuid(net::FrameChannel& channel, const Hello& hello);
   void on_refusal(net::FrameChannel& channel, const Refusal& refusal);
@@ -156,7 +152,7 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
                  std::string_view body);
   void refuse(net::FrameChannel& channel, const Hello& hello, const std::string& reason);
   void refuse_strangers();
-  // `hello`: the peer's, null if it has not come.
+  // `hello` is the peer's, or null if it has not arrived.
   static std::string subject_of(const net::FrameChannel& channel, const Hello* hello);
   void note_problem(const net::FrameChannel& channel, const Hello* hello,
                     const std::string& reason);
@@ -167,7 +163,7 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   Callbacks callbacks_;
   Clock& clock_;
   const std::int64_t first_start_ms_ = own_start_ms();
-  // What all peers have heard. Empty: a full queue has dropped a hello.
+  // The own_start_ms() last sent to all peers. Empty if a full queue dropped a hello.
   std::optional<std::int64_t> reported_start_ms_ = first_start_ms_;
   std::unique_ptr<runtime::Timer> clock_timer_;
   Hello self_;
@@ -176,10 +172,10 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   bool started_ = false, closing_ = false;
   std::vector<std::string> seeds_;
   std::set<std::string> dialled_;         // addresses that are being kept connected
-  std::set<std::string> dialled_before_;  // ... and have been at least once
+  std::set<std::string> dialled_before_;  // addresses that have been connected at least once
   std::set<std::string> own_addresses_;
   std::map<std::string, std::string> problems_;
-  logging::LogDeduplicator news_;        // of what is wrong with peers
+  logging::LogDeduplicator news_;        // for warnings about peers
   std::map<std::uint64_t, Link> links_;  // by channel id
   std::vector<std::string_view> pieces_;
   std::uint64_t dropped_ = 0, reconnects_ = 0, refused_ = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One request while it is being answered. Lives on the stack of the dispatcher, on the connection's
-// shard; use late() for an answer that comes after the handler has returned.
+// One request and the means to respond to it. Lives on the dispatcher's stack, on the connection's
+// shard. Use late() to respond after the handler has returned.
 #pragma once
 
 #include <cstdint>
@@ -25,16 +25,16 @@ struct Answered {
   std::int64_t us = 0;  // since its handler began
 };
 
-// What all exchanges of a server share.
+// Shared by all exchanges of a server.
 struct ExchangeHooks {
-  // An open connection; null when it has closed.
+  // Returns null if the connection has closed.
   std::function<net::Connection*(net::ConnectionId)> find;
   std::function<void(const Answered&)> answered;
   const Clock& clock;
 };
 
-// The right to answer one request after its handler has returned. Small, and copied freely, but
-// used once. An answer to a connection that has closed is dropped.
+// A handle for responding after the handler has returned. It is cheap to copy, but must be used
+// only once. The response is dropped if the connection has closed.
 class LateReply {
  public:
   void reply(protocol::Command response) const;
@@ -68,7 +68,7 @@ class LateReply {
 
 class Exchange {
  public:
-  // `side_port`: it came to the server's second port.
+  // `side_port`: the request arrived on the server's second port.
   Exchange(const ExchangeHooks& hooks, net::Connection& connection,
            const protocol::CommandView& request, bool side_port = false)
       : hooks_(hooks), connection_(connection), request_(request), side_port_(side_port) {}
@@ -77,7 +77,7 @@ class Exchange {
   net::Connection& connection() const { return connection_; }
   bool side_port() const { return side_port_; }
 
-  // Exactly one of these. A one-way request gets no bytes, whatever is called.
+  // Call exactly one of these. Nothing is sent for a one-way request.
   void reply(protocol::Command response);
   void reply(Result<protocol::Command> response);
   void reply(protocol::ResponseCode code);
@@ -85,8 +85,8 @@ class Exchange {
   void reply_body(std::string_view body);  // success, no fields
   LateReply late() const { return {hooks_, connection_.id(), request_, began_us_}; }
 
-  // The time of its handler begins. Without this call nobody is told of the answer: the handlers of
-  // sends and pulls measure themselves.
+  // Starts timing the handler. Without this call, ExchangeHooks::answered does not run; the send
+  // and pull handlers record their own metrics.
   void measure() { began_us_ = hooks_.clock.steady_us(); }
 
  private:
@@ -105,7 +105,7 @@ class Exchange {
 protocol::Command error_response(const Error& error);
 
 protocol::Command response(protocol::ResponseCode code);
-// A refusal. Its remark gets the number of the cause.
+// Builds a rejection, and adds the cause's error number to the remark.
 protocol::Command response(protocol::ResponseCode code, Cause cause, std::string remark);
 protocol::Command success_with_remark(std::string remark);
 protocol::Command body_response(std::string body);

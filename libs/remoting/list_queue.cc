@@ -24,7 +24,7 @@ void ListQueue::take(Exchange& exchange, Serve serve) {
   const net::ConnectionId id = exchange.connection().id();
   const std::size_t bytes = kEntryBytes + kFieldBytes * request.ext.all().size() +
                             request.header_text_bytes() + request.body.size();
-  // The second half of the room is for connections that have nothing waiting.
+  // The second half of the memory budget is for connections that have nothing waiting.
   if (bytes_ + bytes > (waiting_.contains(id) ? kWaitingBytesMax / 2 : kWaitingBytesMax)) {
     return exchange.reply(protocol::ResponseCode::kSystemBusy, Cause::kBusy,
                           "too many list requests are queued");

@@ -2,7 +2,7 @@
 // Maps request codes to handlers: one row holds all that a server knows about a code. Filters
 // run before the handler, in the order of the list. There is one table per server, on its shard.
 //
-// `Services` is what handlers and filters work with, `Traits` what filters ask of a row.
+// `Services` holds the dependencies of handlers and filters. Filters read a row's `Traits`.
 #pragma once
 
 #include <cassert>
@@ -27,18 +27,18 @@ struct Row {
   protocol::RequestCode code;
   void (*handle)(Services&, Exchange&);
   Traits traits{};
-  bool measures_itself = false;  // the handler says how long it took
+  bool measures_itself = false;  // the handler records its own latency
   bool is_list = false;          // its work grows with a whole table: see ListQueue
 };
 
-// For a handler that returns its answer (Command or Result<Command>).
+// Adapts a handler that returns its response (Command or Result<Command>).
 template <auto Handle, class Services>
 void answered(Services& services, Exchange& exchange) {
   exchange.reply(Handle(services, exchange));
 }
 
-// For a handler that takes the header's fields as a value, and answers itself or returns its
-// answer; a request without one that it must have is answered here.
+// typed() adapts a handler that takes a parsed header, and rejects a request that lacks a required
+// field. The handler either responds itself or returns its response.
 template <auto Handle>
 struct HeaderOf;
 template <class Services, class Header, class Answer,
@@ -65,10 +65,10 @@ template <class Services, class Traits>
 class RequestTable {
  public:
   using Row = remoting::Row<Services, Traits>;
-  // True: go on. False: it has answered, or somebody else will.
+  // Returns false to stop the request: the filter has responded, or has arranged for a response.
   using Filter = bool (*)(Services&, const Row&, Exchange&);
 
-  // All that it gets must outlive it. Without `lists`, requests for lists never wait.
+  // All arguments must outlive the table. If `lists` is null, list requests are never queued.
   RequestTable(Services& services, std::span<const Filter> filters,
                std::initializer_list<std::span<const Row>> families, ListQueue* lists)
       : services_(services), filters_(filters), lists_(lists) {
@@ -94,19 +94,19 @@ class RequestTable {
     lists_->take(exchange, [this, row](Exchange& its_turn) { filter_and_serve(*row, its_turn); });
   }
 
-  // One that the filters have let through before.
+  // Serves a request that has already passed the filters.
   void serve(const Row& row, Exchange& exchange) const {
     if (!row.measures_itself) exchange.measure();
     row.handle(services_, exchange);
   }
 
-  // Null: nobody handles it.
+  // Returns null if the code has no handler.
   const Row* find(std::int32_t code) const {
     if (code >= 0 && code < kFastCodes) return fast_[static_cast<std::size_t>(code)];
     const auto found = rows_.find(code);
     return found == rows_.end() ? nullptr : found->second;
   }
-  // All, by ascending code.
+  // Sorted by ascending code.
   auto rows() const { return std::views::values(rows_); }
 
  private:

@@ -44,7 +44,7 @@ class CatchUpReader {
              std::function<void()> done);
   // The bytes of the loaded range as sent to members; false when it is not there any more.
   bool collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
-  // The log was cut: what was read may be void.
+  // Discards the loaded ranges. Call it after truncating the log.
   void forget();
 
   // Hears where a record that a member needs is corrupt or unreadable.

@@ -37,11 +37,11 @@ class CheckpointFile {
   // nullopt: none was ever written (a new store, or one of Apache RocketMQ). Log shard, while
   // nothing saves.
   const std::optional<Checkpoint>& value() const { return value_; }
-  // Durable when it returns. Any thread, one at a time. What has been cut since it was made is not
-  // called durable.
+  // Durable when it returns. Any thread, one at a time. Bytes truncated since `checkpoint` was
+  // taken are not recorded as durable.
   Result<void> save(Checkpoint checkpoint);
-  // Before the log is cut: bytes that a leader's log has replaced are not missing. Durable when it
-  // returns. Log shard; waits for a save on another thread.
+  // Call before truncating the log, so that recovery does not count the removed bytes as lost.
+  // Durable when it returns. Log shard; waits for a save on another thread.
   Result<void> truncate(LogPosition position);
   std::uint64_t truncations() const;
 

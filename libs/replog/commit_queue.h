@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What waits until the log is committed up to a position, in the order of the log. Whoever appends
-// adds to it, and takes out what is ready when LogListener::on_committed() comes. Log shard only.
+// Holds pending requests until their records are committed, ordered by log position. The owner adds
+// an item after appending, and takes ready items in LogListener::on_committed(). Log shard only.
 #pragma once
 
 #include <cassert>
@@ -15,12 +15,12 @@ namespace gantry::replog {
 template <class Item>
 class CommitQueue {
  public:
-  // `end` is that of the item's record, and not below that of the item before.
+  // `end` is the end of the item's record. Requires end >= the previous item's end.
   void add(LogPosition end, Item item) {
     assert(entries_.empty() || entries_.back().end <= end);
     entries_.push_back({end, std::move(item)});
   }
-  // The first item's record is committed.
+  // Whether the first item's record is committed.
   bool ready(LogPosition committed) const {
     return !entries_.empty() && entries_.front().end <= committed;
   }
@@ -33,7 +33,7 @@ class CommitQueue {
   bool empty() const { return entries_.empty(); }
   std::size_t size() const { return entries_.size(); }
   void clear() { entries_.clear(); }
-  // In order; ends early when `visit` returns false.
+  // Visits the items in order, until `visit` returns false.
   template <class Visit>
   void each(Visit visit) {
     for (Entry& entry : entries_) {

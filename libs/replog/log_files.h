@@ -46,10 +46,10 @@ class LogFiles {
   Result<void> prepend();
   // Adds one zero-filled file at the end. kDiskFull leaves nothing behind.
   Result<void> extend();
-  // The same in three steps, so that the part that waits for the disk runs on another thread.
-  // What makers of the next file on other threads and changes of the log share: only one may give a
-  // file its name, only while it is the next one, and nobody who began before a cut. Else a file
-  // that was long in the making would stay alone below the log's begin or beyond its end.
+  // The same in three steps, so that the blocking part can run on another thread. Naming
+  // synchronizes such threads with changes to the log: only one may name a file, only while it is
+  // the next file, and not if the log was truncated since it began. Otherwise a slow allocation
+  // could leave a stray file outside the log's range.
   struct Naming {
     std::mutex mutex;
     std::uint64_t truncations = 0;
@@ -72,7 +72,7 @@ class LogFiles {
     std::shared_ptr<io::File> file;
   };
   NextFile next_file();
-  // Ignored if a file of that start is there already, or if the log was cut meanwhile.
+  // Ignored if a file of that start is there already, or if the log was truncated meanwhile.
   void adopt(NextFile next);
 
   // [position, position + bytes) must lie in one file.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads records below the tail cache: through a small cache of blocks, without waiting for the disk
-// on the shard. What is not in the page cache is fetched by a cold-read thread and asked for again.
-// Records read from disk are verified; a rotten one is never handed out. Log shard only.
+// on the shard. Data that is not in the page cache is fetched by a cold-read thread and asked for
+// again. Records read from disk are verified; a corrupt one is never returned. Log shard only.
 #pragma once
 
 #include <atomic>
@@ -44,7 +44,7 @@ class LogReader {
   bool has(LogPosition position, std::size_t size) const;
   // Runs `work` on the cold-read thread, then posts `then` (not once the reader is gone).
   void run_cold(std::move_only_function<void()> work, Retry then = {});
-  // Forgets blocks below a position (retention), or with bytes at and beyond it (a cut).
+  // Forgets blocks below a position (retention), or with bytes at and beyond it (truncation).
   void forget_below(LogPosition position);
   void forget_from(LogPosition position);
   void forget(LogPosition from, LogPosition to);
@@ -104,7 +104,7 @@ class LogReader {
   std::vector<Retry> failed_;
   std::unique_ptr<runtime::Timer> retry_timer_;
 
-  std::uint64_t truncations_ = 0;       // what was fetched before a cut is not taken
+  std::uint64_t truncations_ = 0;       // fetches begun before a truncation are discarded
   std::atomic<bool> stopping_ = false;  // the cold reader ends what waits
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> cold_;

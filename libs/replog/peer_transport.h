@@ -24,7 +24,7 @@ class PeerTransport {
   // Dropped if the member is not connected, or runs a release without repairs.
   virtual void send_repair(const raft::MemberId& /*to*/, const RepairMessage& /*message*/,
                            std::string_view /*bytes*/) {}
-  // If messages wait for the end of the turn, they leave now.
+  // Sends queued messages now, instead of at the end of the loop iteration.
   virtual void flush() {}
   // Whether the member takes a state snapshot in pieces; nullopt: it is not connected. Earlier
   // releases take it as one message only.

@@ -15,14 +15,15 @@ namespace {
 
 constexpr Logger kLog("raft");
 
-// Election timeouts without a piece after which what came of a snapshot is forgotten.
+// A partly received snapshot is discarded after this many election timeouts without a new piece.
 constexpr int kSnapshotPatience = 10;
 
 Error not_leading() {
   return {ErrorCode::kUnavailable, "this member is not the leader of its broker set any more"};
 }
 
-// An election among members that are all recovering needs every vote, so one member can prevent it.
+// Whether the message helps elect a leader that lacks this member's truncated tail. If all members
+// are recovering, an election needs every vote, so ignoring the message prevents that loss.
 bool elects_without_truncated_records(const raft::Message& message, Log& log) {
   if (const auto* request = std::get_if<raft::VoteRequest>(&message.body)) {
     return log.truncated_tail().exceeds(request->log.end);
@@ -66,7 +67,7 @@ Result<void> Replica::start(RecoveredLog recovered) {
   catch_up_ = std::make_unique<CatchUpReader>(loop_, log_.files(), clock_, options_.catch_up);
   raft::InitialLog initial;
   initial.hard = log_.hard_state().of_core();
-  // A term of a store that was given back to Apache RocketMQ and came again lies between.
+  // Apache RocketMQ has appended to this store. Reserve a term for its records.
   if (options_.apache_from.v >= 0) {
     initial.hard.term = Term(std::max(hard.term.v, log_.epochs().last_term().v) + 1);
     initial.hard.voted_for.clear();
@@ -91,7 +92,7 @@ Result<void> Replica::start(RecoveredLog recovered) {
     inbox_.tick();
     if (!log_.hard_state().state().recovering) log_.truncated_tail().discard();
   });
-  // Nobody to wait for.
+  // A single voter need not wait for an election timeout.
   if (core_->membership().voter_count() == 1) core_->campaign();
   process();
   return {};
@@ -166,13 +167,12 @@ const raft::Member* Replica::leader() const {
 void Replica::on_written(LogPosition written) {
   if (!core_) return;
   tell_appended();
-  // A leader that waits for disks gains nothing by hearing of the page cache.
+  // If a sync follows, the leader counts only durable positions, so respond after the sync.
   core_->on_written(written, !log_.sync_follows());
   process();
 }
 
-// The core must know every byte of the log before it decides anything about it: what was appended
-// in this turn as well.
+// The core must know the log's true end before it decides, including this iteration's appends.
 void Replica::tell_appended() {
   if (core_->leading() && leading_ && log_.end() > core_->end()) core_->on_appended(log_.end());
 }
@@ -199,7 +199,7 @@ void Replica::on_trimmed(LogPosition begin) {
 std::optional<LogPosition> Replica::bound(LogPosition from, std::int64_t bytes_max) {
   if (const auto in_memory = log_.bound_in_memory(from, bytes_max)) return in_memory;
   if (const auto loaded = catch_up_->bound(from)) return loaded;
-  if (from >= log_.written()) return std::nullopt;  // the end of this turn brings it
+  if (from >= log_.written()) return std::nullopt;  // written when this loop iteration ends
   catch_up_->fetch(from, log_.written(), log_.epochs(), [this] {
     core_->retry();
     process();
@@ -213,12 +213,13 @@ Result<LogRange> Replica::check_append(const raft::Message& message, raft::Appen
   auto range =
       verify_range(bytes, append.from, append.to, log_.file_bytes(), append.epochs, apache_before);
   if (!range) return range;
-  // What is in the bytes counts as they say; what stands behind them is the newest committed one.
+  // Memberships inside the range are taken from the verified records, not from the header. One
+  // beyond the range is the leader's newest committed membership, and is kept.
   std::erase_if(append.memberships,
                 [&](const raft::MembershipLog::Entry& entry) { return entry.start < append.to; });
   append.memberships.insert(append.memberships.begin(), range->memberships.begin(),
                             range->memberships.end());
-  // Will be refused; no room is needed.
+  // The core will reject this append, so allocate no disk space for it.
   if (message.term < core_->term() || append.from > core_->end()) return range;
   GANTRY_TRY(log_.ensure_capacity(append.to));
   return range;
@@ -226,9 +227,9 @@ Result<LogRange> Replica::check_append(const raft::Message& message, raft::Appen
 
 void Replica::receive(raft::Message message, std::string_view bytes) {
   if (stopped_ || !core_) return;
-  // Before anything is done for it: room for its records, for one.
+  // Validate first, so that an invalid message cannot allocate disk space.
   if (const auto counts = core_->check(message); !counts) {
-    // Who is joining hears from its leader a moment before the leader's hello names it.
+    // A joining member does not warn: appends can arrive just before the hello that names it.
     if (formed() && news_.is_new("member " + message.from, counts.error().message)) {
       kLog.warn("ignoring a message from member {}: {}", message.from, counts.error().message);
     }
@@ -270,8 +271,8 @@ void Replica::receive_repair(const raft::MemberId& sender, const RepairMessage& 
   if (!stopped_ && repair_) repair_->receive(sender, message, bytes);
 }
 
-// A snapshot in one message, or pieces and the offers around them. The core decides on a snapshot
-// that is complete or not needed. Anything else only tells it that its leader is alive.
+// Handles a whole snapshot, an offer of pieces, or one piece. The core sees an InstallSnapshot only
+// if it is complete, stale or not needed. The rest only tells it that the leader is alive.
 void Replica::receive_snapshot(raft::Message message, std::string_view bytes) {
   std::optional<raft::SnapshotId> offered;
   if (const auto* install = std::get_if<raft::InstallSnapshot>(&message.body)) {
@@ -369,7 +370,7 @@ void Replica::carry_out(raft::Output& output, const LogRange* range, const io::S
     install(*output.install, *snapshot);
   }
   if (output.accept) {
-    // A cut has deleted the files behind it.
+    // Truncation may have deleted the files that check_append() allocated.
     if (const auto room = log_.ensure_capacity(output.accept->to); output.truncate && !room) {
       log_.die("no disk space for the leader's log after truncation", room.error());
     }
@@ -417,7 +418,7 @@ void Replica::end_term() {
   leading_ = false;
   const bool was_ready = std::exchange(term_ready_, false);
   kLog.info("this member does not lead any more");
-  finish_changes();  // a leader that is removed leaves with the commit of that
+  finish_changes();  // first, because the commit of its own removal may be ending this term
   log_.end_term(not_leading());
   for (PendingChange& change : std::exchange(changes_, {})) {
     change.done(std::unexpected(not_leading()));
@@ -447,8 +448,7 @@ void Replica::send(const raft::Message& message) {
   const raft::Member* to = core_->membership().find(message.to);
   raft::Member unknown;
   if (to == nullptr) {
-    // Who asks need not be in our membership (yet): the transport knows where the question came
-    // from.
+    // The recipient may not be in our membership yet. The transport finds its connection by id.
     unknown.id = message.to;
     to = &unknown;
   }

@@ -14,7 +14,7 @@ void DeferredWorkQueue::post(std::shared_ptr<Queue> queue) {
   Loop& loop = queue->loop;
   loop.post([queue = std::move(queue)] {
     const auto end = std::chrono::steady_clock::now() + queue->per_iteration;
-    // Tasks that are added meanwhile belong to a later turn.
+    // Tasks that are added meanwhile belong to a later loop iteration.
     for (std::size_t left = queue->tasks.size(); left > 0; --left) {
       Loop::Task task = std::move(queue->tasks.front());
       queue->tasks.pop_front();

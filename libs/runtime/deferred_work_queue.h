@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where connections wait that have used up their turn and have more to do. All of them together get
-// a few milliseconds of each further turn, so the others wait no longer for a thousand of them than
-// for one. Shard only.
+// Queues the remaining work of connections that have used up their IterationBudget. The whole queue
+// gets a few milliseconds per loop iteration, so a thousand busy connections delay the others no
+// more than one does. Shard only.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How long each connection of a server may work in one turn of the loop. Once they have had their
-// time together, the rest get only a moment each, so that a turn with many busy connections stays
-// short. Shard only.
+// Limits how long each connection of a server works in one loop iteration. Once they have spent
+// kForAll together, the rest get only kMoment each, so the iteration stays short. Shard only.
 #pragma once
 
 #include <chrono>
@@ -14,7 +13,7 @@ class IterationBudget {
 
   explicit IterationBudget(Clock::duration for_each) : for_each_(for_each) {}
 
-  // A connection begins. Returns when it has to stop.
+  // Starts timing one connection, and returns its deadline.
   Clock::time_point begin() {
     began_ = Clock::now();
     return began_ + (spent_ < kForAll ? for_each_ : kMoment);

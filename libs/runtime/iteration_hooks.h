@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The hooks of one turn of a loop, in the order of their phase. Hooks are few and each is in it at
-// most once. For implementations of Loop.
+// The hooks scheduled for one loop iteration, in phase order. There are few, and each appears at
+// most once. Used by implementations of Loop.
 #pragma once
 
 #include <array>
@@ -13,11 +13,11 @@ namespace gantry::runtime {
 
 class IterationHooks {
  public:
-  // Hooks that keep scheduling each other must not keep sockets and timers waiting for ever. This
-  // is the one exception to what Loop::schedule() promises.
+  // Hooks added after this many runs wait for the next iteration, despite Loop::schedule()'s
+  // promise. Otherwise hooks that schedule each other could starve sockets and timers.
   static constexpr int kRunsMax = 256;
 
-  // False: it is in already.
+  // Returns false if the hook is already scheduled.
   bool add(IterationHook& hook) {
     if (hook.scheduled_) return false;
     hook.scheduled_ = true;
@@ -34,8 +34,7 @@ class IterationHooks {
     std::erase(postponed_, &hook);
   }
 
-  // Runs every hook, also those that are added meanwhile. True: some were added after kRunsMax
-  // runs, and need another turn.
+  // Runs all hooks, including those added meanwhile. Returns true if some were postponed.
   [[nodiscard]] bool run() {
     while (IterationHook* hook = take()) {
       hook->scheduled_ = false;
@@ -70,7 +69,7 @@ class IterationHooks {
 
   std::array<List, 4> lists_;  // one for each phase
   std::vector<IterationHook*> postponed_;
-  int runs_ = 0;  // in this turn
+  int runs_ = 0;  // in this iteration
 };
 
 }  // namespace gantry::runtime

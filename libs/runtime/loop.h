@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// What code that lives on a shard may ask of it: tasks, timers, turns and workers. Implemented by
-// Shard (a thread with Boost.Asio's event loop) and by the simulator (virtual time, one thread).
-// Code below the sockets (log, Raft, state, stores) uses only this.
+// The event loop's interface: tasks, timers, iteration hooks and workers. Shard implements it with
+// Boost.Asio, and the simulator with virtual time. The log, Raft, state and stores use only this.
 //
-// Turns: the loop works in turns (handlers that were ready together). Code that gathers work during
-// a turn (the log its appends, a connection its answers) registers a IterationHook once per turn;
-// the hooks run after the ready handlers, in the order of their phase, so that one pwritev and one
-// writev serve the whole batch.
+// One loop iteration runs the handlers that are ready, then the scheduled IterationHooks in phase
+// order. Code that batches work (the log's appends, a connection's responses) schedules a hook, so
+// that one pwritev and one writev serve the whole iteration.
 #pragma once
 
 #include <chrono>
@@ -41,8 +39,8 @@ class Timer {
   virtual void cancel() = 0;
 };
 
-// Runs tasks that wait (syncs, allocation, cold reads) one after the other, in order, so that no
-// shard ever does. Its destructor runs what is queued before it returns.
+// Runs blocking tasks (syncs, allocation, cold reads) one at a time and in order, so that no shard
+// blocks. The destructor runs all queued tasks before it returns.
 class TaskRunner {
  public:
   using Task = std::move_only_function<void()>;
@@ -59,22 +57,22 @@ class Loop {
   virtual void post(Task task) = 0;
   virtual bool on_shard() const = 0;
 
-  // Shard only. one-shot after `delay`; or every `period`, first after one period.
+  // Shard only. after() fires once. every() repeats, and first fires after one period.
   virtual std::unique_ptr<Timer> after(std::chrono::milliseconds delay, Task task) = 0;
   virtual std::unique_ptr<Timer> every(std::chrono::milliseconds period, Task task) = 0;
 
-  // Shard only. Runs hook.on_iteration_end() once at the end of this turn; repeated calls in one
-  // turn are one. A hook may schedule hooks of the same or a later phase for the same turn end.
+  // Shard only. Runs the hook once at the end of this iteration, however often it is scheduled. A
+  // hook may schedule hooks of the same or a later phase for the same iteration.
   virtual void schedule(IterationHook& hook) = 0;
   // Shard only; must be called before a scheduled hook is destroyed.
   virtual void unschedule(IterationHook& hook) = 0;
 
-  // A thread of its own for tasks that wait.
+  // Starts a dedicated thread for blocking tasks.
   virtual std::unique_ptr<TaskRunner> make_worker(const std::string& name) = 0;
 
-  // Shard only. Runs `work`, which computes for too long for a turn, and afterwards `done` on the
-  // shard, never inline. A real shard has one more thread for such work. Calls keep their order.
-  // `done` is destroyed after `work`, so it can own what `work` uses. A loop that ends drops both.
+  // Shard only. Runs CPU-heavy `work` (a real shard has a helper thread for it), then `done` on the
+  // shard, never inline. Calls keep their order. `done` is destroyed after `work`, so it can own
+  // the data that `work` uses. A loop that stops drops both.
   virtual void offload(Task work, Task done) {
     work();
     post(std::move(done));

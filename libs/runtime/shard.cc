@@ -29,13 +29,13 @@ namespace {
 
 constexpr Logger kLog("runtime");
 
-// A shard wakes up often and for a short while, and requests wait until it does. With this slice,
-// the shortest that the kernel grants, it need not wait behind a thread that computes.
+// A shard runs in short bursts, and requests wait until it is scheduled. The kernel's shortest time
+// slice keeps it from waiting behind a CPU-bound thread.
 constexpr std::chrono::microseconds kTimeSlice{100};
 
 thread_local const void* t_running_shard = nullptr;
 
-// What a caller of call() and the shard share. The caller may leave before the shard gets to it.
+// State shared by the shard and a caller of call(), which may time out before the task starts.
 struct PendingCall {
   enum class State { kQueued, kRunning, kDone, kDropped };
 
@@ -51,7 +51,7 @@ struct PendingCall {
       state = State::kRunning;
     }
     task();
-    task = nullptr;  // on the shard, before the caller goes on
+    task = nullptr;  // destroys the captures on the shard, before the caller resumes
     set(State::kDone);
   }
 
@@ -108,14 +108,14 @@ struct Shard::Impl {
   void drain();
   void post_iteration_end();
   void end_iteration();
-  // Before the loop runs and after it, whoever has the shard may use it.
+  // While the loop is not running, the shard's owner may use it from any thread.
   void check_thread() const { assert(t_running_shard == this || !running); }
 
   const std::string name;
   std::atomic<bool> running{false};
 
   std::mutex mailbox_mutex;
-  std::vector<Task> mailbox;  // guarded by mailbox_mutex, as the next two
+  std::vector<Task> mailbox;  // mailbox_mutex guards this and the next two fields
   bool drain_posted = false;
   bool stopping = false;
 
@@ -125,8 +125,8 @@ struct Shard::Impl {
   bool in_iteration_end = false;
   std::vector<Task> batch;
 
-  // After the rest: handlers that die with the loop may still call post().
-  boost::asio::io_context io{1};  // one thread: Asio then hands over locally without a wake-up
+  // Declared after the mailbox, because handlers may call post() while `io` destroys them.
+  boost::asio::io_context io{1};  // 1: single-threaded, so local posts need no wake-up
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
   std::thread thread;
 
@@ -153,7 +153,7 @@ void Shard::Impl::drain() {
   }
   for (Task& task : batch) {
     task();
-    task = nullptr;  // what a task holds is released in order, too
+    task = nullptr;  // captures are destroyed in order, too
   }
   batch.clear();
 }
@@ -205,7 +205,7 @@ Shard::~Shard() {
   stop();
   join();
   impl_->offloader.reset();
-  // Tasks of a shard that never ran. They may hold timers, so they go before the loop does.
+  // Tasks that never ran may hold timers, so they must be destroyed before the io_context.
   std::vector<Task> left;
   {
     const std::lock_guard lock(impl_->mailbox_mutex);
@@ -242,7 +242,7 @@ bool Shard::call(Task task, std::chrono::milliseconds timeout) {
   call->task = std::move(task);
   impl_->post(PendingCallEntry(call));
   const bool done = call->wait(timeout);
-  // When it was dropped the shard never touches the task again: what it captured dies here.
+  // The shard never touches a dropped task, so its captures are destroyed here.
   if (!done) call->task = nullptr;
   return done;
 }
@@ -283,7 +283,7 @@ void Shard::offload(Task work, Task done) {
   if (!impl_->offloader) {
     impl_->offloader = std::make_unique<Worker>("offload");
     impl_->offloader->post([] {
-      if (t_running_shard == nullptr) lower_priority();  // not if the worker has got no thread
+      if (t_running_shard == nullptr) lower_priority();  // a threadless worker runs on the shard
     });
   }
   impl_->after_offloaded.push_back(std::move(done));

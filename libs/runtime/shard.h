@@ -26,7 +26,7 @@ class Shard final : public Loop {
   Shard(const Shard&) = delete;
   Shard& operator=(const Shard&) = delete;
 
-  // Runs the loop on a new thread named `name` / on the calling thread until stop().
+  // Both run the loop until stop(): start() on a new thread named `name`, run() on the caller's.
   void start();
   void run();
   // Any thread. Ends the loop after the handlers that are ready now.
@@ -42,7 +42,7 @@ class Shard final : public Loop {
   bool on_shard() const override;
   std::unique_ptr<Timer> after(std::chrono::milliseconds delay, Task task) override;
   std::unique_ptr<Timer> every(std::chrono::milliseconds period, Task task) override;
-  // Shard only. One-shot, like after(), which knows only whole milliseconds.
+  // Shard only. Like after(), but with sub-millisecond precision.
   std::unique_ptr<Timer> at(Clock::time_point when, Task task);
   void schedule(IterationHook& hook) override;
   void unschedule(IterationHook& hook) override;

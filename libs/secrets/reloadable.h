@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A value that is made from files and follows their changes, so that a password or a certificate
-// can be replaced without a restart. Copies share the value. Any thread.
+// A value that is reloaded when its files change, so that a password or a certificate can be
+// replaced without a restart. Copies share the value. Any thread.
 #pragma once
 
 #include <functional>
@@ -23,8 +23,8 @@ class Reloadable {
   // Holds T{} for ever.
   Reloadable() = default;
 
-  // Calls `read` now, and again whenever get() finds that one of `paths` has changed. If it fails
-  // then, the former value stays and the log says why.
+  // Calls `read` now, and again whenever get() finds that one of `paths` has changed. A failed
+  // reload is logged and keeps the previous value.
   static Result<Reloadable> from(std::vector<std::string> paths, Read read,
                                  const Clock& clock = system_clock()) {
     Reloadable made;

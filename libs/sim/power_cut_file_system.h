@@ -275,7 +275,7 @@ class PowerCutFileSystem final : public io::FileSystem {
       const std::size_t old = node_->bytes.size();
       node_->bytes.resize(static_cast<std::size_t>(bytes));
       if (node_->bytes.size() > old && node_->synced.size() > old) {
-        touch(old, node_->bytes.size() - old);  // zeros over what was cut off before
+        touch(old, node_->bytes.size() - old);  // zeros over a truncated range
       }
       return {};
     }

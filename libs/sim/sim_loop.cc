@@ -7,7 +7,7 @@
 namespace gantry::sim {
 
 namespace {
-constexpr std::int64_t kIterationUs = 20;  // tasks this close together share a turn
+constexpr std::int64_t kIterationUs = 20;  // tasks this close together share a loop iteration
 }
 
 class SimLoop::SimTimer final : public runtime::Timer {

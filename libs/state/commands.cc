@@ -59,7 +59,7 @@ void fill_entry(proto::QueueEnd& out, const QueueEnd& in) {
   out.set_end(in.end.v);
 }
 
-// Cuts an import into parts of at most kCommandBytesMax.
+// Splits an import into parts of at most kCommandBytesMax.
 class ImportPacker {
  public:
   explicit ImportPacker(const ImportedState& imported) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What consumer offsets take in memory. Those of lite topics and light message queues are counted
-// instead, because the limit of these queues leaves room for them.
+// The memory use of consumer offsets. Offsets of lite topics and light message queues are only
+// counted, because the limit on those queues already budgets for them.
 #pragma once
 
 #include <cstddef>

@@ -134,7 +134,7 @@ void OffsetManager::commit_pull_offset(std::string_view group, std::string_view 
     *known = offset;
   } else if (pull_pressure_limit_.has_capacity(memory_budget_.bytes_max(),
                                                pull_offsets_.load().bytes)) {
-    pull_offsets_.at(group, topic, queue_id) = offset;  // without room, only tools miss it
+    pull_offsets_.at(group, topic, queue_id) = offset;  // optional: only tools read it
   }
 }
 

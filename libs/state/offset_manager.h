@@ -54,7 +54,7 @@ class OffsetManager final : public StateMachine::Listener {
   // Whether the group has an offset in that queue, or may get one.
   Result<void> admit(std::string_view group, std::string_view topic, std::int32_t queue_id);
   Result<void> admit(std::span<const OffsetEntry> entries);
-  // Keeps room for offsets that a command is about to add, until what this returns is called.
+  // Reserves memory budget for a command's new offsets, until the returned callback runs.
   Done reserve(const OffsetLoad& load, Done done);
 
   std::optional<QueueOffset> query(std::string_view group, std::string_view topic,

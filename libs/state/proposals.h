@@ -30,7 +30,7 @@ class Proposals {
  public:
   // Runs on the log shard once the change has been applied here, or with kUnavailable (not the
   // leader, or no longer), kDiskFull, kUnsupported (needs a higher replicated feature level),
-  // kInvalidArgument (larger than kCommandBytesMax), kBusy (the table has no room, see limit()).
+  // kInvalidArgument (larger than kCommandBytesMax), kBusy (over the memory budget, see limit()).
   using Done = replog::CommandLog::Done;
 
   // All references must outlive this object.
@@ -51,10 +51,10 @@ class Proposals {
   void enable_light_groups() { has_light_groups_ = true; }
   enum class For : std::uint8_t {
     kClient,
-    kReturnedMessage,  // its topic may use the reserve of the share
+    kReturnedMessage,  // its topic may use the reserve of the memory budget
     kBroker,           // what the broker itself needs is never refused
   };
-  // Whether putting them would find room.
+  // Checks whether they would fit the memory budget.
   Result<void> admit(std::span<const protocol::TopicConfig> topics, For whom = For::kClient);
   Result<void> admit(std::span<const protocol::SubscriptionGroupConfig> groups);
   Result<void> admit_request_mode();  // for one more

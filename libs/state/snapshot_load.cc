@@ -63,7 +63,7 @@ std::optional<Field> field_at(std::string_view head) {
 // The single values and each part are encoded proto::Snapshots.
 struct BodyParts {
   std::string single_values;       // the fields that are not lists
-  std::vector<std::int64_t> ends;  // where the body is cut, between two fields
+  std::vector<std::int64_t> ends;  // where the body is split, between two fields
 };
 
 Result<BodyParts> split_body(const io::Spool& body) {

@@ -7,8 +7,8 @@
 // Owned by the broker, one per broker set member, used on the log shard only. Applying reads no
 // clock, no randomness and no file.
 //
-// Positions: every apply call names the position just BEHIND its record (= start + size). A call at
-// or before applied() is ignored, so replaying a log over a newer snapshot is harmless.
+// Every apply call takes record_end = start + size. A call with record_end <= applied() is ignored,
+// so replaying a log over a newer snapshot is harmless.
 #pragma once
 
 #include <cstdint>
@@ -54,8 +54,9 @@ class Snapshot;
 
 class StateMachine {
  public:
-  // Told after a record has been applied, on the log shard, in the order of registration. A deleted
-  // topic or group is in `names` and no longer in its table. Must not change the state machine.
+  // Notified after a record has been applied, on the log shard, in the order of registration. A
+  // deleted topic or group is in `names` and no longer in its table. Must not change the state
+  // machine.
   class Listener {
    public:
     virtual ~Listener() = default;
@@ -76,7 +77,7 @@ class StateMachine {
   enum class StepResult : std::uint8_t {
     kApplied,         // the step took effect: dispatch its message
     kDuplicate,       // another record already did this step: the message must not be dispatched
-    kAlreadyApplied,  // at or before applied(): part of what was loaded, nothing was changed
+    kAlreadyApplied,  // record_end <= applied(): nothing was changed
   };
 
   // `supported_level`: the highest feature level this build understands (tests give others).
@@ -88,52 +89,51 @@ class StateMachine {
   void add_listener(Listener* listener);
   void remove_listener(Listener* listener);
 
-  // Encoding the state for a snapshot or a digest can take long. It calls `call` every now and
-  // then, which must not change the state. Empty: nothing is called.
+  // Encoding a snapshot or digest can take long, so it runs `call` periodically, if one is set.
+  // `call` must not change the state.
   void while_encoding(std::function<void()> call) { while_encoding_ = std::move(call); }
 
   // Applies a command record's body. kUnsupported: the command needs a newer Gantry (both levels
   // are in the message); kCorrupt: not a command. After any error the member must stop applying.
   Result<void> apply(LogPosition record_end, std::string_view command_body);
 
-  // A committed message record says it delivers the message before `next` of a delay level.
-  // Level >= 1 and next >= 1 are checked by whoever reads the record's properties.
+  // Applies a record that delivers the message at `next` - 1 of a delay level. The caller checks
+  // that level >= 1 and next >= 1.
   StepResult apply_delay_step(LogPosition record_end, std::int32_t level, QueueOffset next);
 
-  // A committed message record says it delivers this timer.
+  // Applies a record that delivers this timer.
   StepResult apply_timer_step(LogPosition record_end, const TimerKey& timer);
-  // A committed record says it is the timer of the record at `position`, written again.
+  // Applies a record that relocates the timer stored at `position`.
   StepResult apply_timer_move(LogPosition record_end, LogPosition position);
 
-  // A committed message of a lite topic, behind any of the steps above that the same record does:
-  // the caller knows that the record is new. Without effect below kLiteLevel, and for a topic that
-  // is not of the type LITE. Also for each light message queue of a record.
+  // Applies a message of a lite topic, or of each light message queue of a record. Call it after
+  // the record's steps above, and only for a new record. It has no effect below kLiteLevel, or for
+  // a topic that is not of the type LITE.
   void apply_lite(LogPosition record_end, const LiteMessage& message);
 
-  // A committed half message. Without effect (kDuplicate) below kTransactionsLevel: what Apache
-  // RocketMQ wrote before is imported.
+  // Applies a half message. Below kTransactionsLevel it has no effect (kDuplicate), because Apache
+  // RocketMQ's earlier half messages are imported instead.
   StepResult apply_half(LogPosition record_end, OpenTransaction half);
-  // A committed record that ends the transaction of the half message at `half`.
+  // Applies a record that ends the transaction of the half message at `half`.
   StepResult apply_transaction_end(LogPosition record_end, LogPosition half);
-  // A committed record that is the half message at `half`, written again.
+  // Applies a record that relocates the half message at `half`.
   StepResult apply_transaction_move(LogPosition record_end, LogPosition half, HalfPlace to);
-  // A committed op record of Apache RocketMQ: names half messages by their queue offsets.
+  // Applies an op record of Apache RocketMQ, which names half messages by their queue offsets.
   void apply_transaction_ends(LogPosition record_end, std::span<const QueueOffset> halves);
 
-  // A committed term-start record. `apache_from` >= 0: the log from there up to epoch.start was
+  // Applies a term-start record. `apache_from` >= 0: the log from there up to epoch.start was
   // written by Apache RocketMQ and becomes an epoch of its own, of the term epoch.term - 1.
   void apply_term_start(LogPosition record_end, const Epoch& epoch,
                         LogPosition apache_from = LogPosition(-1));
 
-  // A committed membership record.
   void apply_membership(const raft::MembershipLog::Entry& entry);
 
-  // Committed records up to `end` that change no state. Call it before taking a snapshot, so that
-  // the snapshot lies at a record boundary as late as possible.
+  // Skips committed records up to `end` that change no state. Call it before taking a snapshot, so
+  // that the snapshot lies at a record boundary as late as possible.
   void advance(LogPosition end);
 
-  // The log turned out to end at `end`, before applied(): what comes next will be other records at
-  // the same positions, and they count. The tables stay as they are, but epochs from `end` on go.
+  // Rewinds applied() when the log turns out to end before it, so that new records at those
+  // positions are applied. The tables are kept, but epochs from `end` on are removed.
   void restart_at(LogPosition end);
 
   const TopicTable& topics() const { return topics_; }
@@ -154,22 +154,21 @@ class StateMachine {
   const TierTable& tier() const { return tier_; }
   const ClockSteps& clock_steps() const { return clock_steps_; }
   const EpochTable& epochs() const { return epochs_; }
-  // Of the newest membership record; without members: the log holds none.
+  // The newest membership record. It has no members if the log holds none.
   const raft::MembershipLog::Entry& membership() const { return membership_; }
   LogPosition trim_position() const { return trim_; }
   // No message before it is retained, in the log or in the bucket.
   LogPosition retained_from() const;
   std::int32_t feature_level() const { return feature_level_; }
   std::int32_t supported_level() const { return supported_level_; }
-  // An import was begun and its last part has not been applied: begin it again.
+  // Whether an import lacks its last part, and so must be restarted.
   bool import_open() const { return import_next_part_ != 0; }
   // End of the record that ended the newest import, from kTransactionsLevel on; 0: none.
   LogPosition last_import() const { return last_import_; }
   // Every record that ends at or before this position is in the tables.
   LogPosition applied() const { return applied_; }
 
-  // At the last compare_state record applied since this object was filled; position 0: none. Known
-  // to this member only: no part of the tables.
+  // The digest at the last compare_state record since loading, or position 0. It is not replicated.
   const StateDigest& last_digest() const { return last_digest_; }
   // Equal for equal tables, however they came about; applied() is not part of it. Costs a pass over
   // all tables.
@@ -177,14 +176,14 @@ class StateMachine {
 
   // The body of a snapshot at applied(). Format: docs/formats/snapshot.md.
   std::string serialize_snapshot() const;
-  // The same in small pieces, and in half the time.
+  // Streams the same bytes in small pieces, in half the time.
   void write_snapshot(const std::function<void(std::string_view)>& take) const;
   // Replaces everything. On error (kCorrupt, kUnsupported, kIo) nothing has changed.
   Result<void> load_snapshot(const io::Spool& body);
   Result<void> load_snapshot(std::string_view body) {
     return load_snapshot(io::Spool(std::string(body)));
   }
-  // The same without room for two states. After an error, the machine must not be used again.
+  // Loads without holding two states in memory. After an error, this object must not be used.
   Result<void> load_snapshot_in_place(const io::Spool& body);
 
  private:
@@ -235,7 +234,7 @@ class StateMachine {
   Result<void> load_progress(const proto::Snapshot& in);
   Result<void> load_pops(const proto::Snapshot& in);
   Result<void> load_lites(const proto::Snapshot& in);
-  bool load_lites(const proto::LiteTopics& page);  // false: it does not fit together
+  bool load_lites(const proto::LiteTopics& page);  // false: the page is inconsistent
   Result<void> load_users(const proto::Snapshot& in);
   Result<void> load_segments(const proto::Snapshot& in);
   template <class Call>

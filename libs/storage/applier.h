@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies committed records: to the state, the consume queues, the index of timers and the key
-// index. The log replays what they lack when a store is opened, and then calls this for each new
-// record. Log shard only.
+// Applies committed records to the state, consume queues, timer index and key index: first the
+// records replayed when the store opens, then each new one. Log shard only.
 #pragma once
 
 #include <span>
@@ -22,17 +21,16 @@ class Applier final : public replog::LogListener, private state::StateMachine::L
   Applier(const Applier&) = delete;
   Applier& operator=(const Applier&) = delete;
 
-  // The log is read again from `from` on. The queue files have every record that ends at or below
-  // `queued`.
+  // Starts a replay at `from`. The queue files already have every record with end <= `queued`.
   void begin_replay(LogPosition from, LogPosition queued);
-  // From now on, all records are new to the queues, and observers hear of messages.
+  // From now on, all records are new to the queues, and observers are notified of messages.
   void end_replay();
 
   // replog::LogListener
   Result<void> apply(const protocol::RecordView& record) override;
   void on_committed(LogPosition committed) override;
 
-  // Of the record's queue entry. Any thread.
+  // Returns the tags code for the record's consume queue entry. Any thread.
   std::int64_t tags_code_of(const protocol::RecordView& record, const RecordFacts& facts) const;
 
  private:
@@ -45,7 +43,7 @@ class Applier final : public replog::LogListener, private state::StateMachine::L
   void on_topics_changed(std::span<const std::string> names) override;
 
   Parts& parts_;
-  LogPosition end_;     // of the record that is being applied, or was last
+  LogPosition end_;     // end of the current or last applied record
   LogPosition queued_;  // see begin_replay
   bool replaying_ = true;
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// This member of its broker set at work: its replica, what a leader decides with, and what happens
-// when it begins to lead, ceases to, or is given a snapshot. Log shard only.
+// The running member of a broker set. Owns the replica and the components that a leader needs, and
+// handles role changes and snapshot installation. Log shard only.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,7 @@ namespace gantry::storage {
 
 class Member final : private replog::ReplicaListener {
  public:
-  // `import`: what the first term begins with in a store of Apache RocketMQ.
+  // `import`: state read from an Apache RocketMQ store, to be proposed in the first term.
   Member(Parts& parts, Checkpoints& checkpoints, replog::PeerTransport& transport,
          const replog::ReplicaOptions& options, std::optional<state::ImportedState> import);
   ~Member() override;
@@ -60,7 +60,7 @@ class Member final : private replog::ReplicaListener {
   Checkpoints& checkpoints_;
   std::optional<state::ImportedState> import_;  // not proposed yet
   bool is_importing_ = import_.has_value();
-  bool may_lack_messages_ = false;  // since its start, and no leader has repaired that
+  bool may_lack_messages_ = false;  // a loss was possible at start, and no leader has repaired it
   bool is_recording_fork_ = false;
   state::OffsetManager offsets_;
   state::Proposals proposals_;

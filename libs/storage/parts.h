@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a broker has on disk, and what belongs to it in memory. Storage owns the parts, and the
-// other classes of this library work on them. Log shard only.
+// The components of a broker's store: log, indexes and state. Storage owns them, and the other
+// classes of this library work on them. Log shard only.
 #pragma once
 
 #include <memory>
@@ -30,9 +30,9 @@ struct Parts {
   Parts(runtime::Loop& l, io::FileSystem& f, const config::BrokerConfig& c, Clock& k,
         std::int32_t supported_level);
   std::string path(const char* name) const { return config.store_path_root_dir + "/" + name; }
-  // For a snapshot on its way to or from somebody else.
+  // Creates temporary storage for a snapshot that is being sent or received.
   io::Spool make_spool() const { return io::Spool::temporary(files, path("raft/spool.tmp")); }
-  // The state as it is now, in such a spool.
+  // Writes a snapshot of the current state into a new spool.
   Result<io::Spool> spool_state() const;
 
   runtime::Loop& loop;

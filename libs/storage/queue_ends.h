@@ -23,7 +23,7 @@ class QueueEnds final : private state::StateMachine::Listener {
   // Proposes the ends of the queues that have no message from `log_begin` on. Only the leader does
   // anything.
   void note(LogPosition log_begin);
-  // The same for what has been deleted already, in a turn of its own.
+  // The same for the part of the log that is already trimmed, in a later loop iteration.
   void note_soon();
 
  private:

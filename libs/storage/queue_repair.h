@@ -18,7 +18,7 @@ class QueueRepair {
  public:
   QueueRepair(Parts& parts, const Applier& applier) : parts_(parts), applier_(applier) {}
 
-  // After the replay, and before any message is appended. `replica` starts in the same turn.
+  // Call after the replay, before any append. `replica` must start in the same loop iteration.
   void start(replog::Replica& replica);
   void stop() { lifetime_.end(); }
 

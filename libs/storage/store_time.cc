@@ -13,10 +13,10 @@ namespace {
 
 constexpr Logger kLog("storage");
 constexpr std::chrono::seconds kPeriod{1};
-constexpr std::int64_t kAgreeMs = 10;               // closer than this, nobody moves
-constexpr std::int64_t kWorthTellingMs = 1000;      // clocks of members differ by less
-constexpr std::int64_t kLostMaxMs = 30'000;         // before it is written down again
-constexpr std::int64_t kAwaitedMaxMs = 86'400'000;  // a clock further behind is not awaited
+constexpr std::int64_t kAgreeMs = 10;               // smaller differences are not corrected
+constexpr std::int64_t kWorthTellingMs = 1000;      // members' clocks normally differ by less
+constexpr std::int64_t kLostMaxMs = 30'000;         // lost time is recorded once it reaches this
+constexpr std::int64_t kAwaitedMaxMs = 86'400'000;  // beyond this, step back instead of slowing
 
 }  // namespace
 
@@ -33,8 +33,8 @@ void StoreTime::begin_term() {
   steps_ = state_.clock_steps();
   stepped_ms_ = state_.timers().stepped_ms();
   replog::StoreClock& clock = log_.store_clock();
-  // Earlier releases go by their wall clocks, and there are no steps yet to correct what was heard
-  // late: this member may have been away while the last record was written.
+  // Below kClockStepsLevel, use the wall clocks, as older releases do. This member may have
+  // received the last record late, and without steps that error could not be corrected.
   const bool has_steps = state_.feature_level() >= state::kClockStepsLevel;
   if (!clock.known() || !has_steps) {
     clock.judge(clock.judged_wall_ms() + steps_.ahead_ms());
@@ -53,7 +53,7 @@ std::int64_t StoreTime::passed_ms() {
   return log_.store_time_ms() - stepped_ms_ + log_.store_clock().lost_ms();
 }
 
-// False: it is not in the log, so it must not take effect.
+// Appends the step to the log. Returns false if it was rejected, and so must not take effect.
 bool StoreTime::write_down(const state::ClockStep& step) {
   const bool counts = proposals_.feature_level() >= state::kTimersLevel;
   const auto refused = std::make_shared<bool>(false);
@@ -66,12 +66,12 @@ bool StoreTime::write_down(const state::ClockStep& step) {
 
 void StoreTime::follow_wall_clock() {
   if (!leading_) return;
-  log_.store_time_ms();  // what is lost by now counts before anything is written down
+  log_.store_time_ms();  // updates lost_ms() before it is recorded
   replog::StoreClock& clock = log_.store_clock();
   const std::int64_t behind_ms = clock.behind_ms();
   const bool step = behind_ms > kAgreeMs || behind_ms < -kAwaitedMaxMs;
   if (!write_down_lost(!step && behind_ms < -kAgreeMs, behind_ms) || !step) return;
-  // The record that says so has the new time already: the next leader may hear nothing after it.
+  // Step first, so that the step's record has the new time. It may be the next leader's last one.
   const LogPosition before = log_.end();
   clock.step(behind_ms);
   if (!write_down({before, behind_ms, clock.ahead_of_members_ms()})) {
@@ -82,11 +82,13 @@ void StoreTime::follow_wall_clock() {
             std::abs(behind_ms), behind_ms > 0 ? "ahead of" : "behind");
 }
 
-// At once when store time begins or ceases to lose, as who restarts goes by what the log says.
+// Records the time lost by running slow. A change of speed is recorded at once, because a restarted
+// member derives store time from the log. Returns false if the record was rejected.
 bool StoreTime::write_down_lost(bool slow, std::int64_t behind_ms) {
   replog::StoreClock& clock = log_.store_clock();
   const std::int64_t lost_ms = clock.lost_ms();
-  // As far ahead as it will be at least when this is written again.
+  // At most next_ms is lost before the next record. Until then:
+  // store time - members' wall clocks >= ahead_ms.
   const std::int64_t next_ms = slow ? std::min(kLostMaxMs + kWorthTellingMs, -behind_ms) : 0;
   const std::int64_t now_ahead_ms = clock.ahead_of_members_ms();
   const std::int64_t ahead_ms = now_ahead_ms - next_ms;
@@ -97,8 +99,8 @@ bool StoreTime::write_down_lost(bool slow, std::int64_t behind_ms) {
   if (due || !slow) {
     slow_ = slow;
     clock.take_lost();
-    // If it lost more than the log allows for and this leader failed, a restarted successor would
-    // count the difference as time that has passed.
+    // If store time lost more than the log allows for and this leader failed, a restarted successor
+    // would count the difference as time that has passed.
     clock.limit_loss(slow ? next_ms : kAgreeMs);
     slow_from_ = log_.end();
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How long ago something was stored, in time that has really passed: delays, the age of open
-// transactions and of log files are judged by it, never by the wall clock, which anybody may set.
+// Measures the age of records in elapsed time. Delays, transaction timeouts and retention use it
+// instead of the wall clock, which can be set at any moment.
 //
 // Store times advance with the monotonic clock (replog::StoreClock). When the wall clock is ahead,
 // the leader writes a step into the log and then moves store time by it. When the wall clock is
@@ -24,16 +24,16 @@ class StoreTime {
   StoreTime(runtime::Loop& loop, replog::Log& log, const state::StateMachine& state,
             state::Proposals& proposals);
 
-  // Commands are taken from now on / no more.
+  // Call these when this member starts and stops accepting commands as the leader.
   void begin_term();
   void end_term() { leading_ = false; }
 
-  // What the clock would say now by which the record at `stored` got its store time: the difference
-  // of the two is the record's age.
+  // The current store time, without the clock adjustments made since the record at `stored`:
+  // age of the record = now_ms(stored) - its store time.
   std::int64_t now_ms(LogPosition stored);
 
-  // A clock that nobody sets. It goes on with the next leader, and shows what store time showed
-  // when the broker set reached kTimersLevel, plus the time that has passed.
+  // A clock that never steps and that continues across leaders:
+  // passed_ms() = store time when the broker set reached kTimersLevel + time elapsed since.
   std::int64_t passed_ms();
 
   // Follows the wall clock if it was set; runs every second.
@@ -47,10 +47,10 @@ class StoreTime {
   const state::StateMachine& state_;
   state::Proposals& proposals_;
   bool leading_ = false;
-  state::ClockSteps steps_;      // of the log, with those of this term that are not committed yet
-  std::int64_t stepped_ms_ = 0;  // TimerTable's, with the steps that are not committed yet
-  LogPosition slow_from_;        // where the log ended when store time began to lose
-  bool slow_ = false;            // it loses, and the log says so
+  state::ClockSteps steps_;      // the log's steps, including this term's uncommitted ones
+  std::int64_t stepped_ms_ = 0;  // TimerTable::stepped_ms() plus the uncommitted steps
+  LogPosition slow_from_;        // the log's end when lost time was last reset
+  bool slow_ = false;            // store time runs slow, and the log records that
   std::unique_ptr<runtime::Timer> timer_;
 };
 

@@ -20,7 +20,7 @@ class TopicBegins final : private state::StateMachine::Listener {
   TopicBegins(const TopicBegins&) = delete;
   TopicBegins& operator=(const TopicBegins&) = delete;
 
-  // From the topic of that name on, in a turn of its own. Only the leader does anything.
+  // Searches from the topic `from` on, in a later loop iteration. Has no effect on a follower.
   void find(std::string from = {});
 
  private:

@@ -35,7 +35,7 @@ void WriteBack::stop() {
 
 void WriteBack::write_some() {
   left_ -= std::min(left_, kQueuesPerIteration);
-  // To catch up, each turn also writes as many queues as clients have added since the last one.
+  // To catch up, each batch also writes as many queues as clients have added since the last one.
   const std::size_t dirty = parts_.queues.dirty_count();
   auto written =
       parts_.queues.write_back_some(then_ ? dirty - std::min(dirty, left_) : kQueuesPerIteration);

@@ -23,8 +23,8 @@ class WriteBack {
 
   // Writes what there is now, unless a round is under way.
   void begin_round();
-  // Also writes what arrives meanwhile. Calls `then` when little enough is left for one turn, or
-  // when writing fails. That may be at once. One at a time.
+  // Also writes entries that arrive meanwhile. Calls `then` when little enough is left for one loop
+  // iteration, or when writing fails. That may be at once. One at a time.
   void catch_up(Done then);
   void stop();
 

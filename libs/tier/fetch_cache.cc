@@ -109,7 +109,7 @@ bool FetchCache::is_worth_waiting_for(const Piece& piece) {
   return !is_bucket_failing_;
 }
 
-// Not at once, so that the downloads of one turn can share requests.
+// Deferred, so that the downloads of one loop iteration can share requests.
 void FetchCache::start_soon() {
   if (std::exchange(is_start_posted_, true)) return;
   loop_.post(lifetime_.guard([this] {

@@ -43,8 +43,8 @@ class History {
   Found<Next> next(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                    std::int64_t tag_bits);
   // Fetches the blocks that next() will need from `offset` on, and the index pages that lead to
-  // them. Returns the size of these blocks: 0 if an index page has to arrive first, or there is no
-  // room.
+  // them. Returns the size of these blocks: 0 if an index page has to arrive first, or the cache is
+  // full.
   std::size_t read_ahead(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                          std::int64_t tag_bits, ReadWindow window);
 

@@ -34,7 +34,7 @@ class Session {
   // what follows.
   Moved write(std::span<const std::string_view> pieces);
   void when_readable(runtime::Loop& loop, Ready ready);
-  // Says goodbye, if there is room for it.
+  // Sends close_notify, if that is possible without blocking.
   void close();
 
   // A handshake can also be carried out in memory, on any thread, before read() is called. This
