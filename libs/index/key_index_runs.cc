@@ -123,7 +123,8 @@ void set_run_aside(io::FileSystem& fs, const std::string& directory, const std::
   auto renamed = fs.rename(path, path + std::string(kDamagedSuffix));
   if (renamed) renamed = fs.sync_directory(directory);
   if (!renamed)
-    kLog.warn("cannot set the run aside file={} reason={}", path, renamed.error().message);
+    kLog.warn("cannot rename the corrupt key index run file={} reason={}", path,
+              renamed.error().message);
 }
 
 Result<LoadedRuns> load_runs(io::FileSystem& fs, const std::string& directory,

@@ -383,7 +383,7 @@ void KeyIndexWorker::remove_garbage(Lock& lock) {
   for (const std::string& path : paths) {
     const auto removed = fs_.remove(path);
     if (removed || removed.error().code == ErrorCode::kNotFound) continue;
-    kLog.warn("cannot delete a key index file, the next start will file={} reason={}", path,
+    kLog.warn("cannot delete a key index file, the next start will retry file={} reason={}", path,
               removed.error().message);
   }
   lock.lock();

@@ -286,7 +286,7 @@ void QueueStore::begin_anew(std::string_view topic, std::int32_t queue_id, Consu
     return;
   }
   if (*last && (*last)->position >= entry.position) return;  // it comes again
-  kLog.info("queue {} of {} begins anew at {}: {} entries of an earlier topic are removed",
+  kLog.info("queue {} of {} restarts at offset {}: {} entries of an earlier topic are removed",
             queue_id, topic, entry.position.v, queue.max() - queue.min());
   if (const auto removed = remove_queue(topics_.find(topic)->second, topic, queue_id); !removed) {
     kLog.warn("removing queue {} of {} failed: {}", queue_id, topic, removed.error().message);

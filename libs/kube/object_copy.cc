@@ -68,8 +68,8 @@ void ObjectCopy::run(const std::stop_token& stop) {
     if (followed) {
       if (short_watches <= 1) continue;
     } else if (followed.error().is_status(kHttpGone)) {
-      kLog.info("the API server has forgotten version {}: all {} are listed again", version_,
-                kind_.plural);
+      kLog.info("the API server no longer has resource version {}: all {} are listed again",
+                version_, kind_.plural);
       version_.clear();
       if (failures++ == 0 && short_watches <= 1) continue;
     } else {
@@ -99,7 +99,7 @@ ApiResult<void> ObjectCopy::list(const std::stop_token& stop) {
   version_ = std::move(listed->version);
   {
     const std::lock_guard lock(mutex_);
-    if (!view_.obstacle.empty()) kLog.info("the copy of all {} is complete again", kind_.plural);
+    if (!view_.obstacle.empty()) kLog.info("the cache of {} is up to date again", kind_.plural);
     view_ = std::move(view);
   }
   changed_();

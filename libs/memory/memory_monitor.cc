@@ -36,7 +36,7 @@ void MemoryMonitor::look() {
               resident_bytes_, limit_bytes_);
   } else if (pressure_ && resident_bytes_ < ends_below) {
     pressure_.reset();
-    kLog.info("memory is no longer short resident_bytes={}", resident_bytes_);
+    kLog.info("memory pressure has ended resident_bytes={}", resident_bytes_);
   }
 }
 

@@ -29,7 +29,7 @@ void FrameLink::on_dialled(Result<TcpSocket> socket) {
   if (!socket) {
     ++set_.stats().dial_failures;
     if (!std::exchange(told_, true)) {
-      kLog.info("a peer cannot be reached, trying on address={} reason=\"{}\"", address_,
+      kLog.info("a peer is unreachable, retrying address={} reason=\"{}\"", address_,
                 socket.error().message);
     }
     return retry_later();

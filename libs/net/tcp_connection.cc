@@ -201,7 +201,7 @@ void TcpConnection::on_command(protocol::CommandView& command) {
 
 void TcpConnection::pause_reading() {
   read_paused_ = true;
-  kLog.debug("reading paused, the peer does not take its answers peer={} id={} output_bytes={}",
+  kLog.debug("reading paused, the peer does not read its responses peer={} id={} output_bytes={}",
              peer_.text(), id_, output_pending());
 }
 

@@ -111,7 +111,7 @@ std::optional<std::string> Server::new_invalid_value(
 }
 
 void Server::tell_not_read(const std::string& why) {
-  kLog.warn("the configuration stays as it is: {}", why);
+  kLog.warn("the configuration was not reloaded: {}", why);
 }
 
 void Server::say_ready(const std::string& address, std::uint16_t port) const {

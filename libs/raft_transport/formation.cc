@@ -64,7 +64,8 @@ void Formation::update(std::span<const Peer> peers, const std::set<std::string>&
   const std::vector<Entry> entries = look(peers, own_addresses);
   std::string obstacle_now = obstacle(entries, problems);
   if (!obstacle_now.empty()) {
-    if (obstacle_now != waiting_for_) kLog.info("the group is not formed yet: {}", obstacle_now);
+    if (obstacle_now != waiting_for_)
+      kLog.info("the broker set is not formed yet: {}", obstacle_now);
     waiting_for_ = std::move(obstacle_now);
     return;
   }

@@ -167,7 +167,7 @@ void CatchUpReader::run(std::shared_ptr<Load> load) {
       std::erase(loading_, load->from);
       if (!load->error.empty()) {
         static RateLimit limit(10000);
-        kLog.error(limit, "a member cannot be sent the log from here on: {}", load->error);
+        kLog.error(limit, "cannot read the log that a lagging member needs: {}", load->error);
         if (on_unreadable) on_unreadable(load->error_at);
         return;
       }

@@ -417,7 +417,7 @@ void Replica::begin_term() {
 void Replica::end_term() {
   leading_ = false;
   const bool was_ready = std::exchange(term_ready_, false);
-  kLog.info("this member does not lead any more");
+  kLog.info("this member is no longer the leader");
   finish_changes();  // first, because the commit of its own removal may be ending this term
   log_.end_term(not_leading());
   for (PendingChange& change : std::exchange(changes_, {})) {
@@ -427,8 +427,8 @@ void Replica::end_term() {
 }
 
 void Replica::install(const raft::InstallSnapshot& install, const io::Spool& snapshot) {
-  kLog.info("beginning again with a snapshot of the leader begin={} bytes={}", install.begin.v,
-            snapshot.size());
+  kLog.info("discarding the log to install a snapshot of the leader begin={} bytes={}",
+            install.begin.v, snapshot.size());
   catch_up_->forget();
   if (const auto done = log_.restart_at(install.begin, raft::EpochTable(install.epochs)); !done) {
     log_.die("emptying the log failed", done.error());

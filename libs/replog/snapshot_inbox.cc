@@ -81,7 +81,7 @@ void SnapshotInbox::clear() {
 
 void SnapshotInbox::tick() {
   if (sender_.empty() || ++idle_ticks_ <= idle_ticks_max_) return;
-  kLog.info("a snapshot of the leader {} has stopped coming and is forgotten bytes={}/{}", sender_,
+  kLog.info("a snapshot of the leader {} timed out and is discarded bytes={}/{}", sender_,
             bytes_.size(), snapshot_.size);
   clear();
 }

@@ -235,7 +235,7 @@ void Shard::post(Task task) { impl_->post(std::move(task)); }
 
 bool Shard::call(Task task, std::chrono::milliseconds timeout) {
   if (on_shard()) {
-    kLog.error("call() on the shard itself would wait for ever, refused shard={}", impl_->name);
+    kLog.error("call() on the shard itself would deadlock, rejected shard={}", impl_->name);
     return false;
   }
   auto call = std::make_shared<PendingCall>();

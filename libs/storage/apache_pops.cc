@@ -135,7 +135,7 @@ std::vector<state::PopHeld> pops_open_at_apache(Parts& parts, const state::Impor
   if (!held.empty()) {
     std::size_t messages = 0;
     for (const state::PopHeld& queue : held) messages += queue.leases.size();
-    kLog.info("taking over {} messages that consumers had taken and not acknowledged", messages);
+    kLog.info("taking over {} popped, unacknowledged messages", messages);
   }
   return held;
 }

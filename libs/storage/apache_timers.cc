@@ -161,7 +161,7 @@ Result<void> index_apache_timers(Parts& parts, bool is_imported) {
   const std::vector<TimerEntry>& waiting = timers->waiting;
   for (const TimerEntry& timer : waiting) parts.timers.add(timer, timer.key.position + timer.size);
   if (const auto messages = std::ranges::count(waiting, false, &TimerEntry::recall); messages > 0) {
-    kLog.info("taking over {} messages that wait for their time", messages);
+    kLog.info("taking over {} pending timer messages", messages);
   }
   return {};
 }

@@ -62,7 +62,7 @@ void IndexFeeder::open(const replog::Log& log, LogPosition from, LogPosition rep
               apache->file_count());
   }
   if (begins_at_ < std::min(from, replay_from)) {
-    kLog.info("the log is read again for the key index from={} to={}", begins_at_.v, from.v);
+    kLog.info("rebuilding the key index from the log from={} to={}", begins_at_.v, from.v);
   }
   index::KeyIndexOptions options;
   options.log_begin = log.begin();

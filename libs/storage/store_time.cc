@@ -78,8 +78,9 @@ void StoreTime::follow_wall_clock() {
     return clock.step(-behind_ms);
   }
   if (std::abs(behind_ms) < kWorthTellingMs) return;
-  kLog.warn("the wall clock is {} ms {} store times, which follow it; delays go on as before",
-            std::abs(behind_ms), behind_ms > 0 ? "ahead of" : "behind");
+  kLog.warn(
+      "the wall clock is {} ms {} store times, which are adjusted to it; delays are not affected",
+      std::abs(behind_ms), behind_ms > 0 ? "ahead of" : "behind");
 }
 
 // Records the time lost by running slow. A change of speed is recorded at once, because a restarted

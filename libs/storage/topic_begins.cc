@@ -65,7 +65,7 @@ void TopicBegins::propose(const std::string& from) {
     found.push_back({name, std::max(std::min(*first, here), LogPosition(1))});
   }
   if (found.empty()) return;
-  kLog.info("topics know from now on where in the log they begin: {}, from {} on", found.size(),
+  kLog.info("recording the start positions of topics count={} first={}", found.size(),
             found.front().topic);
   proposals_.set_topic_begins(
       found, lifetime_.guard([this, next = at == all.end() ? std::string() : (*at)->topic_name](

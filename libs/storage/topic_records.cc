@@ -31,7 +31,7 @@ void for_each_record(Parts& parts, std::string_view topic, std::int32_t queue_id
     if (record) {
       visit(*record);
     } else {
-      kLog.warn("record {} of {} cannot be read and is left out: {}", at.v, topic,
+      kLog.warn("record {} of {} cannot be read and is skipped: {}", at.v, topic,
                 record.error().message);
     }
   }

@@ -133,7 +133,7 @@ def history():
     wait_for_reason("gantrytopic", "later", "AsSpecified")
     expect(at_brokers("topic", "later")["writeQueueNums"] == 2, "later")
     said = namespaced("logs", "-l", OPERATOR, "--tail=-1")
-    expect(re.search("has forgotten version .* all gantrytopics are listed again", said), f"nobody asked for the history: {said}")
+    expect(re.search("no longer has resource version .* all gantrytopics are listed again", said), f"nobody asked for the history: {said}")
 
 
 @test("operator.refuses-what-cannot-be")

@@ -149,7 +149,7 @@ def apache_store(context):
                 assert c.call(200051, taken[body]).code == 0
         apache.stop_all()
         ours.start()
-        assert "taking over 7 messages that consumers had taken" in ours.log_text(), ours.log_text()[-2000:]
+        assert "taking over 7 popped, unacknowledged messages" in ours.log_text(), ours.log_text()[-2000:]
         with remoting.Connection(ours.address, 30) as c:
             assert c.call(200051, taken["m0"]).code == 0  # its consumer has only now finished
         again = pop_all(ours.address, "movers", 40, 6)

@@ -38,7 +38,7 @@ def sighup(context):
     with broker.connect() as c:
         assert b"fileReservedTime=24\n" in c.call(26).body
     path.write_text("fileReservedTime=soon\n")
-    line = read_again(broker.process, broker.log, "the configuration stays as it is")
+    line = read_again(broker.process, broker.log, "the configuration was not reloaded")
     assert "broker.conf:1" in line, line
     broker.stop()
 

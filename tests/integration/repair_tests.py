@@ -30,7 +30,7 @@ from upgrade_tests import secret_setting
 PAGE, ENTRY, COUNT = 4096, 20, 500
 LAST_FILE = 5  # after COUNT messages of 10,000 bytes
 ZEROS, GARBAGE = bytes(PAGE), random.Random(1).randbytes(PAGE)
-ERRORS = (*FAILURES, "reading a consume queue failed", "reading the log failed", "cannot be sent the log")
+ERRORS = (*FAILURES, "reading a consume queue failed", "reading the log failed", "the log that a lagging member needs")
 SKIP = ("tier", "skip-corrupt", "--broker", "broker-a", "--accept-loss")
 
 

@@ -80,7 +80,7 @@ def larger_than_a_frame(context):
         newcomer = group.add_empty()
         newcomer.start()
         group.join(newcomer)
-        sizes = [int(s) for s in re.findall(r"beginning again with a snapshot of the leader .*bytes=(\d+)", newcomer.log_text())]
+        sizes = [int(s) for s in re.findall(r"discarding the log to install a snapshot of the leader .*bytes=(\d+)", newcomer.log_text())]
         assert len(sizes) == 1 and sizes[0] > FRAME_BYTES_MAX, sizes
         assert raft(leader)["term"] == term, "an election"
     group.converge()

@@ -109,7 +109,7 @@ def apache_store(context):
         apache.stop_all()
 
         ours.start()
-        assert "taking over 2 messages that wait for their time" in ours.log_text()
+        assert "taking over 2 pending timer messages" in ours.log_text()
         ours.kill()  # at once: nothing is in a snapshot yet
         ours.start()
         send_all(ours.address, "here", [60_000, 2000])

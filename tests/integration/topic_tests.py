@@ -57,7 +57,7 @@ def made_again(context):
     newcomer.start()
     group.join(newcomer)
     group.converge()
-    assert "beginning again with a snapshot of the leader" in newcomer.log_text()
+    assert "discarding the log to install a snapshot of the leader" in newcomer.log_text()
     check_only(newcomer, "Again", acked)
     status, answer = group.ask_leader("POST", f"/v1/raft/transfer?target={group.uuid(newcomer)}")
     assert status == 200, (status, answer)

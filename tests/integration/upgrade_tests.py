@@ -176,7 +176,7 @@ def join(context):
             newcomer.binaries = binaries
             newcomer.start()
             group.join(newcomer)
-            assert "beginning again with a snapshot of the leader" in newcomer.log_text()
+            assert "a snapshot of the leader begin=" in newcomer.log_text()
             rolling.live(f"joined-{len(group.members)}")
             rolling.lead(newcomer)
             rolling.live(f"leads-{len(group.members)}")
