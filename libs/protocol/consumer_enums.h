@@ -6,8 +6,6 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/result.h"
-
 namespace gantry::protocol {
 
 enum class ConsumeType : std::uint8_t { kActively = 0, kPassively = 1, kPop = 2 };
@@ -21,14 +19,8 @@ enum class ConsumeFromWhere : std::uint8_t {
   kTimestamp = 5,
 };
 
-// Java names: "CONSUME_PASSIVELY", "CLUSTERING", "CONSUME_FROM_LAST_OFFSET", ...
+// Java names: "CONSUME_PASSIVELY", "CLUSTERING", ...
 std::string_view consume_type_name(ConsumeType type);
 std::string_view message_model_name(MessageModel model);
-std::string_view consume_from_where_name(ConsumeFromWhere where);
-
-// Errors: kCorrupt for an unknown name.
-Result<ConsumeType> consume_type_from_name(std::string_view name);
-Result<MessageModel> message_model_from_name(std::string_view name);
-Result<ConsumeFromWhere> consume_from_where_from_name(std::string_view name);
 
 }  // namespace gantry::protocol
