@@ -97,7 +97,7 @@ net::RemotingServerOptions server_options(const config::NamesrvConfig& config,
 // Keys that are understood but cannot do anything here.
 void warn_of_ineffective(const config::NamesrvConfig& config) {
   if (config.shards > 1) {
-    kLog.warn("a NameServer runs on one shard; the key is ignored shards={}", config.shards);
+    kLog.warn("ignoring the key shards: a NameServer runs on one shard shards={}", config.shards);
   }
   if (config.cluster_test) {
     kLog.warn("clusterTest is ignored: routes of another environment are not looked up");
@@ -264,7 +264,7 @@ Result<void> NamesrvApp::Impl::listen_outside() {
                       port.error().message + " (keys bindAddress, externalListenPort)");
   }
   on_shard_->services.external_port = *port;
-  kLog.info("clients outside are served port={}", *port);
+  kLog.info("listening for external clients port={}", *port);
   return {};
 }
 

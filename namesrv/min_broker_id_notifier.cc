@@ -21,7 +21,7 @@ protocol::Command min_broker_id_request(const MinBrokerIdChange& change) {
 }
 
 void MinBrokerIdNotifier::tell(const MinBrokerIdChange& change) {
-  kLog.info("smallest broker id changed broker={} id={} addr={} told={}", change.broker_name,
+  kLog.info("smallest broker id changed broker={} id={} addr={} notified={}", change.broker_name,
             change.min_broker_id, change.min_broker_addr, change.notify.size());
   for (const auto& addr : change.notify) client_.send_oneway(addr, min_broker_id_request(change));
 }

@@ -106,7 +106,7 @@ Result<void> OperatorApp::Impl::start() {
   }
   reconciler_->start();
   lag_watch_->start();
-  kLog.info("looking after GantryCluster {}/{} http_port={}", place_.name_space,
+  kLog.info("managing GantryCluster {}/{} http_port={}", place_.name_space,
             config_.cluster_resource, http_port_);
   return {};
 }

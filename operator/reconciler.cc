@@ -260,7 +260,7 @@ void Reconciler::begin_to_lead(const std::stop_token& stop) {
       config_.managed ? clusters_.get(config_.cluster_resource, stop) : create_report(stop);
   auto resource = made ? parse_custom_resource(*made) : Result<CustomResource>();
   if (!made || !resource) {
-    kLog.warn("there is no GantryCluster {}: {}", config_.cluster_resource,
+    kLog.warn("cannot create or read GantryCluster {}: {}", config_.cluster_resource,
               made ? resource.error().message : made.error().describe());
     return;
   }
@@ -317,7 +317,7 @@ void Reconciler::report(const ClusterView& cluster, const std::stop_token& stop)
             kube::replace_stuck_pods(client_, place_.name_space, config_.release_name, stop);
         !pods) {
       static RateLimit limit(600'000);
-      kLog.warn(limit, "pods that cannot start are not replaced: {}", pods.error().describe());
+      kLog.warn(limit, "cannot replace the pods that fail to start: {}", pods.error().describe());
     }
   }
   backups_->take_deleted();

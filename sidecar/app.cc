@@ -139,7 +139,7 @@ Result<void> SidecarApp::Impl::start() {
   watch_->start();
   events_->start();
   if (set_) set_->start();
-  kLog.info("keeping the leader label pod={}/{} label={} broker={} http_port={}", pod_.name_space,
+  kLog.info("managing the leader label pod={}/{} label={} broker={} http_port={}", pod_.name_space,
             pod_.name, config_.leader_label, *broker, http_port_);
   return {};
 }

@@ -41,7 +41,7 @@ void RivalClaims::expire(std::int64_t now_ms) {
       continue;
     }
     if (contest.proven) {
-      kLog.info("one broker is left of those that claimed one place broker={} id={}",
+      kLog.info("the conflict over a brokerName and brokerId is resolved broker={} id={}",
                 place.broker_name, place.broker_id);
     }
     it = contests_.erase(it);

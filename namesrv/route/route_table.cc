@@ -59,7 +59,7 @@ RegisterResult RouteTable::register_broker(const protocol::RegisterBrokerHeader&
       known != brokers_.end() && known->second.data.broker_addrs.contains(header.broker_id);
   if (!id_taken && table.topics.size() == 1) {
     kLog.warn(
-        "refused a single topic from a broker that has not registered yet broker={} id={} "
+        "rejected a topic registration from a broker that has not registered yet broker={} id={} "
         "addr={} topic={}",
         header.broker_name, header.broker_id, header.broker_addr, table.topics.begin()->first);
     result.outcome = RegisterOutcome::kRefused;
@@ -321,8 +321,10 @@ Removal RouteTable::unregister_broker(std::string_view cluster, std::string_view
   if (it != live_.end()) {
     const Live& live = it->second;
     if (live.channel != channel && live.version.state_version > 0) {
-      kLog.info("ignored a goodbye for an address that a newer connection holds broker={} addr={}",
-                broker_name, broker_addr);
+      kLog.info(
+          "ignored an unregistration: a newer connection has registered the address broker={} "
+          "addr={}",
+          broker_name, broker_addr);
       return removal;
     }
     live_.erase(it);

@@ -96,7 +96,8 @@ BackupSummary BackupReconciler::pass(const kube::CopyView& resources, const Clus
     if (!acts || !is_stuck_and_outdated(job, schedule)) continue;
     if (const auto ended = jobs_.merge(name, R"({"spec": {"activeDeadlineSeconds": 1}})", stop);
         !ended)
-      kLog.warn("Job {} does not start, and cannot be ended: {}", name, ended.error().describe());
+      kLog.warn("Job {} does not start and cannot be terminated: {}", name,
+                ended.error().describe());
   }
   for (Backup& backup : backups) {
     const bool may_start = acts && !backup.resource.paused && !backup.resource.dry_run;
@@ -123,7 +124,7 @@ BackupSummary BackupReconciler::pass(const kube::CopyView& resources, const Clus
     const bool is_obsolete = phase_of(backup.status) == kExpired || (failed && is_superseded);
     if (acts && backup.is_scheduled && is_obsolete && !jobs.contains(backup.job)) {
       if (const auto removed = backups_.remove(backup.resource.name, stop); !removed)
-        kLog.warn("an expired GantryBackup remains: {}", removed.error().describe());
+        kLog.warn("cannot delete an expired GantryBackup: {}", removed.error().describe());
     } else {
       publish(backup, stop);
     }
@@ -179,7 +180,7 @@ void BackupReconciler::list_scheduled(const Jobs& jobs, std::vector<Backup>& bac
       // 409: the copy of the resources is behind. 404: the CRD is missing, which the copy logs.
       const kube::ApiError& error = created.error();
       if (!error.is_status(kube::kHttpConflict) && !error.is_status(kube::kHttpNotFound))
-        kLog.warn("Job {} gets no GantryBackup: {}", name, error.describe());
+        kLog.warn("cannot create a GantryBackup for Job {}: {}", name, error.describe());
       continue;
     }
     if (const auto resource = parse_custom_resource(*created))

@@ -174,8 +174,8 @@ void ClusterManager::remove_orphans(const Clusters& clusters, const std::stop_to
         continue;
       if (const auto released = unbind_installer(dependencies_.config, client_, reference, stop);
           !released)
-        kLog.warn("the release of {}/{} is still bound: {}", reference.name_space, reference.name,
-                  released.error().message);
+        kLog.warn("cannot remove the binding of the release of {}/{}: {}", reference.name_space,
+                  reference.name, released.error().message);
       continue;
     }
     const auto seen = deletions_.find(reference);
@@ -218,7 +218,7 @@ void ClusterManager::serve_namespaces(const Clusters& clusters, bool resync,
   Grants wanted = wanted_grants(clusters, resources);
   if (!lease_.held() || (!resync && granted_ == wanted)) return;
   if (const auto applied = apply_grants(dependencies_.config, client_, wanted, stop); !applied)
-    kLog.warn("some rights of releases are not up to date: {}", applied.error().message);
+    kLog.warn("cannot update the RBAC permissions of some releases: {}", applied.error().message);
   granted_ = std::move(wanted);
 }
 

@@ -109,12 +109,13 @@ bool NewSets::pass(const std::vector<BrokerSet>& sets) {
       client::Broker from(connections_, model->leader);
       client::Broker to(connections_, set.leader);
       if (const auto done = equip(from, to); !done) {
-        kLog.warn("broker set {} lacks users, topics or groups: {}", set.name,
+        kLog.warn("cannot copy users, topics and consumer groups to broker set {}: {}", set.name,
                   done.error().message);
         settled = false;
         continue;
       }
-      kLog.info("broker set {} has the users, topics and groups of {}", set.name, model->name);
+      kLog.info("broker set {} received the users, topics and consumer groups of {}", set.name,
+                model->name);
     }
     equipped_.insert(set.name);
   }

@@ -62,7 +62,7 @@ void ResourceReconciler::clean_up(std::span<const Claim> all, const ClusterView&
                    .first->second) {
       if (owner.state != Owner::State::kRetain) owners_.release(name, Owner::State::kReleased);
     } else if (has_vanished(owner, stop) && disable(name)) {
-      kLog.warn("{} {} is disabled, because its resource {}/{} is gone or out of reach",
+      kLog.warn("{} {} is disabled, because its resource {}/{} is deleted or inaccessible",
                 kind_.thing(), name, owner.name_space, owner.name);
       forbidden_since_us_.erase(owner.uid);
       owners_.release(name, Owner::State::kDisabled);  // an administrator may enable it again
@@ -152,13 +152,13 @@ bool ResourceReconciler::remove(const std::string& name, const ClusterView& clus
   }
   if (done) {
     if (const auto forgotten = kind_.forget(names_, cluster.at_brokers, name); !forgotten) {
-      kLog.warn("{} {} is deleted, but still known: {}", kind_.thing(), name,
-                forgotten.error().message);
+      kLog.warn("{} {} was deleted from the brokers, but not from the NameServers: {}",
+                kind_.thing(), name, forgotten.error().message);
       done = false;
     }
   }
   if (done) owners_.release(name, Owner::State::kDeleted);
-  if (done) kLog.info("{} {} is deleted, as its resource was", kind_.thing(), name);
+  if (done) kLog.info("{} {} was deleted because its resource was deleted", kind_.thing(), name);
   settled_ = settled_ && done;
   return done;
 }

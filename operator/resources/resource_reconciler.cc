@@ -315,7 +315,7 @@ ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim
 
   for (const BrokerSet* set : wanting) {
     if (const auto done = put(claim, *set, spec)) {
-      kLog.info("{} {} is as {} {} asks for now broker_set={}", kind_.thing(), claim.name,
+      kLog.info("{} {} now matches {} {} broker_set={}", kind_.thing(), claim.name,
                 kind_.object().kind, resource.name, set->name);
       is_there(*set);
     } else {

@@ -90,7 +90,7 @@ void ExternalAddressLoop::tell_broker() {
   const std::lock_guard lock(mutex_);
   if (status_.address == found_) return;
   status_.address = found_;
-  kLog.info("clients outside reach the leader address={}", found_);
+  kLog.info("found the leader's external address address={}", found_);
 }
 
 void ExternalAddressLoop::note(std::string obstacle) {

@@ -197,7 +197,7 @@ void LabelLoop::report(const Step& step) {
   }
   if (std::exchange(reported_, step.obstacle) == step.obstacle) return;
   if (step.obstacle.empty()) {
-    kLog.info("the leader label is in step with the broker");
+    kLog.info("the leader label matches the broker's role");
   } else if (step.result == StepResult::kUnknown) {
     kLog.info("{}", step.obstacle);
   } else {

@@ -199,8 +199,7 @@ std::string MembershipReconciler::carry_out(const SetStep& step, const SetView& 
   const Done done = act();
   metrics_.changed(done.name, done.result.has_value());
   if (!done.result) return done.text + ", but the step failed: " + done.result.error().message;
-  kLog.info("the broker set follows its StatefulSet step={} pod={} member={}", done.name, pod,
-            step.uuid);
+  kLog.info("applied a membership step step={} pod={} member={}", done.name, pod, step.uuid);
   return done.text;
 }
 
@@ -226,7 +225,7 @@ void MembershipReconciler::replace_own_pod(const std::stop_token& stop) {
   const auto removed = pods_.remove(name, pod->uid, stop);
   metrics_.changed("replace-pod", removed.has_value());
   if (removed) {
-    kLog.info("the broker does not run, and its pod is of an earlier template: it is replaced");
+    kLog.info("replacing this pod: its template is outdated and its broker is not running");
   } else {
     kLog.warn("this pod cannot be replaced: {}", removed.error().describe());
   }
@@ -240,7 +239,8 @@ void MembershipReconciler::tell(const std::string& waiting) {
   report_.note(waiting.empty() ? waiting
                                : "The broker set has not reached its desired state: " + waiting);
   if (waiting.empty() && told_.empty()) return;
-  if (waiting != told_ && !waiting.empty()) kLog.info("the broker set waits for: {}", waiting);
+  if (waiting != told_ && !waiting.empty())
+    kLog.info("the broker set has not reached its desired state: {}", waiting);
   if (broker_.tell_waiting(waiting)) told_ = waiting;
 }
 

@@ -15,7 +15,8 @@ ShutdownDecision ShutdownCoordinator::ask(Leaving leaving, std::chrono::seconds 
                    ? std::string()
                    : "The pod is terminating and waits for permission to stop: " + answer.why);
   if (answer.go)
-    kLog.info("the broker may {}: {}", answer.drain ? "go" : "end at once", answer.why);
+    kLog.info("the broker may {}: {}",
+              answer.drain ? "continue its shutdown" : "stop without draining", answer.why);
   return answer;
 }
 

@@ -119,7 +119,7 @@ ShutdownDecision ShutdownRules::judge_leaving(const SetState& own, int replicas,
   if (leaving == Leaving::kDrains) return {.why = "the StatefulSet is scaling down"};
   const auto removed = broker_.remove(own.self);
   if (removed || removed.error().code == ErrorCode::kNotFound) {
-    kLog.info("the member of this pod has left its broker set member={} replicas={}", own.self,
+    kLog.info("this pod's member was removed from the broker set member={} replicas={}", own.self,
               replicas);
     return {.why = "this member has left the broker set"};
   }
