@@ -294,8 +294,7 @@ void NamesrvApp::Impl::run_on_shard(runtime::Shard::Task task) {
   if (!ran) task();
 }
 
-// Order: answer probes with "stopping", take no new connections, finish what is on its way to disk
-// and answer it, then close.
+// Fails the probes, stops accepting connections, completes the writes in flight, and then closes.
 void NamesrvApp::Impl::stop() {
   state_.stopping = true;
   state_.listening = false;
@@ -316,7 +315,7 @@ void NamesrvApp::Impl::stop() {
       on_shard_->server->close_all("the NameServer is stopping");
       on_shard_->server.reset();
     });
-    // A second turn: answers of refused writes that were under way come before it.
+    // This is a separate task, so that the queued responses to rejected writes run first.
     run_on_shard([this] { on_shard_.reset(); });
     kLog.info("NameServer stopped");
   }

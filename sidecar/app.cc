@@ -82,7 +82,7 @@ class SidecarApp::Impl {
   std::unique_ptr<LabelLoop> labels_;
   std::unique_ptr<LeaderWatch> watch_;
   std::unique_ptr<EventReporter> events_;
-  std::unique_ptr<SetWatch> set_;                  // null: the broker set follows nobody
+  std::unique_ptr<SetWatch> set_;                  // null if membership is not managed
   std::unique_ptr<ExternalAddressLoop> external_;  // null: not asked for
   http::HealthChecks health_;
   std::unique_ptr<http::HttpServer> http_;
@@ -173,8 +173,8 @@ std::string SidecarApp::Impl::own_uid() const {
   return labels.lost ? std::string() : labels.uid;
 }
 
-// Neither broker nor API server: a probe that fails because of them would restart or hide what
-// works.
+// The probes ignore the broker and the API server: their failure must not restart a working sidecar
+// or make its pod unready.
 Result<void> SidecarApp::Impl::start_http() {
   health_.add(http::Probe::kLive, "leader-watch",
               [this] { return check_progress(watch_->progress()); });
@@ -234,8 +234,8 @@ void SidecarApp::Impl::stop() {
   labels_->wait_until(looked, std::min(timeout, kLastChangeMax));
   const auto pod_stays = [](const LabelStatus& s) { return s.lost || s.deleting == false; };
   const LabelStatus now = labels_->status();
-  // The hook that lets the broker go asks this process until the end, and the broker may lead for
-  // long until then: its set is looked after. helm uninstall takes the rights away first.
+  // Outlive the broker: its preStop hook needs this process, and so does the broker set while it
+  // leads. A denied request counts as deletion, because helm uninstall revokes permissions first.
   const bool may_end =
       set_ && (now.deleting == true || now.refused)
           ? watch_->wait_until_gone(timeout)

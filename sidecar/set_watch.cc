@@ -16,7 +16,7 @@ constexpr const char* kSetWaits = "BrokerSetWaits";
 constexpr const char* kPodWaits = "BrokerPodWaits";
 constexpr std::array<std::string_view, 3> kLoopback{"127.0.0.1", "::1", "::ffff:127.0.0.1"};
 
-// Somebody waits for the answer: no second attempt, and no pause that the server asks for.
+// The preStop hook is waiting, so requests are not retried and Retry-After is ignored.
 kube::ApiClientOptions hasty(kube::ApiClientOptions options) {
   options.connect_timeout = std::chrono::milliseconds(1000);
   options.answer_timeout = std::chrono::milliseconds(3000);
@@ -53,7 +53,7 @@ SetWatch::SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOpt
 
 void SetWatch::mount(http::HttpServer& server) {
   server.get("/v1/departure", [this](const http::Request& request) -> http::Response {
-    // To ask can make the member leave.
+    // Only this pod may call, because the request can remove the member from its broker set.
     if (std::ranges::find(kLoopback, request.remote_address) == kLoopback.end()) {
       return {.status = 403, .body = R"({"error":"only the own pod may ask"})"};
     }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// All that makes a broker set follow its StatefulSet, and the pod's part in it, as one thing that
-// is there or not.
+// Wires up membership reconciliation and shutdown coordination, which are enabled together.
 #pragma once
 
 #include <functional>
@@ -20,14 +19,13 @@ namespace gantry::sidecar {
 
 class SetWatch {
  public:
-  // `broker`: its HTTP, host:port. `uid`: see EventReporter.
+  // `broker` is the broker's HTTP host:port. For `uid`, see EventReporter.
   SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOptions& api,
            const kube::ObjectReference& pod, const kube::PodOrdinal& place,
            const std::string& broker, const std::function<std::string()>& uid, EventOptions events,
            metrics::Registry& registry);
 
-  // GET /v1/departure?broker=drains|stops&leftSeconds=N, for the preStop hook of the own
-  // pod, nobody else.
+  // Serves GET /v1/departure?broker=drains|stops&leftSeconds=N to this pod's preStop hook only.
   void mount(http::HttpServer& server);
   void start() { reconciler_.start(); }
   void request_stop() { reconciler_.request_stop(); }

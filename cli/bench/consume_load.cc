@@ -53,7 +53,7 @@ class ConsumeLoad::Puller {
           if (!mark_prefix_.empty()) {
             const auto mark = protocol::find_property(record.properties, kArrivalMark);
             const auto since = mark ? since_mark(mark_prefix_, *mark, now) : std::nullopt;
-            if (!since) return;  // a message of somebody else
+            if (!since) return;  // another producer sent this message
             stats_.end_to_end.record(*since);
           }
           ++messages;

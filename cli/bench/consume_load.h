@@ -41,12 +41,12 @@ class ConsumeLoad {
   ConsumeLoad(const ConsumeLoad&) = delete;
   ConsumeLoad& operator=(const ConsumeLoad&) = delete;
 
-  // What was counted since the last call.
+  // Returns the statistics since the last call.
   LoadStats take_stats();
   // Waits until `count` messages have come, or every queue is at its end; false at `until` or when
   // stopped.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
-  // The same for a number that is known only now (the messages that were sent).
+  // Like wait_done(), for a count that was unknown at the start, such as the messages sent.
   bool wait_count(std::int64_t count, const std::stop_token& stop,
                   std::chrono::steady_clock::time_point until);
 
@@ -57,7 +57,7 @@ class ConsumeLoad {
   };
   class Puller;
   const ConsumeLoadOptions options_;
-  Watched<Progress> progress_;  // before workers_, who use it to their end
+  Watched<Progress> progress_;  // must outlive workers_
   LoadWorkers<Puller> workers_;
 };
 

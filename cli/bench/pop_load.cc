@@ -47,7 +47,7 @@ class PopLoad::Taker {
         client_(std::make_unique<net::RemotingClient>(shard, nullptr, options.security)) {}
 
   ~Taker() {
-    // The client's end answers what is on its way; nobody wants to hear of it.
+    // Destroying the client fails the requests in flight; their callbacks must ignore that.
     ending_ = true;
     client_.reset();
   }
@@ -117,7 +117,7 @@ class PopLoad::Taker {
   const BrokerAddress broker_;
   const std::string who_;
   std::unique_ptr<net::RemotingClient> client_;
-  std::size_t unanswered_ = 0;    // acknowledgements
+  std::size_t unanswered_ = 0;    // acks in flight
   std::int64_t of_this_pop_ = 0;  // acknowledged so far
   bool ending_ = false;
   std::unique_ptr<runtime::Timer> pause_;

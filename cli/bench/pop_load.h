@@ -35,7 +35,7 @@ class PopLoad {
   PopLoad(const PopLoad&) = delete;
   PopLoad& operator=(const PopLoad&) = delete;
 
-  // What was counted since the last call. A message counts when it is acknowledged.
+  // Returns the statistics since the last call. A message counts once it is acked.
   LoadStats take_stats();
   // Waits until `count` messages have been acknowledged; false at `until` or when stopped.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
@@ -43,7 +43,7 @@ class PopLoad {
  private:
   class Taker;
   const PopLoadOptions options_;
-  Watched<std::int64_t> acknowledged_;  // before workers_, who use it to their end
+  Watched<std::int64_t> acknowledged_;  // must outlive workers_
   LoadWorkers<Taker> workers_;
 };
 

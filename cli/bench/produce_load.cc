@@ -70,7 +70,7 @@ class ProduceLoad::Sender {
   }
 
   ~Sender() {
-    // The client's end answers what is on its way; nobody wants to hear of it.
+    // Destroying the client fails the requests in flight; their callbacks must ignore that.
     ending_ = true;
     client_.reset();
   }
@@ -78,7 +78,7 @@ class ProduceLoad::Sender {
   Sender& operator=(const Sender&) = delete;
 
   void start() {
-    // Connections with a common rate take turns.
+    // A random phase keeps rate-limited connections from all sending at once.
     next_due_ = steady_clock::now() + (period_.count() > 0 ? period_ * (random_ % 1000) / 1000
                                                            : steady_clock::duration{});
     pump();
@@ -116,7 +116,7 @@ class ProduceLoad::Sender {
         pump_at(next_due_);
         return;
       }
-      // The latency of a message counts from when it was due: a slow broker does not get fewer.
+      // Latency counts from the scheduled time, and a slow broker does not lower the offered rate.
       send(next_due_);
       next_due_ += period_;
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends messages as fast as asked for: several connections, each with many requests on their way.
-// Runs on shards of its own; the main thread starts it, takes the counts and stops it.
+// Sends messages at a given rate over several connections, each with many requests in flight. Runs
+// on its own shards; the main thread starts it, collects the statistics and stops it.
 #pragma once
 
 #include <chrono>
@@ -41,11 +41,11 @@ class ProduceLoad {
   ProduceLoad(const ProduceLoad&) = delete;
   ProduceLoad& operator=(const ProduceLoad&) = delete;
 
-  // What was counted since the last call.
+  // Returns the statistics since the last call.
   LoadStats take_stats();
-  // Leaders may have changed.
+  // Replaces the target queues, whose leaders may have changed.
   void set_queues(const std::vector<client::QueueAddress>& queues);
-  // Sends no more and waits for the answers still to come, at most for the time limit of a request.
+  // Stops sending and waits for the requests in flight, at most for the request timeout.
   void finish();
   // Waits until all messages of `count` have been answered; false at `until` or when stopped.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
@@ -53,7 +53,7 @@ class ProduceLoad {
  private:
   class Sender;
   const ProduceLoadOptions options_;
-  Watched<int> busy_;  // senders with something to do; before workers_, who use it to their end
+  Watched<int> busy_;  // counts the unfinished senders; must outlive workers_
   LoadWorkers<Sender> workers_;
 };
 

@@ -32,7 +32,7 @@ constexpr const char* kTimeToLive = "TTL";  // of a request, in ms
 
 // Brokers forget a client that they have not heard of for two minutes.
 constexpr std::chrono::seconds kHeartbeatPeriod{30};
-// How often replies that are overdue are given up.
+// The interval between checks for replies that have timed out.
 constexpr std::chrono::seconds kCheckPeriod{1};
 
 }  // namespace
@@ -57,7 +57,7 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   }
 
   ~Asker() override {
-    // The client's end answers what is on its way; nobody wants to hear of it.
+    // Destroying the client fails the requests in flight; their callbacks must ignore that.
     ending_ = true;
     client_.reset();
   }
@@ -76,7 +76,7 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
     report_if_idle();
   }
 
-  // A reply, or something else that brokers tell their clients.
+  // Handles requests from the broker. Only those that carry a reply are counted.
   void on_request(net::Connection& connection, protocol::CommandView& request) override {
     if (!request.is_oneway()) {
       protocol::Command answer =
@@ -87,7 +87,7 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
     if (request.code != protocol::to_int(RequestCode::kPushReplyMessageToClient)) return;
     const auto id = protocol::find_property(request.ext.get("properties"), kCorrelationId);
     const auto asked = waiting_.find(std::string(id.value_or("")));
-    if (asked == waiting_.end()) return;  // it was given up
+    if (asked == waiting_.end()) return;  // the request has timed out or failed
     stats_.latency.record(
         std::chrono::duration_cast<microseconds>(steady_clock::now() - asked->second));
     ++stats_.messages;
@@ -146,7 +146,7 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
     }
   }
 
-  // Perhaps on a new connection, of which the broker knows nothing.
+  // Retries with a heartbeat, because the broker does not know this client on a new connection.
   void begin_again(const Error& error) {
     stats_.count_error(error.message);
     pause_ = shard_.after(kErrorPause, [this] { say_who(); });

@@ -25,7 +25,7 @@ struct RequestLoadOptions {
   std::string topic;
   std::int64_t body_bytes = 1024;  // of a request, and of its reply
   int threads = 1;
-  int connections = 4;     // that ask
+  int connections = 4;     // that send requests
   int inflight = 32;       // requests of each connection that wait for their reply
   std::int64_t count = 0;  // of all connections; 0: until stopped
   std::chrono::milliseconds timeout{5000};
@@ -33,18 +33,17 @@ struct RequestLoadOptions {
 
 class RequestLoad {
  public:
-  // Asks in `writable` queues and replies to what comes from `readable` ones. Neither is empty.
-  // Starts at once.
+  // Starts sending requests to `writable` and replying to those in `readable`. Neither may be
+  // empty.
   RequestLoad(RequestLoadOptions options, const std::vector<client::QueueAddress>& writable,
               const std::vector<ConsumeLoad::Start>& readable);
   ~RequestLoad();
   RequestLoad(const RequestLoad&) = delete;
   RequestLoad& operator=(const RequestLoad&) = delete;
 
-  // What was counted since the last call: replies that came, and how long after their request.
+  // Returns the number and latency of the replies since the last call.
   LoadStats take_stats();
-  // Asks no more and waits for the replies still to come, at most for the time limit of a request.
-  // Those that do not come count as errors.
+  // Stops sending and waits for replies up to the request timeout. Missing ones count as errors.
   void finish();
   // Waits until `count` requests have ended; false at `until` or when stopped.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
@@ -52,7 +51,7 @@ class RequestLoad {
  private:
   class Asker;
   const RequestLoadOptions options_;
-  Watched<int> busy_;  // askers with something to do; before workers_, who use it to their end
+  Watched<int> busy_;  // counts the unfinished askers; must outlive workers_
   std::unique_ptr<Replier> replier_;
   LoadWorkers<Asker> workers_;
 };

@@ -35,7 +35,7 @@ struct UpOptions {
   std::string data;
   int namesrv_port = 9876;
   int broker_port = 10911;
-  int grpc_port = -1;  // below 0: as the broker chooses
+  int grpc_port = -1;  // if negative, the broker chooses
   int http_port = 5557;
   int console_port = ConsoleOptions::kUsualPort;
   std::string console_address = kOwnAddress;
@@ -46,7 +46,7 @@ struct UpOptions {
 
 std::string key_of(std::string_view pair) { return std::string(pair.substr(0, pair.find('='))); }
 
-// `own` first; what the user set under the same key replaces it.
+// Merges the settings. A key that the user has set overrides the same key in `own`.
 std::vector<std::string> merged(std::vector<std::string> own,
                                 const std::vector<std::string>& user) {
   std::erase_if(own, [&](const std::string& pair) {
@@ -56,7 +56,7 @@ std::vector<std::string> merged(std::vector<std::string> own,
   return own;
 }
 
-// Where this machine reaches the servers.
+// The address at which local clients reach the servers.
 std::string local_address(const UpOptions& options, int port) {
   std::string host = kOwnAddress;
   for (const std::string& pair : options.settings) {
@@ -82,7 +82,7 @@ config::Inputs broker_inputs(const UpOptions& options, int namesrv_port) {
   return inputs;
 }
 
-// What both servers must agree on.
+// These keys must have the same value in the NameServer and the broker.
 constexpr std::array<std::string_view, 7> kOfBoth = {"bindAddress",
                                                      "tlsServerMode",
                                                      "tlsServerCertPath",
@@ -166,7 +166,7 @@ void say_what_is_next(Context& context, const UpOptions& options, int namesrv_po
     return;
   }
   Fields fields;
-  fields.add("Status", "boot success");  // the words for which scripts for RocketMQ wait
+  fields.add("Status", "boot success");  // scripts written for RocketMQ wait for this text
   fields.add("Console", console);
   fields.add("NameServer", namesrv);
   fields.add("Broker", local_address(options, broker.remoting_port()));

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs work that would keep other requests waiting too long: on a thread beside the event loop, one
-// task after the other.
+// Runs slow tasks one at a time on a background thread, so that they do not block the event loop.
 #pragma once
 
 #include <cstddef>
@@ -19,21 +18,21 @@ namespace gantry::namesrv {
 class LongWork {
  public:
   using Task = std::move_only_function<void()>;
-  using Part = std::move_only_function<bool()>;  // true: call it again, in a later turn
+  using Part = std::move_only_function<bool()>;  // returns true to run in a later iteration too
   virtual ~LongWork() = default;
-  // On the shard. Whether work that holds this many bytes may join the work that waits.
+  // Returns true if a task that holds `bytes` fits into the memory budget. Call it on the shard.
   virtual bool has_capacity_for(std::size_t bytes) const = 0;
-  // On the shard. Runs `work` elsewhere and then `done` on the shard, in the order of the calls.
-  // `bytes` is what they hold meanwhile; there must be room for them.
-  // Both may be destroyed on the other thread.
+  // Runs `work` in the background and then `done` on the shard, in the order of the calls. The two
+  // hold `bytes` of memory, and may be destroyed on the background thread. Call it on the shard,
+  // and only if has_capacity_for(bytes).
   virtual void run(std::size_t bytes, Task work, Part done) = 0;
 };
 
 class BackgroundWork final : public LongWork {
  public:
-  // Lives on `home`, which must outlive it. `bytes_max` limits what waits behind a task.
+  // Lives on `home`, which must outlive it. `bytes_max` is the budget; a lone task may exceed it.
   BackgroundWork(runtime::Loop& home, std::size_t bytes_max);
-  ~BackgroundWork() override;  // finishes what is under way; `done` of what is left never runs
+  ~BackgroundWork() override;  // waits for the running task; pending `done` calls are dropped
 
   bool has_capacity_for(std::size_t bytes) const override;
   void run(std::size_t bytes, Task work, Part done) override;
@@ -44,15 +43,15 @@ class BackgroundWork final : public LongWork {
     Task work;
     Part done;
   };
-  // Begins with the next only when the one before is done: one turn of the loop has one at most,
-  // and only one result takes memory.
+  // A task starts only after the previous `done` has finished. A loop iteration therefore handles
+  // at most one result, and only one result occupies memory.
   void begin_next();
   void finish(Piece piece);
 
   runtime::Loop& home_;
   const std::size_t bytes_max_;
   std::deque<Piece> waiting_;
-  std::size_t bytes_ = 0;  // of what waits and what is under way
+  std::size_t bytes_ = 0;  // held by the queued tasks and the running one
   bool busy_ = false;
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;

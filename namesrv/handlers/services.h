@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What request handlers work with. Everything belongs to the NameServer's shard.
+// The dependencies of the request handlers. All belong to the NameServer's shard.
 #pragma once
 
 #include <cstdint>
@@ -28,11 +28,11 @@ struct Services {
   std::int64_t started_ms = 0;  // steady
   // Sends code 905 to the brokers concerned.
   std::function<void(const MinBrokerIdChange&)> tell_brokers;
-  // What arrives at this port is asked from outside. 0: there is none.
+  // Requests to this port come from external clients. 0 means that there is no such port.
   std::uint16_t external_port = 0;
-  // Whose requests may change something. Empty: everybody's.
+  // Requests that change state need one of these credentials, unless the list is empty.
   std::vector<access::LiveCredentials> may_change{};
-  // What a registration may take while it is decoded. Any thread.
+  // Returns the memory available for decoding a registration. Any thread may call it.
   std::function<std::size_t()> free_bytes = [] { return std::numeric_limits<std::size_t>::max(); };
   // Whether a broker at this IP address may register without credentials.
   std::function<bool(const std::string&)> admits_unsigned = [](const std::string&) {

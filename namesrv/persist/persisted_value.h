@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A small value whose every change is on disk before anybody sees it. Changes are applied in the
-// order they came; those that wait while a write is under way share the next one. Belongs to one
-// shard.
+// A small value whose changes become visible only once they are durable. Changes apply in order;
+// those that arrive during a write share the next one. Belongs to one shard.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +18,7 @@ namespace gantry::namesrv {
 template <class T>
 class PersistedValue {
  public:
-  // Alters its argument, or refuses with an error (what it altered before is then dropped).
+  // Modifies its argument, or returns an error, in which case change() discards the modifications.
   using Change = std::move_only_function<Result<void>(T&)>;
   // Runs once: after the change is durable and visible, or with the reason why it never will be.
   using Done = FileWriter::Done;
@@ -46,7 +45,7 @@ class PersistedValue {
         std::move(done));
   }
 
-  // Saves a copy of the value, for a change that alters nothing if it refuses.
+  // Like change(), but avoids a copy. `change` must leave the value untouched if it fails.
   void change_in_place(Change change, Done done) {
     if (waiting_.size() >= kWaitingMax) {
       done(make_error(ErrorCode::kBusy, "too many changes wait for the disk: " + path_));
@@ -56,7 +55,7 @@ class PersistedValue {
     if (!writing_) write_next();
   }
 
-  // By what is on the disk already. kBusy while something else is on its way there.
+  // Adopts a value that is already on disk. Fails with kBusy while a write is in flight.
   Result<void> replace(T value) {
     if (writing_) return make_error(ErrorCode::kBusy, "a change is being written to " + path_);
     value_ = std::move(value);

@@ -33,7 +33,7 @@ namespace gantry::namesrv {
 // nothing of libs/net.
 using ChannelId = std::uint64_t;
 
-// How long a registration lives without news when the broker does not say (heartbeatTimeoutMillis).
+// A registration expires after this time, unless the broker sets heartbeatTimeoutMillis.
 inline constexpr std::int64_t kBrokerTimeoutMsDefault = 120'000;
 
 struct RouteTableOptions {
@@ -225,7 +225,7 @@ class RouteTable {
   RegisterResult fence(Broker& broker, const protocol::RegisterBrokerHeader& header,
                        ChannelId channel);
   Broker& broker_set(const protocol::RegisterBrokerHeader& header);
-  // Puts the address in; true when that id was not taken before. `news`: a change is worth a line.
+  // Records the broker's address. Returns true if its id was not registered before.
   bool put_address(Broker& broker, const protocol::RegisterBrokerHeader& header, bool log_change);
   TopicsLeft topics_to_take(Broker& broker, const protocol::TopicConfigTable& table,
                             const protocol::RegistrationPart& part, ChannelId channel,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The newest lag of each group that scales. Written by one thread (lag_watch.h), read and waited
-// for by any.
+// The latest lag of each autoscaled consumer group. LagWatch writes it; any thread may read it.
 #pragma once
 
 #include <chrono>
@@ -19,10 +18,10 @@ namespace gantry::ops {
 struct LagEntry {
   GroupLag lag{};
   std::int64_t lag_per_replica = 1;
-  std::string problem{};  // why the lag is not known; empty: it is
+  std::string problem{};  // why the lag is unknown; empty if it is known
 
   bool active() const { return lag.messages > 0; }
-  // What a scaler may say: consumers without a queue of their own would be of no use.
+  // Caps the lag for KEDA so that replicas <= queues: a consumer without a queue would be idle.
   std::int64_t capped() const { return std::min(lag.messages, lag.queues * lag_per_replica); }
   bool operator==(const LagEntry&) const = default;
 };
@@ -33,11 +32,11 @@ class LagCache {
 
   void put(Entries entries);
   Entries all() const;
-  // Errors: kNotFound: no such group scales; kUnavailable: its lag is not known.
+  // Fails with kNotFound if the group is not autoscaled, or kUnavailable if its lag is unknown.
   Result<LagEntry> get(const std::string& group) const;
-  // Until the group scales, `timeout` at most.
+  // Blocks until the group has an entry, at most for `timeout`.
   void wait_until_known(const std::string& group, std::chrono::milliseconds timeout) const;
-  // As soon as it is active or not, unlike `told`; nothing after `timeout`.
+  // Blocks until the group's active() != told and returns it. Returns nullopt after `timeout`.
   std::optional<bool> wait_for_activity_change(const std::string& group, std::optional<bool> told,
                                                std::chrono::milliseconds timeout) const;
 

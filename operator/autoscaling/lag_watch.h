@@ -22,7 +22,7 @@ namespace gantry::ops {
 
 class LagWatch {
  public:
-  // `groups`: all GantryConsumerGroups; any thread. `board` outlives the watch.
+  // `groups` returns all GantryConsumerGroups and must be thread-safe. `cache` outlives the watch.
   LagWatch(const config::OperatorConfig& config, std::string name_space,
            const net::ClientSecurity& security, std::function<kube::CopyView()> groups,
            LagCache& cache);

@@ -24,12 +24,12 @@ using grpc::Status;
 using grpc::StatusCode;
 
 constexpr const char* kMetric = "lag";
-// Each holds a thread; KEDA asks from time to time where it gets no stream.
+// Each stream occupies a thread. KEDA falls back to polling if it gets none.
 constexpr int kStreamsMax = 100;
 constexpr int kThreadsMax = kStreamsMax + 20;
 constexpr std::chrono::milliseconds kCheckInterval{500};  // whether anybody still listens
-// KEDA asks as soon as there is a ScaledObject, which may be before the next look at the lags. Who
-// is told that there is no such group asks again much later.
+// KEDA calls as soon as a ScaledObject exists, possibly before the cache has the group. The scaler
+// waits for it, because after "not found" KEDA retries only much later.
 constexpr std::chrono::milliseconds kNewGroupMax{2000};
 
 Status status_of(const Error& error) {

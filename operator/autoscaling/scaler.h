@@ -13,7 +13,7 @@ namespace gantry::ops {
 
 class Scaler {
  public:
-  // `board` outlives the scaler.
+  // `cache` outlives the scaler.
   explicit Scaler(const LagCache& cache);
   ~Scaler();  // stops
   Scaler(const Scaler&) = delete;

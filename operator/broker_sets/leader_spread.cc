@@ -10,7 +10,7 @@ namespace {
 
 using membership_client::SetMember;
 
-// Null unless every member is a healthy pod, and nothing is pending.
+// Returns the leader if every member is a healthy pod and no change is pending, or else null.
 const SetMember* settled_leader(const SetReport& report, const PodMap& map) {
   if (!report.members || !report.members->waiting.empty()) return nullptr;
   const SetMember* leader = nullptr;

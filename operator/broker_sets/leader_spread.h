@@ -20,7 +20,7 @@ struct LeaderMove {
   bool operator==(const LeaderMove&) const = default;
 };
 
-// A move to a node with at least two leaders fewer. None while any set is changing or degraded.
+// Plans a move to a node with at least two fewer leaders, unless a set is changing or degraded.
 std::optional<LeaderMove> plan_leader_move(const std::vector<SetReport>& sets, const PodMap& map);
 
 class LeaderSpread {
@@ -28,7 +28,7 @@ class LeaderSpread {
   // The short calm between two restarts of a rollout must not start a move.
   static constexpr int kObservations = 3;
 
-  // Call it at each status report. Returns the move once it has been planned that often in a row.
+  // Call at each status report. Returns a move once it was planned kObservations times in a row.
   std::optional<LeaderMove> observe(const std::vector<SetReport>& sets, const PodMap& map);
 
  private:

@@ -371,7 +371,7 @@ std::expected<void, Condition> ClusterReconciler::run_helm(HelmInput input, cons
   const Clock& clock = dependencies_.clock;
   const std::string& name_space = resource_.name_space;
   input.runs_hooks = needs_hooks(installer_, name_space, history_, rendered, stop);
-  // The hook of a spec that was given up must not start later.
+  // The hook of an abandoned spec must not start later.
   if (const auto& failed = history_.latest; failed != history_.deployed) {
     const auto removed = remove_left_objects(installer_, target(), *failed, *failed, stop);
     if (!removed) return std::unexpected(failure_of(removed.error()));

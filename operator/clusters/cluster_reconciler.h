@@ -33,7 +33,7 @@ struct ClusterDependencies {
 
 class ClusterReconciler {
  public:
-  // `generation` returns that of the resource as it is now, so that a corrected spec can interrupt
+  // `generation` returns the resource's current generation, so that a corrected spec can interrupt
   // a Helm hook that hangs.
   ClusterReconciler(const ClusterDependencies& dependencies, const std::string& name_space,
                     std::function<std::int64_t()> generation);
@@ -42,7 +42,7 @@ class ClusterReconciler {
   std::chrono::milliseconds pass(const CustomResource& resource, const std::stop_token& stop);
 
  private:
-  struct Attempt {  // of Helm, which is repeated less and less often while it does not help
+  struct Attempt {  // a Helm run, retried with exponential backoff
     std::string key;
     int times = 0;
     std::int64_t again_us = 0;
@@ -79,7 +79,7 @@ class ClusterReconciler {
   ReleaseReader releases_;
   LiveObjects live_;
   CustomResource resource_;  // its status has only this operator's fields, as last written
-  nlohmann::json fields_;    // of the status, beside the condition
+  nlohmann::json fields_;    // the status fields other than the condition
   ReleaseHistory history_;   // as of this pass
   std::optional<RetainedRelease> retained_;
   std::string bound_release_;

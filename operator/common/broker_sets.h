@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The broker sets of the cluster, and who leads each of them now.
+// Finds the broker sets of the cluster and their current leaders.
 #pragma once
 
 #include <string>
@@ -12,14 +12,14 @@ namespace gantry::ops {
 
 struct BrokerSet {
   std::string name{};
-  std::string leader{};                // address; empty: nobody can be asked
-  std::string problem{};               // why
+  std::string leader{};                // its address; empty if no leader is available
+  std::string problem{};               // why `leader` is empty
   std::vector<std::string> members{};  // addresses of all, the leader included
   bool is_draining = false;
 };
 
-// All of `wanted`, in that order, then those of `leaving` that are still there. Errors: no
-// NameServer answers.
+// Returns all sets of `wanted` in order, then those of `leaving` that are still registered. Fails
+// if no NameServer responds.
 Result<std::vector<BrokerSet>> find_sets(client::NameServer& names, const std::string& cluster,
                                          const std::vector<std::string>& wanted,
                                          const std::vector<std::string>& leaving = {});

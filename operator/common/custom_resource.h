@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the resources of Gantry have in common, whatever their kind: who they are, how they ask for
-// a pause or a rehearsal, and the status that tells people what became of them. Plain values.
+// The parts common to all of Gantry's custom resources: identity, annotations and status.
 #pragma once
 
 #include <cstdint>
@@ -49,24 +48,24 @@ ClusterReference cluster_of(const CustomResource& resource);
 enum class Truth : std::uint8_t { kYes, kNo, kUnknown };
 
 struct Condition {
-  std::string type = "Ready";  // whether everything is as the resource asks for
+  std::string type = "Ready";  // Ready means that the actual state matches the spec
   Truth status = Truth::kUnknown;
   std::string reason{};   // UpperCamelCase, for programs
-  std::string message{};  // for people; says what to do if somebody has to do something
+  std::string message{};  // human-readable; names any action that is needed
 
   bool operator==(const Condition&) const = default;
 };
 
-// Whether the resource says that it is ready, as it is specified now. Nothing: nobody has looked.
+// Returns the Ready condition for the current generation of the spec, if the status has one.
 std::optional<Condition> readiness_of(const CustomResource& resource);
 
-// The whole status with those conditions; what `more` has stands beside them. A condition whose
-// value stays the same keeps its time. Nothing: the resource says all of it already.
+// Builds a status from `conditions` and the fields of `more`. A condition whose value is unchanged
+// keeps its transition time. Returns nullopt if the resource already has this status.
 std::optional<nlohmann::json> new_status(const CustomResource& resource,
                                          std::span<const Condition> conditions,
                                          const nlohmann::json& more, std::int64_t now_ms);
 
-// What apply_status() of kube::Objects takes.
+// Builds the request body for kube::Objects::apply_status().
 std::string status_patch(const kube::ObjectKind& kind, const std::string& name,
                          const nlohmann::json& status);
 

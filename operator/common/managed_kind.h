@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A kind of resource that stands for something that brokers have: what topics, consumer groups and
-// users do differently. ResourceReconciler (resource_reconciler.h) does the rest for all.
+// The operations that differ between the entities stored on brokers: topics, consumer groups and
+// users. ResourceReconciler holds the logic that they share.
 #pragma once
 
 #include <cstdint>
@@ -18,13 +18,13 @@
 
 namespace gantry::ops {
 
-// How one broker set stands to a resource.
+// The result of comparing a broker set with a resource's spec.
 struct Finding {
   enum class Is : std::uint8_t {
     kSame,
     kMissing,
-    kDifferent,   // `text`: in what
-    kImpossible,  // `text`: why it cannot become what the resource asks for, and what to do
+    kDifferent,   // `text` lists the differences
+    kImpossible,  // `text` explains why the spec cannot be applied, and what to do
   };
   Is is = Is::kSame;
   std::string text{};
@@ -32,47 +32,47 @@ struct Finding {
 
 class ManagedKind {
  public:
-  // What else the status says: of things that belong to the resource, but not to the brokers.
+  // Additional status for the parts of a resource outside the brokers, such as a ScaledObject.
   struct Besides {
     std::vector<Condition> conditions{};
     nlohmann::json more = nlohmann::json::object();
-    bool settled = true;  // false: look after it again soon
+    bool settled = true;  // false requests another pass soon
   };
 
   virtual ~ManagedKind() = default;
 
   virtual const kube::ObjectKind& object() const = 0;
   virtual std::string thing() const = 0;  // "topic"
-  // Field of the spec with its name at the brokers; without it they share the name of the resource.
+  // Returns the spec field that names the entity on the brokers. Its default is the resource name.
   virtual const char* name_field() const = 0;
 
-  // The spec that compare() and put() get: that of the resource, with what Kubernetes keeps
-  // elsewhere for it. An error keeps the resource from becoming ready.
+  // Returns the spec for compare() and put(), completed with data from other Kubernetes objects. An
+  // error keeps the resource from becoming ready.
   virtual Result<nlohmann::json> complete(const CustomResource& resource,
                                           const std::string& /*name*/, bool /*dry_run*/) {
     return Result<nlohmann::json>(std::in_place, resource.spec);
   }
 
-  // Reads what that set has; the calls below are about that.
+  // Reads and caches the entities of a broker set, for use by the calls below.
   virtual Result<void> look(client::Broker& leader, const std::string& set) = 0;
   virtual Finding compare(const std::string& set, const std::string& name,
                           const nlohmann::json& spec) const = 0;
-  // Makes or changes it.
+  // Creates or updates the entity.
   virtual Result<void> put(client::Broker& leader, const std::string& set, const std::string& name,
                            const nlohmann::json& spec) = 0;
-  // With its data. Also succeeds when it is not there.
+  // Deletes the entity and its data. Also succeeds if it does not exist.
   virtual Result<void> remove(client::Broker& leader, const std::string& name) = 0;
-  // Whether one whose resource has vanished must not stay in use. disable() is then called for it,
-  // and also succeeds when it is not there.
+  // If true, disable() is called for an entity whose resource has vanished. disable() also succeeds
+  // if the entity does not exist.
   virtual bool grants_access() const { return false; }
   virtual Result<void> disable(client::Broker& /*leader*/, const std::string& /*set*/,
                                const std::string& /*name*/) {
     return {};
   }
-  // After it has been removed from all broker sets of that cluster.
+  // Removes the entity from the NameServers, after all broker sets have deleted it.
   virtual Result<void> forget(client::NameServer& names, const std::string& cluster,
                               const std::string& name) = 0;
-  // When every broker set has it.
+  // Reconciles the parts outside the brokers, once every broker set has the entity.
   virtual Besides look_after(const CustomResource& /*resource*/, const std::string& /*name*/,
                              const std::vector<BrokerSet>& /*sets*/,
                              const std::stop_token& /*stop*/) {

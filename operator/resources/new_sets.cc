@@ -82,7 +82,7 @@ Result<void> equip_quotas(client::Broker& from, client::Broker& to) {
 }  // namespace
 
 Result<void> equip(client::Broker& from, client::Broker& to) {
-  // Clients come as soon as the topics are there.
+  // Users and rules come first, because clients connect as soon as the topics exist.
   GANTRY_TRY(equip_users(from, to));
   GANTRY_TRY(equip_rules(from, to));
   GANTRY_TRY(equip_topics(from, to));
@@ -94,7 +94,7 @@ bool NewSets::pass(const std::vector<BrokerSet>& sets) {
   std::erase_if(equipped_, [&sets](const std::string& name) {
     return std::ranges::find(sets, name, &BrokerSet::name) == sets.end();
   });
-  const bool all_new = equipped_.empty();  // a new release: nobody has anything to give
+  const bool all_new = equipped_.empty();  // a new release has no set to copy from
   const auto model = std::ranges::find_if(sets, [this](const BrokerSet& set) {
     return !set.leader.empty() && equipped_.contains(set.name);
   });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Broker sets that join a cluster get the users, topics and consumer groups that the others have,
-// once, so that these use them. What has a resource is kept on every set anyway, see
-// resource_keeper.h.
+// Copies the cluster's users, topics and consumer groups once to each new broker set, so that
+// clients can use it. ResourceReconciler keeps those that have a resource on every set anyway.
 #pragma once
 
 #include <string>
@@ -15,18 +14,18 @@
 
 namespace gantry::ops {
 
-// Makes what `from` has and `to` lacks; changes nothing that is there.
+// Copies the entries that `to` lacks. Existing entries are not changed.
 Result<void> equip(client::Broker& from, client::Broker& to);
 
 class NewSets {
  public:
   explicit NewSets(client::Connections& connections) : connections_(connections) {}
 
-  // Sets that have been seen to, as the status of the GantryCluster says.
+  // Restores the names of the sets that need no copy from the status of the GantryCluster.
   void restore(Names equipped) { equipped_ = std::move(equipped); }
   const Names& equipped() const { return equipped_; }
 
-  // False: another pass soon may do what this one could not.
+  // Returns false if work remains and the pass should be repeated soon.
   bool pass(const std::vector<BrokerSet>& sets);
 
  private:

@@ -19,7 +19,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr Logger kLog("operator");
-constexpr const char* kBrokerSets = "brokerSets";  // of the status: where it has been brought about
+constexpr const char* kBrokerSets = "brokerSets";  // status field: sets with the spec applied
 constexpr const char* kLastDrift = "lastDrift";
 constexpr std::int64_t kOldDefinitionMs = 60'000;
 constexpr const char* kNameTaken = "NameTaken";
@@ -49,7 +49,7 @@ bool needs_a_person(const Condition& ready) {
          ready.reason == kNameTaken || ready.reason == "AmbiguousCluster";
 }
 
-// What stands in a status beside the verdict.
+// Returns the additional status fields, for Judgement::more.
 Json what_else(Json status) {
   status.erase("conditions");
   status.erase("observedGeneration");
@@ -88,7 +88,7 @@ bool ResourceReconciler::pass(const kube::CopyView& resources, const ClusterView
     const Claim* const holder =
         holder_among(std::ranges::equal_range(all, claim.name, {}, &Claim::name), cluster);
     Judgement& judgement = judgements.emplace_back(judge(claim, holder, cluster, stop));
-    // While its cluster is deleted, the only other one serves it but does not keep it.
+    // If the resource's cluster is deleted, the only other one serves it without rebinding it.
     const std::string bound = text_at(claim.resource.status, "/cluster");
     if (!cluster.is_ambiguous(claim.resource))
       judgement.more["cluster"] =
@@ -127,7 +127,7 @@ Result<void> ResourceReconciler::write_owners() {
   return outcome;
 }
 
-// Those of this cluster; of several with the same name at the brokers the oldest one first.
+// Returns this cluster's claims, sorted by their name on the brokers and then oldest first.
 std::vector<ResourceReconciler::Claim> ResourceReconciler::claims(
     const kube::CopyView& resources, const ClusterView& cluster) const {
   std::vector<Claim> found;
@@ -191,7 +191,7 @@ ResourceReconciler::Judgement ResourceReconciler::judge(const Claim& claim, cons
                     resource.paused ? "this resource" : "GantryCluster " + cluster.name));
   }
   if (holder != &claim) return no(kNameTaken, Cause::kNameTaken, why_taken(claim, holder, cluster));
-  // Also if the rest of the spec is refused.
+  // A user is disabled even if the rest of its spec is rejected.
   if (kind_.grants_access() && flag_at(resource.spec, "/enabled") == false && is_owner(claim) &&
       !resource.dry_run && !cluster.dry_run)
     disable(claim.name);
@@ -246,7 +246,7 @@ bool ResourceReconciler::exists(const std::string& name) const {
 
 Result<void> ResourceReconciler::put(const Claim& claim, const BrokerSet& set, const Json& spec) {
   client::Broker leader(connections_, set.leader);
-  // After a crash at this point, nobody would know that the new user has to be disabled.
+  // Record the owner first, or a crash could leave a new user that is never disabled.
   if (kind_.grants_access() && !is_owner(claim) && !exists(claim.name)) {
     owners_.assign(claim.name, claim.resource, Owner::State::kPending);
     GANTRY_TRY(owners_.write(leader));

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings what brokers have to what the resources of one kind ask for, in passes: each one compares
-// everything anew, remembers nothing of the one before, and tells each resource how it stands.
+// Makes the brokers match the custom resources of one kind. Each pass compares everything again and
+// updates the status of each resource.
 //
-// The resource wins over changes by hand. It changes and deletes only what it owns, according to
+// A resource overrides manual changes, but changes and deletes only what it owns according to
 // OwnerRecords. Deleting a resource keeps the topic or group, unless the operator saw the deletion
 // of a resource with the deletionPolicy Delete. There are no finalizers, so Gantry never blocks the
-// deletion of a namespace. If a deletion was not seen, topics and groups stay, and users are
-// disabled.
+// deletion of a namespace. After a missed deletion, topics and groups stay, and users are disabled.
 #pragma once
 
 #include <set>
@@ -27,45 +26,45 @@
 
 namespace gantry::ops {
 
-// What a pass knows of the cluster.
+// The state of the cluster at the start of a pass.
 struct ClusterView {
   std::string name{};  // of its GantryCluster
   std::string name_space{};
-  std::string at_brokers{};             // its name there
+  std::string at_brokers{};             // the cluster name that the brokers use
   std::vector<std::string> clusters{};  // all GantryClusters in this namespace
   std::vector<BrokerSet> sets{};
-  std::string problem{};  // nothing is known of the sets
+  std::string problem{};  // why `sets` is unknown; empty if it is known
   bool paused = false;
   bool dry_run = false;
   std::string transfers{};  // KIND/NAME=NAMESPACE, separated by commas or blanks
 
-  // Whether the resource is this cluster's to serve. Where it names none of several clusters, the
-  // first of them reports that.
+  // Returns true if this cluster is responsible for the resource. An ambiguous resource belongs to
+  // the first cluster, which reports the ambiguity.
   bool serves(const CustomResource& resource) const;
-  // It names none of several clusters, and none of them has served it.
+  // Returns true if the resource names none of several clusters, and none has served it yet.
   bool is_ambiguous(const CustomResource& resource) const;
-  // The namespace to which KIND/NAME is transferred. Empty: there is none.
+  // Returns the namespace to which KIND/NAME is transferred, or an empty string.
   std::string transferee(const std::string& subject) const;
 };
 
 using Names = std::set<std::string, std::less<>>;
 
-// Of resources that were deleted with the deletionPolicy Delete, until the brokers have followed.
+// Resources deleted with the deletionPolicy Delete, whose deletion on the brokers is pending.
 struct PendingDeletions {
   Names names, uids;
 };
 
 class ResourceReconciler {
  public:
-  // Everything given outlives the keeper, which belongs to the thread of `client`.
+  // All arguments must outlive the reconciler, which belongs to the thread of `client`.
   ResourceReconciler(ManagedKind& kind, kube::ApiClient& client, kube::Events& events,
                      client::Connections& connections, client::NameServer& names);
 
   void note_deleted(const kube::Object& object, const ClusterView& cluster,
                     PendingDeletions& deletions);
 
-  // Takes out of `deletions` what is gone, has a resource again, or was not owned.
-  // False: another pass soon may do what this one could not.
+  // Drops the `deletions` that are complete, have a resource again, or were not owned. Returns
+  // false if work remains and the pass should be repeated soon.
   bool pass(const kube::CopyView& resources, const ClusterView& cluster,
             PendingDeletions& deletions, const std::stop_token& stop);
 
@@ -77,14 +76,14 @@ class ResourceReconciler {
   struct Judgement {
     Condition ready;
     std::vector<Condition> others{};
-    nlohmann::json more = nlohmann::json::object();  // of the status
-    std::string drift{};                             // what somebody has changed by hand
+    nlohmann::json more = nlohmann::json::object();  // additional status fields
+    std::string drift{};                             // the manual changes that were found
   };
   std::string name_of(const CustomResource& resource) const;
   std::vector<Claim> claims(const kube::CopyView& resources, const ClusterView& cluster) const;
   void look(const ClusterView& cluster);
   Result<void> write_owners();
-  // Of the claims to one name, the one that may manage it. Null: none is of the right namespace.
+  // Picks the claim that may manage a name. Returns null if none is in the right namespace.
   const Claim* holder_among(std::span<const Claim> rivals, const ClusterView& cluster) const;
   std::string why_taken(const Claim& claim, const Claim* holder, const ClusterView& cluster) const;
   bool is_owner(const Claim& claim) const;
@@ -93,7 +92,7 @@ class ResourceReconciler {
   Result<void> put(const Claim& claim, const BrokerSet& set, const nlohmann::json& spec);
   bool exists(const std::string& name) const;
   Finding compare(const BrokerSet& set, const std::string& name, const nlohmann::json& spec);
-  // Why it cannot be on spec.brokerSet alone; empty: it can, or the spec names none.
+  // Explains why spec.brokerSet cannot be honored. Returns an empty string if it can, or is unset.
   std::string refuses_placement(const std::string& name, const nlohmann::json& spec) const;
   Judgement bring_about(const Claim& claim, const nlohmann::json& spec, const ClusterView& cluster,
                         const std::stop_token& stop);
@@ -101,7 +100,7 @@ class ResourceReconciler {
   void clean_up(std::span<const Claim> all, const ClusterView& cluster, PendingDeletions& deletions,
                 const std::stop_token& stop);
   bool has_vanished(const Owner& owner, const std::stop_token& stop);
-  bool disable(const std::string& name);  // false: not everywhere yet
+  bool disable(const std::string& name);  // returns true once all broker sets have done so
   void repeat_missed_deletions();
   bool knows_all_sets() const;
   bool remove(const std::string& name, const ClusterView& cluster);
@@ -117,8 +116,8 @@ class ResourceReconciler {
   client::Connections& connections_;
   client::NameServer& names_;
   kube::ApiClient& client_;
-  std::vector<BrokerSet> sets_;          // with what was found out by looking at them
-  std::vector<BrokerSet> checked_sets_;  // when all last had the same records of owners
+  std::vector<BrokerSet> sets_;          // look() clears the leaders that are unreachable
+  std::vector<BrokerSet> checked_sets_;  // the sets when their owner records last agreed
   std::int64_t old_definition_until_ms_ = 0;
   bool settled_ = true;
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows whether a thread makes progress: it says when it begins to work on something, goes on, and
-// waits. Written by that thread, read by any.
+// Detects a stuck thread. The thread calls beat() whenever it makes progress, and rest() before it
+// waits. Any thread may read the result.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,7 @@ class ProgressMonitor {
  public:
   void beat() { busy_since_us_ = system_clock().steady_us(); }
   void rest() { busy_since_us_ = 0; }
-  // Since the last sign of progress; 0 while it waits.
+  // Returns the time since the last beat(), or 0 while the thread rests.
   std::int64_t silent_us() const {
     const std::int64_t since = busy_since_us_;
     return since == 0 ? 0 : system_clock().steady_us() - since;

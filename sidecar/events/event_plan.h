@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// When which Event is posted, from what the broker has said of its readiness. Pure; times are of a
-// steady clock. Belongs to one thread.
+// Decides when to post Kubernetes Events about the broker's readiness. Does no I/O, uses steady
+// clock times, and belongs to one thread.
 //
-// A condition is reported when it has lasted for `delay`, then at most once in `interval`, and each
-// reason for itself: texts that change from one answer to the next make no more Events. When the
-// broker is ready after that, one Normal Event ends it. A broker that goes to and fro is held to
-// `burst` Events and one more in each interval, as client-go's recorder does.
+// A Warning is due once a problem has lasted for `delay`, and then at most once per `interval` and
+// reason, even if its message changes. One Normal Event follows when the broker is ready again. As
+// in client-go's recorder, a flapping broker is limited to `burst` Events plus one per interval.
 #pragma once
 
 #include <cstdint>
@@ -29,9 +28,8 @@ class EventPlan {
  public:
   explicit EventPlan(EventPlanOptions options) : options_(options) {}
 
-  // What the broker has just said.
   void note(const ReadinessAnswer& answer, std::int64_t now_us);
-  // What has to be posted now; nothing: nothing. Say then what became of it.
+  // Returns the Event to post now, if any. The caller must then call posted() or failed().
   std::optional<kube::Event> due(std::int64_t now_us) const;
   void posted(const kube::Event& event, std::int64_t now_us);
   void failed(std::int64_t now_us) { not_before_us_ = now_us + options_.retry_us; }
@@ -39,12 +37,12 @@ class EventPlan {
  private:
   const EventPlanOptions options_;
   std::optional<ReadinessProblem> problem_;
-  std::int64_t since_us_ = 0;                     // there has been some trouble
-  bool ready_ = false;                            // it was, the last time
-  std::map<std::string, std::int64_t> reported_;  // reason -> when, since it was last ready
+  std::int64_t since_us_ = 0;                     // when problem_ last became non-empty
+  bool ready_ = false;                            // according to the latest response
+  std::map<std::string, std::int64_t> reported_;  // last post by reason; cleared on recovery
   std::string last_reason_;                       // of the last Warning
-  std::int64_t not_before_us_ = 0;                // because of a failure
-  std::int64_t spent_until_us_ = 0;               // posts move it an interval ahead
+  std::int64_t not_before_us_ = 0;                // earliest retry after a failed post
+  std::int64_t spent_until_us_ = 0;               // rate limit: each post adds one interval
 };
 
 }  // namespace gantry::sidecar

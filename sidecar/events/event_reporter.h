@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that asks the broker for its readiness and posts Kubernetes Events about the own pod.
-// Nothing waits for it and nothing depends on it: what it cannot post is logged once, counted and
-// tried again later.
+// A thread that polls the broker's readiness and posts Kubernetes Events about this pod. Posting is
+// best effort: a failure is logged once, counted and retried later.
 #pragma once
 
 #include <chrono>
@@ -21,14 +20,14 @@ namespace gantry::sidecar {
 inline constexpr const char* kReporter = "gantry-sidecar";
 
 struct EventOptions {
-  std::chrono::milliseconds delay{30'000};      // that a condition has to last
-  std::chrono::milliseconds interval{300'000};  // between two counts of the same condition
+  std::chrono::milliseconds delay{30'000};      // a problem is posted once it lasts this long
+  std::chrono::milliseconds interval{300'000};  // between two posts of the same problem
 };
 
 class EventReporter {
  public:
-  // `uid` is asked on this thread, for the pod's uid; empty: not known, or not ours any more, and
-  // nothing is posted.
+  // `uid` runs on the reporter's thread and returns the pod's uid. No Event is posted while it is
+  // empty, which means that the pod is unknown or has been replaced.
   EventReporter(kube::ApiClient client, BrokerClient broker, kube::ObjectReference pod,
                 std::function<std::string()> uid, EventOptions options,
                 metrics::Registry& registry);
@@ -38,7 +37,7 @@ class EventReporter {
 
   void start();
   void request_stop() { thread_.request_stop(); }
-  void stop();  // idempotent; waits for a request under way
+  void stop();  // idempotent; waits for a request in flight
 
  private:
   void run(const std::stop_token& stop);
@@ -52,7 +51,7 @@ class EventReporter {
   kube::Events events_;
   EventPlan plan_;
   EventMetrics metrics_;
-  std::string obstacle_;  // that was logged last
+  std::string obstacle_;  // the last error logged
   std::jthread thread_;
 };
 

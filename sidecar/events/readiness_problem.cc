@@ -11,7 +11,7 @@
 namespace gantry::sidecar {
 namespace {
 
-// What an Event's message may have, without the advice: that must never be cut off.
+// Limits the bytes of the cause, so that the advice after it always fits into the Event.
 constexpr std::size_t kCauseMax = 700;
 
 constexpr std::array kPassing{reason::kStarting,   reason::kStopping, reason::kInMaintenance,
@@ -49,7 +49,7 @@ constexpr auto kAdvice = std::to_array<Advice>({
 });
 constexpr std::string_view kSeeTheLog = "See the log of the broker (kubectl logs -c broker).";
 
-// As a sentence, cut at a character's begin.
+// Shortens `text` at a UTF-8 character boundary and ends it with a period.
 std::string sentence_of(std::string text) {
   if (text.size() > kCauseMax) {
     std::size_t end = kCauseMax;

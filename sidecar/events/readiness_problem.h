@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What of a broker's readiness somebody has to act on, and what to do about it. Pure.
+// Finds the readiness failures that need an administrator, and adds advice. Does no I/O.
 #pragma once
 
 #include <optional>
@@ -9,16 +9,16 @@
 
 namespace gantry::sidecar {
 
-inline constexpr const char* kBrokerNotReady = "BrokerNotReady";  // for what has no own reason
+inline constexpr const char* kBrokerNotReady = "BrokerNotReady";  // the fallback reason
 inline constexpr const char* kBrokerReady = "BrokerReady";
 
 struct ReadinessProblem {
   std::string reason{};   // of the Event
-  std::string message{};  // what is the matter, and the advice
+  std::string message{};  // the cause, followed by advice
 };
 
-// Nothing: the broker is ready, or will be without anybody's doing, or nothing is known. With
-// several failed checks the first one counts that needs somebody.
+// Describes the first failed check that will not pass by itself. Returns nullopt if there is none,
+// or if the broker's readiness is unknown.
 std::optional<ReadinessProblem> find_readiness_problem(const ReadinessAnswer& answer);
 
 }  // namespace gantry::sidecar

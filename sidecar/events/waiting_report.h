@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says in an Event of the own pod what is waited for, when that lasts, when it changes, and now and
-// then again.
-// Posting that fails is tried again later, and nothing depends on it. One thread at a time.
+// Posts the reason for a long wait as an Event of this pod, and again when it changes or an
+// interval has passed. Posting is best effort, and failures are retried. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -29,7 +28,7 @@ class WaitingReport {
                 std::function<std::string()> uid, EventOptions options,
                 metrics::Registry& registry);
 
-  // Empty: nothing is waited for.
+  // An empty text ends the wait.
   void note(const std::string& waiting);
 
  private:
@@ -41,8 +40,8 @@ class WaitingReport {
   const EventOptions options_;
   kube::Events events_;
   EventMetrics metrics_;
-  std::int64_t since_us_ = 0;       // it has waited; steady, 0: it does not
-  std::int64_t not_before_us_ = 0;  // the next Event
+  std::int64_t since_us_ = 0;       // steady time when the wait began, or 0
+  std::int64_t not_before_us_ = 0;  // earliest time of the next Event
   std::string said_;
   std::int64_t said_us_ = 0;
 };

@@ -21,7 +21,7 @@ constexpr Logger kLog("sidecar");
 // when the API server is back.
 constexpr kube::RetryPolicy kAgain{.first_delay = milliseconds(200),
                                    .delay_max = milliseconds(3000)};
-// What does not pass by itself (rights, certificates) is tried at this pace.
+// The retry interval for failures that need an administrator (permissions, certificates).
 constexpr milliseconds kAgainAfterRefusal{15'000};
 
 bool passes_by_itself(const Step& step) {
@@ -90,7 +90,7 @@ std::int64_t LabelLoop::look_now() {
   return ++looks_asked_;
 }
 
-// Under the mutex. A step under way ends its pauses: it is about something older.
+// Requires mutex_. Interrupts the pauses of a running step, whose input is now stale.
 void LabelLoop::wake() {
   woken_ = true;
   newer_.request_stop();
@@ -135,7 +135,7 @@ void LabelLoop::take_step(Lock& lock) {
   report(step);
 
   lock.lock();
-  // What was asked for in vain is still asked for.
+  // A requested read that failed stays pending.
   if (look && !looked && step.result == StepResult::kFailed) look_ = true;
   if (looked) status_.last_look = asked;
   status_.in_step =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The thread of the LeaderLabelReconciler: a step for each change of what is known of the broker, a
-// look at the real pod now and then, and another try after failures, later each time. Once a new
-// leader has its label, the thread removes those of former leaders.
+// Runs the LeaderLabelReconciler on a thread: after each change of the broker's role, periodically
+// with a fresh read of the pod, and with backoff after failures. Once a new leader has its label,
+// the thread removes those of former leaders.
 #pragma once
 
 #include <chrono>
@@ -27,12 +27,12 @@
 namespace gantry::sidecar {
 
 struct LabelStatus {
-  std::optional<bool> leads{};     // what the label has to say
+  std::optional<bool> leads{};     // the desired state of the label
   std::int64_t term = 0;           // in which the broker leads
-  bool in_step = false;            // and says, as far as is known
+  bool in_step = false;            // the label is known to match `leads`
   bool lost = false;               // there is no such pod any more
   std::optional<bool> deleting{};  // the pod is being deleted
-  bool refused = false;            // the last request lacked the right, so that may be outdated
+  bool refused = false;            // the last request was denied, so `deleting` may be stale
   std::string uid{};
   std::string obstacle{"the pod has not been read yet"};
   std::int64_t last_look = 0;  // see look_now()
@@ -48,15 +48,15 @@ class LabelLoop {
   LabelLoop& operator=(const LabelLoop&) = delete;
 
   void start();
-  void stop();  // idempotent; waits for a request under way
+  void stop();  // idempotent; waits for a request in flight
 
   // Any thread.
   void want(std::optional<bool> leads, std::int64_t term);
-  // Returns what `last_look` will reach when the real pod has been seen. A look that is under way
-  // does not count, because it may show the pod as it was before.
+  // Requests a read of the pod, and returns the value that `last_look` reaches after it. A read in
+  // flight does not count, because its result may be stale.
   std::int64_t look_now();
   LabelStatus status() const;
-  // False: the status was not like that within `timeout`.
+  // Returns false if the condition does not hold within `timeout`.
   bool wait_until(const std::function<bool(const LabelStatus&)>& condition,
                   std::chrono::milliseconds timeout);
   const ProgressMonitor& progress() const { return progress_; }
@@ -86,7 +86,7 @@ class LabelLoop {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   LabelStatus status_;      // guarded by mutex_, as are the others
-  std::stop_source newer_;  // stops a step that works on what is not wanted any more
+  std::stop_source newer_;  // interrupts a step whose input is stale
   std::int64_t looks_asked_ = 0;
   bool woken_ = false, look_ = false, stopping_ = false;
   std::thread thread_;

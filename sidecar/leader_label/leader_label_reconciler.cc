@@ -45,7 +45,7 @@ std::expected<void, Step> LeaderLabelReconciler::look_at_pod(const std::stop_tok
 }
 
 Step LeaderLabelReconciler::fail(kube::ApiError error) {
-  // What the request was about is not what was known of it.
+  // The cached pod is stale.
   if (error.is_conflict() || error.is_status(404)) pod_.reset();
   Step step{.result = error.is_status(404) ? StepResult::kLost : StepResult::kFailed,
             .obstacle = error.describe()};
@@ -53,7 +53,7 @@ Step LeaderLabelReconciler::fail(kube::ApiError error) {
   return step;
 }
 
-// Each term is written down, because another sidecar may have removed the label of an earlier one.
+// Every new term is written, because another sidecar may have removed the label of an earlier one.
 bool LeaderLabelReconciler::as_wanted(bool leads, std::int64_t term) const {
   return leads ? label_.term_of(*pod_) == term : !label_.is_on(*pod_);
 }

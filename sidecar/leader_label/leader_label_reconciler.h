@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings the leader label of one pod to what it has to be, one step at a time. The pod is read only
-// when nothing is known of it or when asked to; otherwise only changes cost a request. Belongs to
-// one thread.
+// Makes the leader label of one pod match its broker's role. The pod is cached, so a step sends a
+// request only to change the label or to refresh the cache. Belongs to one thread.
 #pragma once
 
 #include <cstdint>
@@ -17,33 +16,33 @@ namespace gantry::sidecar {
 
 struct PodIdentity {
   std::string name;
-  std::string uid;  // empty: that of the first pod of that name that is seen
+  std::string uid;  // if empty, the uid is taken from the first read of the pod
 };
 
 enum class StepResult : std::uint8_t {
-  kInStep,   // the label is what it has to be
-  kUnknown,  // the pod is known, what it has to be is not
-  kFailed,   // not known or not changed; `error` says why
-  kLost,     // the pod is gone, or another one has its name: there is nothing to keep
+  kInStep,   // the label matches the broker's role
+  kUnknown,  // the broker's role is unknown
+  kFailed,   // the pod could not be read or updated
+  kLost,     // the pod was deleted, or replaced by one of the same name
 };
 
 struct Step {
   StepResult result = StepResult::kFailed;
-  std::optional<bool> changed{};  // the label has been: true set, false removed
+  std::optional<bool> changed{};  // true if the step set the label, false if it removed it
   std::optional<kube::ApiError> error{};
-  std::string obstacle{};  // why it is not in step, for people; empty: it is
+  std::string obstacle{};  // the human-readable reason; empty for kInStep
 };
 
 class LeaderLabelReconciler {
  public:
   LeaderLabelReconciler(kube::Pods pods, PodIdentity identity, LeaderLabel label);
 
-  // `term`: the one in which the broker leads, if it does. `look`: read the pod first, whatever is
-  // known. `stop` ends pauses between attempts.
+  // `term` is the broker's Raft term, if it leads. `look` refreshes the cached pod first. `stop`
+  // interrupts the pauses between attempts.
   Step step(std::optional<bool> leads, std::int64_t term, bool look,
             const std::stop_token& stop = {});
 
-  // As last seen; nothing: not known.
+  // Returns the cached pod, if any.
   const std::optional<kube::Pod>& pod() const { return pod_; }
   const std::string& uid() const { return identity_.uid; }
 

@@ -17,7 +17,7 @@ using std::chrono::microseconds;
 using std::chrono::milliseconds;
 
 constexpr Logger kLog("sidecar");
-constexpr milliseconds kWait{500};     // how long the broker may hold a question
+constexpr milliseconds kWait{500};     // how long the broker may hold a long poll
 constexpr milliseconds kAnswer{1000};  // how long it may take on top of that
 constexpr milliseconds kAskAtLeast{50};
 constexpr int kQuickFailures = 4;
@@ -27,13 +27,13 @@ bool answered(Seen seen) { return seen == Seen::kLeads || seen == Seen::kFollows
 }  // namespace
 
 milliseconds pause_after(const Question& question, milliseconds poll_interval) {
-  // A connection broke: what is behind it is known soon. The port of a process that dies may take
-  // another connection before it is closed.
+  // Retry soon after a broken connection, to learn whether the broker has exited. A dying process
+  // may accept one more connection before its port closes.
   if (question.failures == 1) return milliseconds(0);
   if (question.failures > 0) {
     return question.failures <= kQuickFailures ? poll_interval / 8 : poll_interval;
   }
-  // News, or a question that was held: the next one is held, too.
+  // After a change or a held request, the broker will hold the next request, so no pause is needed.
   const bool can_wait = !question.answer.state.empty();
   const bool changed = question.answer.state != question.known;
   return can_wait && (changed || question.took >= kWait / 2) ? milliseconds(0) : poll_interval;
@@ -75,7 +75,7 @@ void LeaderWatch::run(const std::stop_token& stop) {
   }
 }
 
-// A silent broker is asked so that the answer, or none, is there when patience ends.
+// A request to an unreachable broker times out when broker_timeout expires.
 Question LeaderWatch::ask() {
   Question question{.known = state_};
   const milliseconds wait = state_.empty() ? milliseconds(0) : kWait;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that asks the broker whether it leads, again and again, and tells when the judgement is
-// another one. The broker holds the question until something changes (docs: /v1/leadership), so a
-// change is known in milliseconds and an unchanged state costs two requests a second.
+// A thread that long-polls the broker's role (/v1/leadership) and reports it to a listener. A
+// change is seen within milliseconds, and an unchanged state costs two requests a second.
 #pragma once
 
 #include <chrono>
@@ -25,18 +24,17 @@ struct LeaderWatchOptions {
   std::chrono::milliseconds broker_timeout{3000};
 };
 
-// One question to the broker and what became of it.
+// One request to the broker, and its outcome.
 struct Question {
   std::string known{};  // the state that was waited for
   LeadershipAnswer answer{};
   std::chrono::milliseconds took{};
-  int failures = 0;  // questions in a row without an answer, this one included
+  int failures = 0;  // consecutive requests without a response, including this one
 };
 
 class LeaderWatch {
  public:
-  // Called on the watching thread after each question, with what is known now. `term` is 0
-  // unless the broker leads.
+  // Runs on the watch's thread after each request. `term` is 0 unless the broker leads.
   using Listener = std::function<void(std::optional<bool> leads, std::int64_t term)>;
 
   LeaderWatch(std::string host_port, LeaderWatchOptions options, metrics::Registry& registry,
@@ -46,12 +44,11 @@ class LeaderWatch {
   LeaderWatch& operator=(const LeaderWatch&) = delete;
 
   void start();
-  void stop();  // idempotent; waits for a question under way
+  void stop();  // idempotent; waits for a request in flight
   const ProgressMonitor& progress() const { return progress_; }
-  // The last thing that was seen, for people. Any thread.
+  // Describes the last response in human-readable form. Any thread.
   std::string last_seen() const;
-  // Until nobody listens at the broker's address, as far as was last seen; false: `timeout` came
-  // first. Any thread.
+  // Blocks until the broker's port is seen closed. Returns false after `timeout`. Any thread.
   bool wait_until_gone(std::chrono::milliseconds timeout) const;
 
  private:
@@ -75,7 +72,7 @@ class LeaderWatch {
   std::jthread thread_;
 };
 
-// How long to leave the broker alone after that question.
+// Returns the pause before the next request.
 std::chrono::milliseconds pause_after(const Question& question,
                                       std::chrono::milliseconds poll_interval);
 

@@ -17,9 +17,9 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr Logger kLog("sidecar");
-constexpr milliseconds kPause{5000};      // nothing is to be done
-constexpr milliseconds kBusyPause{1000};  // something is being done, or waited for
-// A pod that is replaced is away for a moment, and so is a process that its kubelet starts again.
+constexpr milliseconds kPause{5000};      // between passes while idle
+constexpr milliseconds kBusyPause{1000};  // between passes while a change is pending
+// A pod or process counts as gone only after this time, because a restart also removes it briefly.
 constexpr std::int64_t kGoneUs = 10'000'000;
 constexpr milliseconds kQuestionMax{2000};
 
@@ -28,7 +28,7 @@ bool leads(const SetState& set) {
                              [](const SetMember& member) { return member.self && member.leader; });
 }
 
-// Nobody is to come, to go or to be restarted.
+// Returns true if no member has to join, leave or restart.
 bool settled(const kube::StatefulSet& wanted, const SetState& set) {
   const bool templates = wanted.restarts_pods || (!wanted.update_revision.empty() &&
                                                   wanted.updated_replicas == wanted.replicas);
@@ -73,8 +73,8 @@ void MembershipReconciler::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "set-keeper");
   for (bool has_seen_it = false;;) {
     progress_.beat();
-    // Only after a first look does a refusal at the end of the pod mean that the right was taken
-    // away.
+    // Read the StatefulSet once early. Only after a successful read does a rejection during
+    // shutdown show that the permission was revoked.
     has_seen_it = has_seen_it || wanted_.look().known != WantedSet::Known::kUnknown;
     std::string waiting;
     const auto set = broker_.own_state();
@@ -109,7 +109,7 @@ std::string MembershipReconciler::lead(const SetState& set, const std::stop_toke
   return carry_out(step, view, stop);
 }
 
-// A pause that ends with fewer replicas than a leader needs: nobody has left the set meanwhile.
+// Detects a paused broker set that was resumed with fewer replicas than a quorum of its voters.
 std::string MembershipReconciler::too_few_pods(const SetState& set) {
   const WantedSet::Look look = wanted_.look();
   const auto voters = std::ranges::count_if(set.members, &SetMember::voter);
@@ -144,7 +144,7 @@ kube::ApiResult<std::vector<PodView>> MembershipReconciler::look_at_pods(
     } else {
       metrics_.failed(pod.error().failure);
       if (pod.error().is_status(403)) return std::unexpected(pod.error());
-      continue;  // nothing is known of it
+      continue;  // the pod's state is unknown
     }
     views.push_back(std::move(view));
   }
@@ -163,7 +163,7 @@ std::string MembershipReconciler::carry_out(const SetStep& step, const SetView& 
   };
   struct Done {
     const char* name;
-    std::string text;  // what comes of it, as long as nothing else is known
+    std::string text;  // the status to report until the next pass
     Result<void> result;
   };
   const auto act = [&]() -> Done {
@@ -187,8 +187,8 @@ std::string MembershipReconciler::carry_out(const SetStep& step, const SetView& 
         return {"free-volume", step.waiting + ". The sidecar would do that", std::move(freed)};
       }
       case Act::kRestartPod:
-        // A surplus learner is never ready, and with it the budget allows nothing. The pod still
-        // waits for its turn.
+        // A surplus learner is never ready, so the PodDisruptionBudget would block every eviction.
+        // A deleted pod still waits for its stop permit.
         return {"restart-pod", pod + " is being restarted",
                 of_pod(wanted_voters(view.wanted.replicas) == view.wanted.replicas
                            ? pods_.evict(pod, uid, stop)
@@ -203,7 +203,7 @@ std::string MembershipReconciler::carry_out(const SetStep& step, const SetView& 
   return done.text;
 }
 
-// For so long that it does not just begin.
+// Returns true once the broker has been absent for too long to be merely starting.
 bool MembershipReconciler::broker_is_gone() {
   const std::int64_t now_us = system_clock().steady_us();
   if (process_.leadership({}, milliseconds(0), kQuestionMax).seen != Seen::kGone) {
@@ -214,7 +214,8 @@ bool MembershipReconciler::broker_is_gone() {
   return now_us - broker_gone_since_us_ >= kGoneUs;
 }
 
-// Its controller leaves that to us, and a leader may be missing just because of this pod.
+// The StatefulSet controller leaves updates to the sidecars. This one cannot wait for the leader's
+// sidecar, because the quorum may depend on this pod.
 void MembershipReconciler::replace_own_pod(const std::stop_token& stop) {
   const WantedSet::Look look = wanted_.look();
   if (look.known != WantedSet::Known::kThere || !look.obstacle.empty()) return;

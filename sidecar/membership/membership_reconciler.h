@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that brings the broker set to what its StatefulSet asks for, step by step (set_plan.h),
-// as long as the broker of this pod leads. Without a leader nobody changes anything, except that a
-// pod of an earlier template whose broker does not run is replaced by its own sidecar.
+// A thread that makes the membership match the StatefulSet, step by step (set_plan.h), while this
+// pod's broker leads. On any other pod, it only replaces that pod if its template is outdated and
+// its broker is not running.
 //
-// Brokers serve without it: what it cannot do is logged once, shown to whoever asks for the
-// members, said in an Event of its pod when it lasts, and tried again.
+// Brokers serve without this thread. A blocked step is logged once, shown in the member list,
+// posted as an Event if it persists, and retried.
 #pragma once
 
 #include <chrono>
@@ -31,7 +31,8 @@ using membership_client::SetClient;
 
 class MembershipReconciler {
  public:
-  // `client`: nobody else's. `broker`: its HTTP, host:port. `wanted` and `report` outlive it.
+  // `client` must not be shared. `broker` is the broker's HTTP host:port. `wanted` and `report`
+  // must outlive the reconciler.
   MembershipReconciler(kube::ApiClient client, const std::string& name_space, WantedSet& wanted,
                        const std::string& broker, WaitingReport& report,
                        metrics::Registry& registry);
@@ -41,15 +42,15 @@ class MembershipReconciler {
 
   void start();
   void request_stop() { thread_.request_stop(); }
-  void stop();  // idempotent; waits for a request under way
+  void stop();  // idempotent; waits for a request in flight
   const ProgressMonitor& progress() const { return progress_; }
 
  private:
   void run(const std::stop_token& stop);
-  // What is waited for; empty: nothing.
+  // These two describe the pending change, or return an empty string if there is none.
   std::string lead(const SetState& set, const std::stop_token& stop);
   std::string too_few_pods(const SetState& set);
-  // Fails only for lack of a right. Pods that cannot be read for another reason are left out.
+  // Fails only if permission is denied. Pods that cannot be read for another reason are omitted.
   kube::ApiResult<std::vector<PodView>> look_at_pods(const kube::StatefulSet& wanted,
                                                      const SetState& set,
                                                      const std::stop_token& stop);
@@ -65,13 +66,13 @@ class MembershipReconciler {
   LostVolume lost_volume_;
   WantedSet& wanted_;
   const SetClient broker_;
-  const BrokerClient process_;  // whether there is one
+  const BrokerClient process_;  // detects whether the broker is running
   WaitingReport& report_;
   SetMetrics metrics_;
   ProgressMonitor progress_;
   std::map<int, std::int64_t> missing_since_us_;  // pods that are not there, by ordinal
-  std::int64_t broker_gone_since_us_ = 0;         // 0: it is there
-  std::string told_;                              // what is waited for, as people were told last
+  std::int64_t broker_gone_since_us_ = 0;         // 0 while the broker is running
+  std::string told_;                              // the pending change last sent to the broker
   std::jthread thread_;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The broker of this pod as the rules of departure see it: through its HTTP port.
+// Implements OwnBroker with requests to the HTTP port of this pod's broker.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ class BrokerOverHttp final : public OwnBroker {
   Result<SetState> state() override { return broker_.state(); }
   Result<SetState> own_state() override { return broker_.own_state(); }
   Result<SetState> state_at(const SetMember& member) override {
-    // Several may be asked in turn, and the hook waits for the answer.
+    // The timeout is short because the hook may have to wait for several members in sequence.
     constexpr std::chrono::seconds kAnswerMax{3};
     if (member.connected) return SetClient(member.http_address).state(kAnswerMax);
     // All pods of a StatefulSet have the same ports.

@@ -63,7 +63,7 @@ class Drain {
     return std::clamp(left(), milliseconds(1), kDrainQuestionMax);
   }
 
-  // Nothing: go on.
+  // Returns nullopt while the drain must keep waiting.
   std::optional<DrainOutcome> judge(const MaintenanceAnswer& answer) {
     switch (answer.seen) {
       case Seen::kFollows:
@@ -79,13 +79,13 @@ class Drain {
       return DrainOutcome{Drained::kImpossible, answer.detail};
     }
     if (answer.http_status == 0) return std::nullopt;
-    // It starts or stops: then it has nothing to hand over.
+    // A broker that is starting or stopping may have no leadership to transfer.
     const auto leadership = client_.leadership({}, milliseconds(0), question_timeout());
     if (leadership.seen != Seen::kFollows) return std::nullopt;
     return DrainOutcome{Drained::kMoved, "the broker does not lead: " + answer.detail};
   }
 
-  // What lacks a successor for the moment may find one; what has no other voter will not.
+  // A leader without a successor may still find one, unless it is the only voter.
   std::optional<DrainOutcome> judge_leader(const MaintenanceAnswer& answer) {
     if (answer.obstacle.empty() || !answer.finished) return std::nullopt;
     const auto set = set_.own_state(question_timeout());
@@ -95,7 +95,7 @@ class Drain {
         "no other member can become leader, the broker rejects new messages: " + answer.obstacle};
   }
 
-  // Until leadership changes, as far as the broker lets itself be waited for.
+  // Long-polls for a leadership change, and sleeps if the broker responds early without one.
   void wait_for_change() {
     const std::int64_t began = clock_.steady_us();
     const auto now = client_.leadership(state_, std::min(kWaitMax, left()), question_timeout());

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// `gantry-sidecar drain`: takes a broker out of service before its pod ends, as a preStop hook.
-// Asks for maintenance, in which the broker hands over leadership, and waits until it does not lead
-// any more. A broker that has led then stays for a while: what the leader Service still leads to it
-// is forwarded meanwhile. Blocks.
+// `gantry-sidecar drain`, the preStop hook: puts the broker into maintenance and blocks until it
+// has transferred leadership. A former leader then lingers to forward the requests that the leader
+// Service still routes to it.
 #pragma once
 
 #include <chrono>
@@ -15,22 +14,22 @@ namespace gantry::sidecar {
 
 struct DrainOptions {
   std::string host_port;
-  std::chrono::milliseconds timeout{30'000};  // for all of it
-  std::chrono::milliseconds linger{0};        // after a leader has handed over
+  std::chrono::milliseconds timeout{30'000};  // includes `linger`
+  std::chrono::milliseconds linger{0};        // the wait after a leadership transfer
   std::chrono::milliseconds poll_interval{200};
 };
 
 enum class Drained : std::uint8_t {
-  kMoved,       // it does not lead (any more)
+  kMoved,       // the broker is not the leader
   kGone,        // there is no broker
-  kAlone,       // nobody can take over: it refuses new messages now
-  kImpossible,  // this broker cannot be asked
+  kAlone,       // there is no other voter; the broker now rejects new messages
+  kImpossible,  // the maintenance request was rejected, or its response is invalid
   kTimedOut,
 };
 
 struct DrainOutcome {
   Drained drained = Drained::kTimedOut;
-  std::string text{};  // for people
+  std::string text{};  // human-readable
 };
 
 DrainOutcome drain(const DrainOptions& options, const Clock& clock = system_clock());

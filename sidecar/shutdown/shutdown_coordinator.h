@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers the preStop hook of the broker's container, which waits as long as it is told to
-// (shutdown_rules.h). The sidecar outlives the broker. Any thread.
+// Tells the preStop hook of the broker's container whether to proceed or wait (shutdown_rules.h).
+// The sidecar outlives the broker. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -23,7 +23,7 @@ class ShutdownCoordinator {
         report_(report),
         rules_(wanted.pod(), broker_, clock) {}
 
-  // `left`: until the pod is ended whatever anybody says.
+  // `left` is the time until Kubernetes kills the pod.
   ShutdownDecision ask(Leaving leaving, std::chrono::seconds left);
 
  private:

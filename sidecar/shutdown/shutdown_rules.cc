@@ -11,12 +11,12 @@ namespace gantry::sidecar {
 namespace {
 
 constexpr Logger kLog("sidecar");
-// Enough to hand over and to stop in order.
+// This is enough time to transfer leadership and stop cleanly.
 constexpr std::chrono::seconds kHurry{90};
-// Longer than any election, and than DNS names the address that a leader had before it was
-// restarted. Without a leader nobody is served, and a restart may help.
+// This outlasts any election, and the stale DNS record of a restarted leader. A broker set without
+// a leader serves no clients, so after this time a restart can only help.
 constexpr std::int64_t kNoLeaderMaxUs = 45'000'000;
-// Enough for another member to restart and to catch up.
+// This is enough time for another member to restart and catch up.
 constexpr std::int64_t kInDoubtMaxUs = 300'000'000;
 
 }  // namespace
@@ -42,7 +42,7 @@ ShutdownDecision ShutdownRules::judge(const WantedSet::Look& look, Leaving leavi
 ShutdownDecision ShutdownRules::judge_restart(Leaving leaving, std::chrono::seconds left) {
   const auto own = broker_.own_state();
   if (!own) return {.why = own.error().message};
-  // Whoever was told so counts as away already and is not asked twice.
+  // A member that holds a stop permit already counts as unavailable, so it does not ask again.
   if (leaving == Leaving::kStops && spared_)
     return {.why = "the broker has transferred leadership"};
   return judge_stop(*own, left < kHurry);
@@ -81,7 +81,7 @@ ShutdownDecision ShutdownRules::judge_stop(const SetState& own, bool hurry) {
   }
 }
 
-// Nobody tells a member that it has been removed: it only stops hearing from a leader.
+// Also asks other members, because a removed member is not notified: it only loses its leader.
 Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas) {
   auto set = broker_.state();
   for (const SetMember& member : own.members) {
@@ -89,7 +89,7 @@ Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas)
     if (member.self || !member.connected) continue;
     if (auto told = broker_.state_at(member)) set = std::move(told);
   }
-  // All members that it knows may have been replaced since. Their pods still have the same names.
+  // All known members may have been replaced, but their successors have the same pod names.
   for (const SetMember& member : own.members) {
     if (set) break;
     const auto ordinal = ordinal_at(member.address, pod_.stateful_set);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether the broker of a pod that is being deleted may go now.
+// Decides whether the broker of a terminating pod may stop now.
 //
-//   the pod comes back      it hands over and stops when the others can do without it for a while
-//   there are to be fewer   it leaves the membership first, when all who stay are well
-//   the whole set ends      it stops at once: it is being deleted, or paused with no replicas
-//   nobody knows which      as if it came back, but it waits for a few minutes at most
+//   restart          drain and stop once the broker set keeps its quorum without this member
+//   scale-down       leave the membership first, once all remaining members are healthy
+//   whole set stops  stop at once: the StatefulSet is being deleted or has no replicas
+//   cause unknown    as for a restart, but wait a few minutes at most
 //
-// A broker that does not answer holds nobody up. One thread at a time.
+// An unreachable broker may always stop. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -22,16 +22,16 @@ namespace gantry::sidecar {
 using membership_client::SetMember;
 using membership_client::SetState;
 
-// What the hook is about to do.
+// The step for which the preStop hook requests permission.
 enum class Leaving : std::uint8_t {
-  kDrains,  // the broker hands over what it leads
-  kStops,   // it has done so, and its process is to end
+  kDrains,  // transfer leadership
+  kStops,   // end the process, after draining
 };
 
 struct ShutdownDecision {
   bool go = true;
-  bool drain = true;  // false: there is nobody to hand over to
-  std::string why{};  // for people
+  bool drain = true;  // false if no member remains to take over leadership
+  std::string why{};  // human-readable
 };
 
 // The broker in this pod. See membership_client::SetClient, which has the same calls.
@@ -40,7 +40,7 @@ class OwnBroker {
   virtual ~OwnBroker() = default;
   virtual Result<SetState> state() = 0;
   virtual Result<SetState> own_state() = 0;
-  // As state(), asked of another member, or of whoever has its pod now if it is not connected.
+  // Requests state() from `member` or, if it is not connected, from the broker now in its pod.
   virtual Result<SetState> state_at(const SetMember& member) = 0;
   virtual Result<void> remove(const std::string& uuid) = 0;
   virtual Result<void> may_stop(const std::string& uuid) = 0;
@@ -52,12 +52,11 @@ class ShutdownRules {
   ShutdownRules(kube::PodOrdinal pod, OwnBroker& broker, const Clock& clock)
       : pod_(std::move(pod)), broker_(broker), clock_(clock) {}
 
-  // `left`: until the pod is ended whatever anybody says.
+  // `left` is the time until Kubernetes kills the pod.
   ShutdownDecision judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
-  // For a pod that comes back.
   ShutdownDecision judge_restart(Leaving leaving, std::chrono::seconds left);
-  // For a pod whose StatefulSet cannot be asked. If the whole set ends, the others will never be
-  // able to spare this member, so the wait is limited.
+  // Applies when the StatefulSet cannot be read. The wait is limited, because no stop permit will
+  // be granted if the whole broker set is terminating.
   ShutdownDecision judge_in_doubt(Leaving leaving, std::chrono::seconds left);
 
  private:
@@ -68,9 +67,9 @@ class ShutdownRules {
   const kube::PodOrdinal pod_;
   OwnBroker& broker_;
   const Clock& clock_;
-  std::int64_t no_leader_us_ = 0;  // since when there has been none; steady, 0: there was one
-  std::int64_t in_doubt_us_ = 0;   // since when; steady, 0: never
-  bool spared_ = false;            // the others have said that they can do without this one
+  std::int64_t no_leader_us_ = 0;  // steady time since which there is no leader, or 0
+  std::int64_t in_doubt_us_ = 0;   // steady time of the first judge_in_doubt(), or 0
+  bool spared_ = false;            // this member holds a stop permit
 };
 
 }  // namespace gantry::sidecar

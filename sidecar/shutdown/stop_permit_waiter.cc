@@ -16,11 +16,11 @@ namespace {
 using Json = nlohmann::json;
 using std::chrono::milliseconds;
 
-// The sidecar asks API server and leader before it answers.
+// The sidecar queries the API server and the leader before it responds.
 constexpr milliseconds kAnswerMax{30'000};
 constexpr milliseconds kAskAgain{500};
-// Nobody listens: the sidecar is gone, or is being started again. One that hangs is asked for
-// longer.
+// Consecutive failures add up to kFailuresMax. A failed connection (the sidecar has exited or is
+// restarting) costs more than a timeout, so a hanging sidecar is retried for longer.
 constexpr int kGoneCosts = 10, kSilenceCosts = 5;
 constexpr int kFailuresMax = 60;
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The preStop hook's side of shutdown_coordinator.h: waits until the sidecar of the pod says that
-// the broker may go. Blocks.
+// The preStop hook's client of ShutdownCoordinator: blocks until the broker may drain or stop.
 #pragma once
 
 #include <chrono>
@@ -14,12 +13,12 @@ namespace gantry::sidecar {
 
 class StopPermitWaiter {
  public:
-  // `host_port`: of the sidecar's HTTP; empty: nobody is asked. `wait`: for both steps together.
+  // `host_port` is the sidecar's HTTP address; if it is empty, every step is permitted. `wait`
+  // limits the total time of both steps.
   StopPermitWaiter(std::string host_port, SetClient broker, std::chrono::seconds wait,
                    const Clock& clock = system_clock());
 
-  // The last answer. If the sidecar gives none after some questions, the hook asks the broker set
-  // itself.
+  // Returns the last decision. If the sidecar stays unreachable, asks the broker set directly.
   ShutdownDecision wait_for(Leaving leaving);
 
  private:
@@ -31,10 +30,10 @@ class StopPermitWaiter {
   ShutdownRules rules_;
   const Clock& clock_;
   const std::int64_t until_us_;
-  bool set_goes_on_ = false;  // the sidecar has said so: the whole set is not ending
+  bool set_goes_on_ = false;  // the sidecar reported that the broker set keeps running
 };
 
-// Of the answer's body, and back.
+// These encode the response body and the `broker` parameter of GET /v1/departure.
 std::string to_json(const ShutdownDecision& answer);
 std::string_view to_string(Leaving leaving);  // "drains", "stops"
 
