@@ -78,7 +78,7 @@ gantry_library(NAME broker_app
     frontend/http/external_address_http.cc
     frontend/http/membership_http.cc
     frontend/http/raft_metrics.cc
-    frontend/http/raft_status.cc
+    control/replication/raft_status.cc
     frontend/http/lag_http.cc
     frontend/http/leadership_cache.cc
     frontend/http/leadership_http.cc
@@ -108,7 +108,7 @@ gantry_library(NAME broker_app
     frontend/remoting/quota_handlers.cc
     frontend/remoting/remoting_session.cc
     frontend/remoting/request_filters.cc
-    frontend/remoting/request_needs.cc
+    frontend/auth/request_needs.cc
     frontend/remoting/send_answers.cc
     frontend/remoting/send_fields.cc
     frontend/remoting/send_handlers.cc
@@ -122,30 +122,30 @@ gantry_library(NAME broker_app
     messaging/client/client_footprint.cc
     messaging/client/client_manager.cc
     messaging/client/consumer_reports.cc
-    messaging/client/groups.cc
+    messaging/client/group_resolver.cc
     messaging/client/subscription_replicator.cc
     messaging/lag/group_filters.cc
     messaging/lag/lag_service.cc
     messaging/lag/match_counter.cc
     messaging/lag/match_spans.cc
     messaging/lite/light_queue_sweep.cc
-    messaging/lite/light_queues.cc
+    messaging/queue/light_queues.cc
     messaging/lite/lite_expiry.cc
     messaging/lite/lite_info.cc
     messaging/lite/lite_lags.cc
-    messaging/lite/lite_leases.cc
+    messaging/pop/lite_leases.cc
     messaging/lite/lite_events.cc
-    messaging/lite/lite_places.cc
-    messaging/lite/lite_reader.cc
+    messaging/append/lite_places.cc
+    messaging/read/lite_reader.cc
     messaging/lite/lite_subscribing.cc
-    messaging/lock/lock_queues.cc
+    messaging/lock/lock_service.cc
     messaging/lock/queue_locks.cc
     messaging/offset/consumer_offsets.cc
-    messaging/offset/offset_by_time.cc
+    messaging/read/offset_by_time.cc
     messaging/offset/recreated_topics.cc
     messaging/offset/stale_offsets.cc
     messaging/pop/held_pops.cc
-    messaging/pop/lease_relocation.cc
+    messaging/pop/lease_relocator.cc
     messaging/pop/pop_ages.cc
     messaging/pop/redelivery_timers.cc
     messaging/pop/stale_lease_mover.cc
@@ -155,12 +155,12 @@ gantry_library(NAME broker_app
     messaging/pop/pop_service.cc
     messaging/pop/retry_policy.cc
     messaging/pull/held_pulls.cc
-    messaging/pull/missing.cc
-    messaging/pull/pull_result.cc
-    messaging/pull/pull_rules.cc
+    messaging/read/missing.cc
+    messaging/read/pull_result.cc
+    messaging/client/pull_rules.cc
     messaging/pull/pull_service.cc
-    messaging/pull/queue_reader.cc
-    messaging/pull/read_plan.cc
+    messaging/read/queue_reader.cc
+    messaging/read/read_plan.cc
     messaging/query/find_messages.cc
     messaging/query/tag_queries.cc
     messaging/queue/named_queue.cc
@@ -178,15 +178,15 @@ gantry_library(NAME broker_app
     messaging/schedule/timer_recall.cc
     messaging/schedule/timer_times.cc
     messaging/schedule/timer_window.cc
-    messaging/send/client_properties.cc
+    messaging/append/client_properties.cc
     messaging/send/deduplicator.cc
-    messaging/send/destination.cc
-    messaging/send/message_appender.cc
+    messaging/append/destination.cc
+    messaging/append/message_appender.cc
     messaging/send/retry_service.cc
     messaging/send/message_sender.cc
-    messaging/send/reply.cc
-    messaging/send/target.cc
-    messaging/send/topic_resolver.cc
+    messaging/send/reply_service.cc
+    messaging/append/target.cc
+    messaging/append/topic_resolver.cc
     messaging/tier/collection_plan.cc
     messaging/tier/local_damage.cc
     messaging/tier/offloader.cc

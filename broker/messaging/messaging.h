@@ -5,13 +5,14 @@
 // same core. Log shard only.
 #pragma once
 
+#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lag/lag_service.h"
-#include "broker/messaging/lite/lite_leases.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/lock/queue_locks.h"
 #include "broker/messaging/offset/stale_offsets.h"
+#include "broker/messaging/pop/lite_leases.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/pop/stale_lease_mover.h"
 #include "broker/messaging/pull/pull_service.h"
@@ -21,7 +22,6 @@
 #include "broker/messaging/schedule/delay_delivery.h"
 #include "broker/messaging/schedule/scheduler.h"
 #include "broker/messaging/schedule/timer_delivery.h"
-#include "broker/messaging/send/message_appender.h"
 #include "broker/messaging/send/message_sender.h"
 #include "broker/messaging/send/retry_service.h"
 #include "broker/messaging/tier/tiering.h"

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "broker/messaging/offset/consumer_offsets.h"
-#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/queue/stored_record.h"
 #include "state/name_rules.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/expected_queues.h"

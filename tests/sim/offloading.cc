@@ -7,8 +7,8 @@
 
 #include "backup/manifest.h"
 #include "backup/recovery_points.h"
-#include "broker/messaging/offset/queue_bounds.h"
-#include "broker/messaging/send/message_appender.h"
+#include "broker/messaging/append/message_appender.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/producers.h"
 #include "tests/sim/time_units.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/messaging/lock/lock_queues.h"
+#include "broker/messaging/lock/lock_service.h"
 #include "tests/sim/calls.h"
 #include "tests/sim/time_units.h"
 

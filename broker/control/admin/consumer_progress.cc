@@ -9,9 +9,9 @@
 #include "broker/common/stats.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/lag/lag_service.h"
-#include "broker/messaging/offset/offset_by_time.h"
-#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/read/offset_by_time.h"
 
 namespace gantry::broker {
 namespace {

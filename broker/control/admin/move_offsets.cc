@@ -9,16 +9,16 @@
 
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/client/groups.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/lag/lag_service.h"
-#include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"
-#include "broker/messaging/offset/offset_by_time.h"
-#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/stale_offsets.h"
-#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/queue/stored_record.h"
 #include "broker/messaging/quota/quotas.h"
+#include "broker/messaging/read/offset_by_time.h"
 #include "config/option.h"
 
 namespace gantry::broker {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/offset/queue_bounds.h"
-#include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/read/message_filter.h"
 
 namespace gantry::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "broker/common/retry_topics.h"
-#include "broker/frontend/remoting/request_needs.h"
+#include "broker/frontend/auth/request_needs.h"
 #include "protocol/group_topics.h"
 #include "protocol/light_queue.h"
 #include "protocol/properties.h"

@@ -10,7 +10,7 @@
 #include <unordered_set>
 
 #include "base/ascii.h"
-#include "broker/frontend/remoting/request_needs.h"
+#include "broker/frontend/auth/request_needs.h"
 #include "protocol/compression.h"
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"

@@ -9,12 +9,12 @@
 #include "broker/frontend/grpc/messages.h"
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
-#include "broker/messaging/client/groups.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/lite/lite_info.h"
-#include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/pop/retry_policy.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "protocol/properties.h"
 
 namespace gantry::broker::grpc {

@@ -4,7 +4,7 @@
 
 #include "broker/frontend/grpc/messages.h"
 #include "broker/frontend/grpc/service.h"
-#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
 
 namespace gantry::broker::grpc {

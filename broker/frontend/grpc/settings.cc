@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/pop/retry_policy.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker::grpc {

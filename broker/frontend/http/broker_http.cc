@@ -8,6 +8,7 @@
 
 #include "broker/control/context.h"
 #include "broker/control/registration/namesrv_registrar.h"
+#include "broker/control/replication/raft_status.h"
 #include "broker/control/security/security.h"
 #include "broker/frontend/http/answers.h"
 #include "broker/frontend/http/broker_metrics.h"
@@ -19,7 +20,6 @@
 #include "broker/frontend/http/metric_exporters.h"
 #include "broker/frontend/http/metrics_path.h"
 #include "broker/frontend/http/node_status.h"
-#include "broker/frontend/http/raft_status.h"
 #include "http/health.h"
 #include "http/http_server.h"
 #include "http/metrics_endpoint.h"

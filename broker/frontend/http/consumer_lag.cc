@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/read/offset_by_time.h"
 #include "protocol/group_topics.h"
 
 namespace gantry::broker {

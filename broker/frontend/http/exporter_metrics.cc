@@ -9,8 +9,8 @@
 #include "broker/frontend/http/samples.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/consumer_reports.h"
-#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "state/name_rules.h"
 
 namespace gantry::broker {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
+#include "broker/common/json_text.h"
 #include "broker/control/admin/config_admin.h"
 #include "broker/frontend/http/answers.h"
-#include "broker/frontend/http/json_text.h"
 #include "json/parse.h"
 
 namespace gantry::broker {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "broker/control/replication/raft_status.h"
 #include "broker/frontend/http/answers.h"
-#include "broker/frontend/http/raft_status.h"
 #include "errors/cause.h"
 #include "json/parse.h"
 

@@ -3,8 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "broker/common/json_text.h"
 #include "broker/control/registration/namesrv_registrar.h"
-#include "broker/frontend/http/json_text.h"
 
 namespace gantry::broker {
 

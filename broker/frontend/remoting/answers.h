@@ -11,7 +11,7 @@
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/control/context.h"
-#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/queue/stored_record.h"
 #include "remoting/exchange.h"
 
 namespace gantry::broker {

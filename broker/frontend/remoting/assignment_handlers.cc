@@ -12,7 +12,7 @@
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/client/assignment.h"
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/client/groups.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "protocol/group_topics.h"
 #include "protocol/name_server_headers.h"

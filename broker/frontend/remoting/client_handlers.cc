@@ -13,7 +13,7 @@
 #include "broker/frontend/remoting/request_filters.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/pull/pull_rules.h"
+#include "broker/messaging/client/pull_rules.h"
 #include "protocol/consumer_list.h"
 #include "protocol/group_bodies.h"
 

@@ -17,9 +17,9 @@
 #include "broker/frontend/remoting/remoting_session.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/lite/lite_info.h"
-#include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
 
 namespace gantry::broker {

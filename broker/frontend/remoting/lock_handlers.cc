@@ -5,7 +5,7 @@
 
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
-#include "broker/messaging/lock/lock_queues.h"
+#include "broker/messaging/lock/lock_service.h"
 #include "protocol/lock_batch.h"
 
 namespace gantry::broker {

@@ -9,9 +9,9 @@
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/static_queues.h"
 #include "broker/messaging/offset/consumer_offsets.h"
-#include "broker/messaging/offset/offset_by_time.h"
-#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/stale_offsets.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/read/offset_by_time.h"
 
 namespace gantry::broker {
 namespace {

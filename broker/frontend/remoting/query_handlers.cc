@@ -11,9 +11,9 @@
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/query/find_messages.h"
-#include "broker/messaging/query/stored_record.h"
 #include "broker/messaging/query/tag_queries.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/stored_record.h"
 #include "protocol/query_page.h"
 #include "protocol/record.h"
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "broker/control/context.h"
-#include "broker/frontend/remoting/request_needs.h"
+#include "broker/frontend/auth/request_needs.h"
 #include "protocol/request_headers.h"
 #include "remoting/exchange.h"
 #include "remoting/request_table.h"

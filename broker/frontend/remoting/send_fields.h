@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "base/result.h"
-#include "broker/messaging/send/send_request.h"
+#include "broker/messaging/append/send_request.h"
 #include "protocol/command.h"
 
 namespace gantry::broker {

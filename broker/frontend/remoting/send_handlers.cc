@@ -12,7 +12,7 @@
 #include "broker/frontend/remoting/send_fields.h"
 #include "broker/frontend/remoting/static_queues.h"
 #include "broker/messaging/send/message_sender.h"
-#include "broker/messaging/send/reply.h"
+#include "broker/messaging/send/reply_service.h"
 #include "broker/messaging/send/retry_service.h"
 #include "protocol/request_headers.h"
 #include "runtime/process_limits.h"

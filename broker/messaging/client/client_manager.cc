@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "broker/common/memory_budgets.h"
+#include "broker/messaging/append/topic_resolver.h"
 #include "broker/messaging/client/client_footprint.h"
-#include "broker/messaging/client/groups.h"
-#include "broker/messaging/send/topic_resolver.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "logging/log.h"
 #include "runtime/process_limits.h"
 #include "state/footprint.h"

@@ -10,7 +10,7 @@
 
 #include "base/result.h"
 #include "broker/common/session_id.h"
-#include "broker/messaging/send/send_request.h"
+#include "broker/messaging/append/send_request.h"
 #include "protocol/command.h"
 #include "protocol/consumer_running_info.h"
 #include "protocol/record.h"

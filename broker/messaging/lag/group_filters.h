@@ -9,7 +9,7 @@
 
 #include "base/string_hash.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/pull/pull_request.h"
+#include "broker/messaging/read/pull_request.h"
 #include "protocol/subscription_data.h"
 
 namespace gantry::broker {

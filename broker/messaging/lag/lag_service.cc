@@ -9,11 +9,11 @@
 #include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"
 #include "broker/messaging/offset/consumer_offsets.h"
-#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "protocol/group_topics.h"
 #include "runtime/process_limits.h"
 

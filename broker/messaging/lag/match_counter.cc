@@ -6,8 +6,8 @@
 #include <chrono>
 #include <cmath>
 
-#include "broker/messaging/offset/queue_bounds.h"
-#include "broker/messaging/pull/pull_rules.h"
+#include "broker/messaging/client/pull_rules.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "protocol/queue_names.h"
 #include "tier/history.h"
 

@@ -16,7 +16,7 @@
 #include "broker/messaging/context.h"
 #include "broker/messaging/lag/group_filters.h"
 #include "broker/messaging/lag/match_spans.h"
-#include "broker/messaging/pull/queue_reader.h"
+#include "broker/messaging/read/queue_reader.h"
 
 namespace gantry::broker {
 

@@ -13,7 +13,7 @@
 
 #include "base/lifetime.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/lite/lite_reader.h"
+#include "broker/messaging/read/lite_reader.h"
 
 namespace gantry::broker {
 

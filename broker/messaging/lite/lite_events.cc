@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <span>
 
-#include "broker/messaging/lite/lite_places.h"
+#include "broker/messaging/append/lite_places.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker {

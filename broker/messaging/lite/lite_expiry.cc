@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/queue/lite_rules.h"
 
 namespace gantry::broker {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/lite/lite_rules.h"
 #include "broker/messaging/lite/lites.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {

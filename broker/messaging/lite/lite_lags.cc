@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "broker/messaging/lite/lite_info.h"
-#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/queue/lite_rules.h"
 
 namespace gantry::broker {
 namespace {

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/client/groups.h"
-#include "broker/messaging/lite/lite_rules.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/pop/pop_service.h"
+#include "broker/messaging/queue/lite_rules.h"
 #include "logging/log.h"
 #include "runtime/process_limits.h"
 

@@ -3,12 +3,12 @@
 // (docs/adr/0020-lite-topics.md). Consumers take their messages by POP.
 #pragma once
 
+#include "broker/messaging/append/lite_places.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/light_queue_sweep.h"
 #include "broker/messaging/lite/lite_events.h"
 #include "broker/messaging/lite/lite_expiry.h"
 #include "broker/messaging/lite/lite_lags.h"
-#include "broker/messaging/lite/lite_places.h"
 #include "broker/messaging/lite/lite_subscribing.h"
 
 namespace gantry::broker {

@@ -8,11 +8,11 @@
 
 #include "broker/common/memory_budgets.h"
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/client/groups.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/client/subscription_replicator.h"
-#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {

@@ -2,7 +2,7 @@
 #include "broker/messaging/offset/recreated_topics.h"
 
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/queue/queue_bounds.h"
 
 namespace gantry::broker {
 

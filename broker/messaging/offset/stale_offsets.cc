@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "broker/common/recent_table.h"
-#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "logging/log.h"
 
 namespace gantry::broker {

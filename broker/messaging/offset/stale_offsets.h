@@ -11,7 +11,7 @@
 #include <unordered_map>
 
 #include "broker/messaging/offset/recreated_topics.h"
-#include "broker/messaging/pull/pull_request.h"
+#include "broker/messaging/read/pull_request.h"
 
 namespace gantry::broker {
 

@@ -13,8 +13,8 @@
 #include "base/string_hash.h"
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/pull/held_requests.h"
-#include "broker/messaging/pull/message_filter.h"
 #include "broker/messaging/quota/read_quota.h"
+#include "broker/messaging/read/message_filter.h"
 #include "memory/pool.h"
 
 namespace gantry::broker {

@@ -13,8 +13,8 @@
 #include "broker/messaging/context.h"
 #include "broker/messaging/pop/pop_queues.h"
 #include "broker/messaging/pop/pop_request.h"
-#include "broker/messaging/pull/message_filter.h"
-#include "broker/messaging/pull/queue_reader.h"
+#include "broker/messaging/read/message_filter.h"
+#include "broker/messaging/read/queue_reader.h"
 #include "memory/memory_pressure.h"
 
 namespace gantry::broker {

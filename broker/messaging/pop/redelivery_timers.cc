@@ -26,29 +26,28 @@ void RedeliveryTimers::set(const state::QueueKey& of) {
   const std::int64_t at_ms = next->first;
   if (const std::int64_t* const earlier = set_for_ms_.find(group, topic, queue_id)) {
     if (*earlier <= at_ms) return;
-    redelivery_timers_.erase({*earlier, of});
+    due_.erase({*earlier, of});
   }
   set_for_ms_.at(group, topic, queue_id) = at_ms;
-  redelivery_timers_.emplace(at_ms, of);
-  if (redelivery_timers_.begin()->first == at_ms) wake(*until_first());
+  due_.emplace(at_ms, of);
+  if (due_.begin()->first == at_ms) wake(*until_first());
 }
 
 void RedeliveryTimers::unset(const state::QueueKey& of) {
   const std::int64_t* const at_ms = set_for_ms_.find(of.group, of.topic, of.queue_id);
   if (at_ms == nullptr) return;
-  redelivery_timers_.erase({*at_ms, of});
+  due_.erase({*at_ms, of});
   set_for_ms_.erase(of.group, of.topic, of.queue_id);
 }
 
 Scheduler::Source::Next RedeliveryTimers::until_first() const {
-  if (redelivery_timers_.empty()) return kWhenWoken;
+  if (due_.empty()) return kWhenWoken;
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-  return milliseconds(
-      std::clamp<std::int64_t>(redelivery_timers_.begin()->first - now_ms, 0, kAlarmWaitMaxMs));
+  return milliseconds(std::clamp<std::int64_t>(due_.begin()->first - now_ms, 0, kAlarmWaitMaxMs));
 }
 
 Scheduler::Source::Next RedeliveryTimers::begin() {
-  redelivery_timers_.clear();
+  due_.clear();
   set_for_ms_.clear();
   context_.storage.state().pops().tree().for_each(
       [this](const std::string& group, const std::string& topic, const auto& queues) {
@@ -60,9 +59,9 @@ Scheduler::Source::Next RedeliveryTimers::begin() {
 Scheduler::Source::Next RedeliveryTimers::run() {
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
   for (int i = 0; i < kRingsPerRun; ++i) {
-    if (redelivery_timers_.empty() || redelivery_timers_.begin()->first > now_ms) break;
-    const state::QueueKey of = redelivery_timers_.begin()->second;
-    redelivery_timers_.erase(redelivery_timers_.begin());
+    if (due_.empty() || due_.begin()->first > now_ms) break;
+    const state::QueueKey of = due_.begin()->second;
+    due_.erase(due_.begin());
     set_for_ms_.erase(of.group, of.topic, of.queue_id);
     ring_(of);
     set(of);

@@ -32,8 +32,8 @@ class RedeliveryTimers final : private Scheduler::Source {
 
   MessagingContext& context_;
   const Ring ring_;
-  std::set<std::pair<std::int64_t, state::QueueKey>> redelivery_timers_;  // one for each queue
-  state::QueueTree<std::int64_t> set_for_ms_;                             // the same, by queue
+  std::set<std::pair<std::int64_t, state::QueueKey>> due_;  // one for each queue
+  state::QueueTree<std::int64_t> set_for_ms_;               // the same, by queue
 };
 
 }  // namespace gantry::broker

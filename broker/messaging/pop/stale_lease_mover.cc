@@ -4,11 +4,11 @@
 #include <limits>
 #include <utility>
 
-#include "broker/messaging/offset/offset_by_time.h"
-#include "broker/messaging/offset/queue_bounds.h"
-#include "broker/messaging/pop/lease_relocation.h"
+#include "broker/messaging/pop/lease_relocator.h"
 #include "broker/messaging/pop/pop_service.h"
-#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/queue/stored_record.h"
+#include "broker/messaging/read/offset_by_time.h"
 #include "logging/log.h"
 
 namespace gantry::broker {

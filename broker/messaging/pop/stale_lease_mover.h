@@ -16,7 +16,7 @@
 
 #include "base/lifetime.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/retention_hold.h"
+#include "broker/messaging/queue/retention_hold.h"
 #include "state/pop_steps.h"
 
 namespace gantry::broker {

@@ -14,10 +14,10 @@
 #include "base/string_hash.h"
 #include "broker/common/backlog_scheduler.h"
 #include "broker/messaging/pull/held_requests.h"
-#include "broker/messaging/pull/message_filter.h"
-#include "broker/messaging/pull/pull_request.h"
-#include "broker/messaging/pull/queue_reader.h"
 #include "broker/messaging/quota/read_quota.h"
+#include "broker/messaging/read/message_filter.h"
+#include "broker/messaging/read/pull_request.h"
+#include "broker/messaging/read/queue_reader.h"
 #include "memory/pool.h"
 #include "protocol/codes.h"
 

@@ -7,7 +7,7 @@
 #include <unordered_set>
 
 #include "broker/common/session_id.h"
-#include "broker/messaging/pull/filter_budget.h"
+#include "broker/messaging/read/filter_budget.h"
 #include "memory/memory_pressure.h"
 
 namespace gantry::broker {

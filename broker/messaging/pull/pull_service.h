@@ -8,11 +8,11 @@
 #include <memory>
 
 #include "broker/common/backlog_scheduler.h"
+#include "broker/messaging/client/pull_rules.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/pull/held_pulls.h"
 #include "broker/messaging/pull/long_polls.h"
-#include "broker/messaging/pull/pull_rules.h"
-#include "broker/messaging/pull/queue_reader.h"
+#include "broker/messaging/read/queue_reader.h"
 
 namespace gantry::broker {
 

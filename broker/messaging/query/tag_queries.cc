@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/read/offset_by_time.h"
 #include "index/tag_search.h"
 #include "protocol/properties.h"
 #include "protocol/tags.h"

@@ -9,7 +9,7 @@
 
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "protocol/queue_names.h"
 
 namespace gantry::broker {

@@ -18,8 +18,8 @@
 
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/retention/relocation_budget.h"
-#include "broker/messaging/retention/retention_hold.h"
 #include "broker/messaging/retention/retention_rules.h"
 
 namespace gantry::broker {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/retention_hold.h"
+#include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/schedule/delay_level.h"
 
 namespace gantry::broker {

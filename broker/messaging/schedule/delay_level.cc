@@ -6,10 +6,10 @@
 #include <string>
 
 #include "broker/common/log_lookup.h"
-#include "broker/messaging/retention/retention_hold.h"
+#include "broker/messaging/append/destination.h"
+#include "broker/messaging/append/message_appender.h"
+#include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/schedule/timer_delivery.h"
-#include "broker/messaging/send/destination.h"
-#include "broker/messaging/send/message_appender.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"

@@ -8,8 +8,8 @@
 #include <memory>
 #include <utility>
 
+#include "broker/messaging/append/destination.h"
 #include "broker/messaging/schedule/timer_times.h"
-#include "broker/messaging/send/destination.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"

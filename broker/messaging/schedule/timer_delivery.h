@@ -17,12 +17,12 @@
 
 #include "base/string_hash.h"
 #include "broker/common/log_lookup.h"
+#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/retention_hold.h"
+#include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/schedule/scheduler.h"
 #include "broker/messaging/schedule/timer_census.h"
 #include "broker/messaging/schedule/timer_window.h"
-#include "broker/messaging/send/message_appender.h"
 #include "replog/commit_queue.h"
 #include "storage/real_target.h"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "broker/common/refusal.h"
-#include "broker/messaging/send/client_properties.h"
+#include "broker/messaging/append/client_properties.h"
 #include "config/broker_config.h"
 #include "replog/store_clock.h"
 

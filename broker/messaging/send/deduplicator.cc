@@ -9,7 +9,7 @@
 
 #include "base/ascii.h"
 #include "base/crc32.h"
-#include "broker/messaging/send/client_properties.h"
+#include "broker/messaging/append/client_properties.h"
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/dedup_properties.h"
 #include "protocol/properties.h"

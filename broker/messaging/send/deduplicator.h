@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/messaging/append/message_appender.h"
+#include "broker/messaging/append/send_request.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/send/message_appender.h"
-#include "broker/messaging/send/send_request.h"
 #include "protocol/batch.h"
 #include "storage/real_target.h"
 

@@ -10,9 +10,9 @@
 #include "base/rare_branch.h"
 #include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
-#include "broker/messaging/client/groups.h"
-#include "broker/messaging/lite/light_queues.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/lock/queue_locks.h"
+#include "broker/messaging/queue/light_queues.h"
 #include "broker/messaging/quota/quotas.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/schedule/timer_times.h"
@@ -84,10 +84,10 @@ std::int32_t MessageSender::choose_queue(const SendRequest& send,
 }
 
 std::optional<Refusal> MessageSender::refuses_all() const {
-  const std::int64_t forwarder = context_.config.start_accept_send_request_time_stamp;
-  if (forwarder > 0 && context_.clock.wall_ms() < forwarder) {
+  const std::int64_t opens_ms = context_.config.start_accept_send_request_time_stamp;
+  if (opens_ms > 0 && context_.clock.wall_ms() < opens_ms) {
     return Refusal{ResponseCode::kSystemError, Cause::kNotWritable,
-                   fmt::format("broker unable to service, until {}", forwarder)};
+                   fmt::format("broker unable to service, until {}", opens_ms)};
   }
   if (context_.refuses_messages) {
     return Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,

@@ -11,14 +11,14 @@
 #include <vector>
 
 #include "broker/common/refusal.h"
+#include "broker/messaging/append/client_properties.h"
+#include "broker/messaging/append/message_appender.h"
+#include "broker/messaging/append/send_request.h"
+#include "broker/messaging/append/target.h"
+#include "broker/messaging/append/topic_resolver.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/quota/send_quota.h"
-#include "broker/messaging/send/client_properties.h"
 #include "broker/messaging/send/deduplicator.h"
-#include "broker/messaging/send/message_appender.h"
-#include "broker/messaging/send/send_request.h"
-#include "broker/messaging/send/target.h"
-#include "broker/messaging/send/topic_resolver.h"
 #include "memory/memory_pressure.h"
 #include "protocol/message_id.h"
 

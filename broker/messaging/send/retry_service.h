@@ -10,9 +10,9 @@
 
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
+#include "broker/messaging/append/message_appender.h"
+#include "broker/messaging/append/topic_resolver.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/send/message_appender.h"
-#include "broker/messaging/send/topic_resolver.h"
 #include "protocol/record.h"
 
 namespace gantry::broker {

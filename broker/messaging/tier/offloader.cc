@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/offset/queue_bounds.h"
+#include "broker/messaging/queue/queue_bounds.h"
 #include "broker/messaging/retention/retention.h"
 #include "broker/messaging/tier/local_damage.h"
 #include "errors/cause.h"

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "broker/messaging/offset/offset_by_time.h"
-#include "broker/messaging/offset/queue_bounds.h"
-#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/queue/stored_record.h"
+#include "broker/messaging/read/offset_by_time.h"
 #include "broker/messaging/tier/tiering.h"
 #include "logging/log.h"
 

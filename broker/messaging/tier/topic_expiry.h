@@ -10,7 +10,7 @@
 #include "base/lifetime.h"
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/lite/lite_leases.h"
+#include "broker/messaging/pop/lite_leases.h"
 #include "broker/messaging/pop/stale_lease_mover.h"
 
 namespace gantry::broker {

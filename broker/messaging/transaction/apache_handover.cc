@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/messaging/send/message_appender.h"
+#include "broker/messaging/append/message_appender.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"

@@ -5,9 +5,9 @@
 #include <iterator>
 #include <utility>
 
+#include "broker/messaging/append/destination.h"
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/retention/retention_hold.h"
-#include "broker/messaging/send/destination.h"
+#include "broker/messaging/queue/retention_hold.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/common/log_lookup.h"
-#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/queue/stored_record.h"
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"

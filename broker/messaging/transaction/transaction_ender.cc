@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/saturating.h"
-#include "broker/messaging/send/destination.h"
+#include "broker/messaging/append/destination.h"
 #include "metrics/rocketmq_metrics.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"

@@ -12,8 +12,8 @@
 #include <string>
 
 #include "base/string_hash.h"
+#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/send/message_appender.h"
 #include "metrics/metrics.h"
 #include "replog/commit_queue.h"
 

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "broker/messaging/context.h"
-#include "broker/messaging/retention/retention_hold.h"
+#include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/transaction/check_service.h"
 #include "broker/messaging/transaction/end_requests.h"
 #include "broker/messaging/transaction/transaction_ender.h"

@@ -164,7 +164,7 @@ MISTAKES = [
     ),
     Mistake(
         "a pull skips what is not in memory",
-        "broker/messaging/pull/queue_reader.cc",
+        "broker/messaging/read/queue_reader.cc",
         "«»if (result.messages == 0) result.missing = to_fetch(entries, walk); return false;",
         "continue;",
     ),
@@ -218,7 +218,7 @@ MISTAKES = [
         "Sent sent{«context_.storage.log().end()»,",
         "context_.storage.log().committed()",
         Edit(
-            "broker/messaging/send/message_appender.cc",
+            "broker/messaging/append/message_appender.cc",
             "«»waiters_.add(end, {",
             "if (end <= context_.storage.log().committed()) return done(Outcome::kCommitted);",
         ),

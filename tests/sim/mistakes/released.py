@@ -16,14 +16,14 @@ MISTAKES = [
     ),
     Mistake(
         "an emptied light queue starts again at 0",
-        "broker/messaging/lite/lite_places.cc",
+        "broker/messaging/append/lite_places.cc",
         "first = «protocol::has_light_prefix(queue)»",
         "false",
         needs="light-queues",
     ),
     Mistake(
         "retention drops unacknowledged messages of light queues",
-        "broker/messaging/lite/lite_leases.cc",
+        "broker/messaging/pop/lite_leases.cc",
         "if («lite == nullptr» || (!topic.empty()",
         "lite == nullptr || !name",
         needs="light-queues,hours",
@@ -92,7 +92,7 @@ MISTAKES = [
     ),
     Mistake(
         "a light queue shows messages of a deleted topic",
-        "broker/messaging/lite/lite_reader.cc",
+        "broker/messaging/read/lite_reader.cc",
         "is_of_deleted_topic(context_, *record)",
         "false",
     ),

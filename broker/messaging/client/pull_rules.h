@@ -8,8 +8,8 @@
 
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/pull/message_filter.h"
-#include "broker/messaging/pull/pull_request.h"
+#include "broker/messaging/read/message_filter.h"
+#include "broker/messaging/read/pull_request.h"
 #include "protocol/subscription_data.h"
 
 namespace gantry::broker {

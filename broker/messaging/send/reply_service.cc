@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/send/reply.h"
+#include "broker/messaging/send/reply_service.h"
 
 #include <fmt/core.h>
 

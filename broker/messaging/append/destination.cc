@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/send/destination.h"
+#include "broker/messaging/append/destination.h"
 
 #include <algorithm>
 

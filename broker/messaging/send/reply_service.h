@@ -9,8 +9,8 @@
 #include <string>
 
 #include "broker/common/refusal.h"
+#include "broker/messaging/append/send_request.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/send/send_request.h"
 
 namespace gantry::broker {
 

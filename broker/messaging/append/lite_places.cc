@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/lite/lite_places.h"
+#include "broker/messaging/append/lite_places.h"
 
 #include <utility>
 

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/messaging/pull/filter_budget.h"
+#include "broker/messaging/read/filter_budget.h"
 #include "filter/sql_expression.h"
 #include "protocol/properties.h"
 #include "protocol/record.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/send/client_properties.h"
+#include "broker/messaging/append/client_properties.h"
 
 #include <charconv>
 

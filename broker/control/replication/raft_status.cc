@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/frontend/http/raft_status.h"
+#include "broker/control/replication/raft_status.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "broker/common/json_text.h"
 #include "broker/control/replication/no_leader.h"
-#include "broker/frontend/http/json_text.h"
 
 namespace gantry::broker {
 namespace {

@@ -8,8 +8,8 @@
 #include <optional>
 #include <span>
 
-#include "broker/messaging/pull/message_filter.h"
-#include "broker/messaging/pull/missing.h"
+#include "broker/messaging/read/message_filter.h"
+#include "broker/messaging/read/missing.h"
 #include "index/queue_entry.h"
 
 namespace gantry::broker {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/send/target.h"
+#include "broker/messaging/append/target.h"
 
 #include "protocol/properties.h"
 #include "state/system_topics.h"

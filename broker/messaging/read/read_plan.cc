@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/pull/read_plan.h"
+#include "broker/messaging/read/read_plan.h"
 
 #include <algorithm>
 

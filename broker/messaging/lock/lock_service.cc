@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/lock/lock_queues.h"
+#include "broker/messaging/lock/lock_service.h"
 
 #include <fmt/core.h>
 

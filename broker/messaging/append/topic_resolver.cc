@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/send/topic_resolver.h"
+#include "broker/messaging/append/topic_resolver.h"
 
 #include <fmt/core.h>
 
 #include "broker/common/retry_topics.h"
-#include "broker/messaging/lite/light_queues.h"
+#include "broker/messaging/queue/light_queues.h"
 #include "broker/messaging/quota/quotas.h"
 #include "logging/log.h"
 #include "state/name_rules.h"

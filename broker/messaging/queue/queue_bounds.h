@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "broker/messaging/context.h"
-#include "broker/messaging/lite/light_queues.h"
+#include "broker/messaging/queue/light_queues.h"
 #include "state/system_topics.h"
 
 namespace gantry::broker {

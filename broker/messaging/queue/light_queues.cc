@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/lite/light_queues.h"
+#include "broker/messaging/queue/light_queues.h"
 
 #include "protocol/group_topics.h"
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/pull/queue_reader.h"
+#include "broker/messaging/read/queue_reader.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/pull/intact_log.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/read/intact_log.h"
 #include "logging/log.h"
 #include "protocol/lite.h"
 #include "protocol/properties.h"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/offset/offset_by_time.h"
+#include "broker/messaging/read/offset_by_time.h"
 
 #include "base/saturating.h"
-#include "broker/messaging/lite/lite_reader.h"
-#include "broker/messaging/offset/queue_bounds.h"
 #include "broker/messaging/queue/named_queue.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/read/lite_reader.h"
 
 namespace gantry::broker {
 namespace {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/pull/pull_rules.h"
+#include "broker/messaging/client/pull_rules.h"
 
 #include <fmt/core.h>
 
 #include <utility>
 
 #include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/client/groups.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/queue/named_queue.h"
 
 namespace gantry::broker {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/lite/lite_leases.h"
+#include "broker/messaging/pop/lite_leases.h"
 
 #include <algorithm>
 
-#include "broker/messaging/pop/lease_relocation.h"
+#include "broker/messaging/pop/lease_relocator.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "protocol/lite.h"
 

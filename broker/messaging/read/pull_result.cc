@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/pull/pull_result.h"
+#include "broker/messaging/read/pull_result.h"
 
 namespace gantry::broker {
 

@@ -9,7 +9,7 @@
 
 #include "base/shared_bytes.h"
 #include "base/types.h"
-#include "broker/messaging/pull/missing.h"
+#include "broker/messaging/read/missing.h"
 
 namespace gantry::broker {
 

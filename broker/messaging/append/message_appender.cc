@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/send/message_appender.h"
+#include "broker/messaging/append/message_appender.h"
 
-#include "broker/messaging/lite/light_queues.h"
 #include "broker/messaging/lite/lites.h"
+#include "broker/messaging/queue/light_queues.h"
 #include "protocol/lite.h"
 #include "protocol/properties.h"
 

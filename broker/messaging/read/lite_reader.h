@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "broker/messaging/context.h"
-#include "broker/messaging/pull/pull_result.h"
+#include "broker/messaging/read/pull_result.h"
 #include "tier/history.h"
 
 namespace gantry::broker {

@@ -9,11 +9,11 @@
 #include <string_view>
 
 #include "broker/messaging/context.h"
-#include "broker/messaging/lite/lite_reader.h"
-#include "broker/messaging/offset/queue_bounds.h"
-#include "broker/messaging/pull/message_filter.h"
-#include "broker/messaging/pull/pull_result.h"
-#include "broker/messaging/pull/read_plan.h"
+#include "broker/messaging/queue/queue_bounds.h"
+#include "broker/messaging/read/lite_reader.h"
+#include "broker/messaging/read/message_filter.h"
+#include "broker/messaging/read/pull_result.h"
+#include "broker/messaging/read/read_plan.h"
 
 namespace gantry::broker {
 

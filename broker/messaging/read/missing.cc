@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/pull/missing.h"
+#include "broker/messaging/read/missing.h"
 
 #include <utility>
 

@@ -11,8 +11,8 @@
 
 #include "base/lifetime.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/lite/lite_reader.h"
-#include "broker/messaging/retention/retention_hold.h"
+#include "broker/messaging/queue/retention_hold.h"
+#include "broker/messaging/read/lite_reader.h"
 #include "state/pop_steps.h"
 
 namespace gantry::broker {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/pop/lease_relocation.h"
+#include "broker/messaging/pop/lease_relocator.h"
 
 #include <limits>
 #include <utility>

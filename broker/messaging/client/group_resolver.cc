@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/client/groups.h"
+#include "broker/messaging/client/group_resolver.h"
 
 #include <utility>
 

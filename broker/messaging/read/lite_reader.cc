@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/lite/lite_reader.h"
+#include "broker/messaging/read/lite_reader.h"
 
 #include <optional>
 
 #include "base/rare_branch.h"
-#include "broker/messaging/pull/intact_log.h"
-#include "broker/messaging/query/stored_record.h"
+#include "broker/messaging/queue/stored_record.h"
+#include "broker/messaging/read/intact_log.h"
 #include "protocol/light_queue.h"
 #include "storage/record_step.h"
 #include "tier/light_queue_search.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/frontend/remoting/request_needs.h"
+#include "broker/frontend/auth/request_needs.h"
 
 #include "protocol/deletion_lists.h"
 #include "protocol/group_bodies.h"
