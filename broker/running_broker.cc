@@ -165,13 +165,13 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
         requests_.serve(*requests_.find(request.code), exchange);
       },
       [this] { context_.pulls->send_away(); }};
-  MembershipManager members_{context_, peers_};
+  MembershipManager members_{context_, *storage_, peers_};
   RemovalWatch removal_{context_, peers_, dependencies_.on_removed};
   MemberRelay member_relay_{context_, peers_};
   Maintenance maintenance_{context_, members_};
   FeatureLevel feature_level_{*storage_, peers_};
   StateComparison comparison_{context_};
-  Messaging messaging_{context_};
+  Messaging messaging_{context_, replog::LogAppender(storage_->log())};
   MemoryPressureHandler memory_{config_,         shard_,   context_.clock,
                                 storage_->log(), buffers_, runtime::process_limits().memory_bytes};
   BackupSource backups_{context_};

@@ -36,7 +36,7 @@ enum class HistoryUse : std::uint8_t {
 
 class LogLookup {
  public:
-  LogLookup(replog::Log& log, tier::History* history, HistoryUse use)
+  LogLookup(const replog::Log& log, tier::History* history, HistoryUse use)
       : log_(log), history_(history), use_(use) {}
 
   // False: something was not in memory; the pass must have no effect, and comes again.
@@ -84,7 +84,7 @@ class LogLookup {
   Result<std::string> offloaded_record(LogPosition position);
   void note_failure(const Error& error);
 
-  replog::Log& log_;
+  const replog::Log& log_;
   tier::History* history_;
   HistoryUse use_;
   std::optional<Error> failure_;
@@ -110,7 +110,7 @@ inline bool is_transient_failure(const Result<std::string>& record) {
 // dropped when the log closes.
 void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
 // The same for the local log only.
-inline void look_up(replog::Log& log, std::move_only_function<void(LogLookup&)> pass) {
+inline void look_up(const replog::Log& log, std::move_only_function<void(LogLookup&)> pass) {
   look_up(LogLookup(log, nullptr, HistoryUse::kNever), std::move(pass));
 }
 

@@ -11,7 +11,7 @@
 #include "memory/memory_monitor.h"
 #include "net/buffer_budget.h"
 #include "runtime/loop.h"
-#include "storage/storage.h"
+#include "storage/store_view.h"
 
 namespace gantry::broker {
 

@@ -9,7 +9,7 @@
 #include "net/buffer_budget.h"
 #include "protocol/record.h"
 #include "runtime/loop.h"
-#include "storage/storage.h"
+#include "storage/store_view.h"
 
 namespace gantry::tier {
 class History;
@@ -42,7 +42,7 @@ struct MessagingContext {
   Clock& clock;
   io::FileSystem& files;
   runtime::Loop& loop;
-  storage::Storage& storage;
+  storage::StoreView& storage;
   BrokerStats& stats;
   protocol::RecordHost store_host;       // goes into records and message ids: see StoreHost
   net::BufferBudget* buffers = nullptr;  // for responses to all clients; null: unlimited

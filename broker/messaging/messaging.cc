@@ -9,7 +9,7 @@
 namespace gantry::broker {
 namespace {
 
-void limit_tables(storage::Storage& storage) {
+void limit_tables(storage::StoreView& storage) {
   const std::int64_t memory = runtime::process_limits().memory_bytes;
   storage.proposals().limit(
       {.topics = topic_bytes(memory),
@@ -22,7 +22,8 @@ void limit_tables(storage::Storage& storage) {
 
 }  // namespace
 
-Messaging::Messaging(MessagingContext& context) : context_(context) {
+Messaging::Messaging(MessagingContext& context, replog::LogAppender log)
+    : context_(context), appender_(context, log) {
   context_.appender = &appender_;
   context_.quotas = &quotas_;
   context_.locks = &locks_;
@@ -57,7 +58,7 @@ void Messaging::start() {
 }
 
 void Messaging::forget_deleted() {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   const auto topic_exists = [&](std::string_view topic) {
     return storage.proposals().find_topic(topic) != nullptr ||
            storage.system_topics().is_system_topic(topic) || topic == protocol::kLightPrefix;

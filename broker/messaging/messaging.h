@@ -33,7 +33,7 @@ namespace gantry::broker {
 class Messaging final : private storage::RoleObserver {
  public:
   // Between open() and start() of the storage. The context must outlive this object.
-  explicit Messaging(MessagingContext& context);
+  Messaging(MessagingContext& context, replog::LogAppender log);
   ~Messaging() override;
 
   // After the storage has started. What only a leader does begins when this member leads.
@@ -52,7 +52,7 @@ class Messaging final : private storage::RoleObserver {
   MessagingContext& context_;
   Quotas quotas_{context_};
   Lites lites_{context_};
-  MessageAppender appender_{context_};
+  MessageAppender appender_;
   QueueLocks locks_{context_.config.lock_max_live_time_ms};
   ClientManager clients_{context_};
   LagService lag_{context_};

@@ -123,6 +123,7 @@ struct Reservation {
   char* data = nullptr;
 };
 
+// `const Log&` is the reading view, and LogAppender the appending one.
 class Log final : public CommandLog, private runtime::IterationHook {
  public:
   Log(runtime::Loop& loop, io::FileSystem& fs, LogOptions options, Clock& clock);
@@ -149,18 +150,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<void> start(LogDriver& driver);
 
   // --- appending (leader) -----------------------------------------------------------------------
-  struct TermBegin {
-    LogPosition start, end;  // of the term: its blank, if any, and its record
-  };
-  // Appends the term-start record of `term`; from now on appends are taken.
-  Result<TermBegin> begin_term(Term term, const protocol::RecordHost& store_host,
-                               LogPosition apache_from = LogPosition(-1));
-  // Appends are refused from now on; commands that wait get `why`.
-  void end_term(const Error& why);
   bool leading() const { return leading_; }
-  // Messages and commands are taken: the term's first record is applied, leadership is not being
-  // handed over. False after every change of leadership.
-  void set_accepting(bool accepting) { accepting_ = accepting; }
   // Room for one record; its position is final. kDiskFull, kBusy (too much uncommitted),
   // kUnavailable (not the leader, or stopping), kInvalidArgument (larger than record_bytes_max).
   Result<Reservation> reserve(std::size_t size, AppendKind kind = AppendKind::kMessage);
@@ -169,28 +159,14 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<void> ensure_capacity(std::size_t largest, std::size_t total,
                                AppendKind kind = AppendKind::kMessage);
   void publish(const Reservation& reservation);
-  std::int64_t store_time_ms() { return store_clock_.now_ms(); }
+  std::int64_t store_time_ms() const { return store_clock_.now_ms(); }
   // Whoever lets it step or judge has written down by how much store time moves.
   StoreClock& store_clock() { return store_clock_; }
+  const StoreClock& store_clock() const { return store_clock_; }
   void append_command(std::string body, Done done) override;
-  // The membership as a record: where it stands.
-  Result<raft::MembershipLog::Entry> append_membership(const raft::Membership& membership);
   const protocol::RecordHost& store_host() const { return store_host_; }
 
-  // --- following --------------------------------------------------------------------------------
-  // The files for bytes up to `end` are there or can be made (kDiskFull).
-  Result<void> ensure_capacity(LogPosition end);
-  // Takes [from, to) out of `range`, which has been verified; `from` is end(). There is room. The
-  // flush mode follows the term.
-  void accept(LogPosition from, LogPosition to, const LogRange& range);
-  // Everything from `position` on is void: zeroed and synced when it returns.
-  Result<void> truncate(LogPosition position);
-  // Forgets the whole log; it goes on at `begin`, a multiple of the file size.
-  Result<void> restart_at(LogPosition begin, EpochTable epochs);
-
   // --- driving ----------------------------------------------------------------------------------
-  // Everything below `position` is committed. Applies what is written of it.
-  void commit_to(LogPosition position);
   // The largest end of a record in (from, from + bytes_max], or the end of the first one; a blank
   // and the record behind it are one. Only from memory; nullopt: not there.
   std::optional<LogPosition> bound_in_memory(LogPosition from, std::int64_t bytes_max) const;
@@ -215,7 +191,6 @@ class Log final : public CommandLog, private runtime::IterationHook {
   std::int64_t file_bytes() const { return options_.file_bytes; }
   // Of the last committed record.
   std::int64_t last_store_time_ms() const { return last_store_time_ms_; }
-  bool accepting_messages() const { return leading_ && accepting_ && !stopping_ && !disk_full_; }
   bool disk_full() const { return disk_full_; }
   // Set by retention when the disk is fuller than allowed: messages are refused with kDiskFull.
   void set_disk_full(bool full) { disk_full_ = full; }
@@ -232,10 +207,11 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // kNotFound: below begin() or not committed. kCorrupt: rotten (logged, counted, never served).
   // *would_block: not in memory, or being repaired; fetch() it and ask again.
   Result<protocol::RecordView> read_record(LogPosition position, std::size_t size,
-                                           bool* would_block);
+                                           bool* would_block) const;
   // The same for a record that is followed by others up to `run_end`, which will be read next.
   // Reads nothing outside that run. *would_block: fetch() the record or its runs.
-  Result<protocol::RecordView> read_in_run(Run record, LogPosition run_end, bool* would_block);
+  Result<protocol::RecordView> read_in_run(Run record, LogPosition run_end,
+                                           bool* would_block) const;
   // A hint that this record will be read soon. It only concerns the caches of the processor.
   void prefetch(LogPosition position, std::size_t size) const;
   // The same without knowing the size. `missing`: what to fetch() if it is not in memory (kBusy).
@@ -244,19 +220,20 @@ class Log final : public CommandLog, private runtime::IterationHook {
     std::size_t size = 0;
     auto operator<=>(const Missing&) const = default;
   };
-  Result<protocol::RecordView> find_record(LogPosition position, std::optional<Missing>* missing);
+  Result<protocol::RecordView> find_record(LogPosition position,
+                                           std::optional<Missing>* missing) const;
   // Store time of the record at `position`, without verifying the record. nullopt: there is none,
   // or see `missing`.
   std::optional<std::int64_t> find_store_time_ms(LogPosition position,
                                                  std::optional<Missing>* missing) const;
-  void fetch(LogPosition position, std::size_t size, LogReader::Retry retry);
-  void fetch(RunsToFetch runs, LogReader::Retry retry);
+  void fetch(LogPosition position, std::size_t size, LogReader::Retry retry) const;
+  void fetch(RunsToFetch runs, LogReader::Retry retry) const;
   // Runs `work` on the thread that waits for the disk, then posts `then`.
-  void run_cold(std::move_only_function<void()> work, LogReader::Retry then) {
+  void run_cold(std::move_only_function<void()> work, LogReader::Retry then) const {
     reader_->run_cold(std::move(work), std::move(then));
   }
   // As find_record, but waits for the disk; for tools and tests.
-  Result<std::string> read_record_blocking(LogPosition position);
+  Result<std::string> read_record_blocking(LogPosition position) const;
   // Bytes as they are in the files; blocks. For start and for upkeep.
   Result<std::size_t> peek(LogPosition position, std::span<char> out) const;
   Result<ScanResult> scan(
@@ -303,12 +280,39 @@ class Log final : public CommandLog, private runtime::IterationHook {
   void limit_tail_cache(std::size_t bytes_max);
 
  private:
+  // --- consensus: only the Replica may call these -----------------------------------------------
+  friend class Replica;
+  struct TermBegin {
+    LogPosition start, end;  // of the term: its blank, if any, and its record
+  };
+  // Appends the term-start record of `term`; from now on appends are taken.
+  Result<TermBegin> begin_term(Term term, const protocol::RecordHost& store_host,
+                               LogPosition apache_from = LogPosition(-1));
+  // Appends are refused from now on; commands that wait get `why`.
+  void end_term(const Error& why);
+  // Messages and commands are taken: the term's first record is applied, leadership is not being
+  // handed over. False after every change of leadership.
+  void set_accepting(bool accepting) { accepting_ = accepting; }
+  // The membership as a record: where it stands.
+  Result<raft::MembershipLog::Entry> append_membership(const raft::Membership& membership);
+  // The files for bytes up to `end` are there or can be made (kDiskFull).
+  Result<void> ensure_capacity(LogPosition end);
+  // Takes [from, to) out of `range`, which has been verified; `from` is end(). There is room. The
+  // flush mode follows the term.
+  void accept(LogPosition from, LogPosition to, const LogRange& range);
+  // Everything from `position` on is void: zeroed and synced when it returns.
+  Result<void> truncate(LogPosition position);
+  // Forgets the whole log; it goes on at `begin`, a multiple of the file size.
+  Result<void> restart_at(LogPosition begin, EpochTable epochs);
+  // Everything below `position` is committed. Applies what is written of it.
+  void commit_to(LogPosition position);
+
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
                                      std::optional<Missing>* missing) const;
   void open_readers();
   // Reports that no valid record was found there. True: the reader must wait for a repair.
   bool awaits_repair(LogPosition position, std::size_t size) const;
-  LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry);
+  LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry) const;
   void on_iteration_end() override;
   // `ahead`: bytes that will be appended before this record.
   Result<void> admit(std::size_t size, std::int64_t ahead, AppendKind kind) const;
@@ -319,7 +323,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   void apply_from_files(LogPosition to);
   void count_commits();
   Result<protocol::RecordView> verify_stored(std::string_view bytes, LogPosition position,
-                                             bool* would_block);
+                                             bool* would_block) const;
   void apply_one(const protocol::RecordView& record);
   void on_durable(LogPosition position, std::uint64_t truncations);
   void request_flush();
@@ -367,16 +371,32 @@ class Log final : public CommandLog, private runtime::IterationHook {
   LogPosition end_, written_, durable_, committed_, applied_;
   LogPosition sync_asked_;  // a sync up to here is under way or done
   LogPosition flush_to_;    // a membership, which waits for the disk in every mode, ends here
-  std::uint64_t truncations_ =
-      0;  // a sync that began before a cut says nothing about what came after
+  std::uint64_t truncations_ = 0;          // a sync that began before a truncation is ignored
   CommitQueue<std::int64_t> uncommitted_;  // since when, in microseconds; one per turn, leader only
   std::int64_t last_store_time_ms_ = 0;
-  StoreClock store_clock_;
+  mutable StoreClock store_clock_;  // reading the time advances it
   CommitQueue<Done> commands_;
   std::vector<io::Slice> slices_;
   ZeroAhead zero_ahead_;
-  Stats stats_;
+  mutable Stats stats_;
   Lifetime lifetime_;
+};
+
+// The operations of a Log that add records to it.
+class LogAppender {
+ public:
+  explicit LogAppender(Log& log) : log_(log) {}
+
+  Result<Reservation> reserve(std::size_t size, AppendKind kind) {
+    return log_.reserve(size, kind);
+  }
+  void publish(const Reservation& reservation) { log_.publish(reservation); }
+  Result<void> ensure_capacity(std::size_t largest, std::size_t total, AppendKind kind) {
+    return log_.ensure_capacity(largest, total, kind);
+  }
+
+ private:
+  Log& log_;
 };
 
 }  // namespace gantry::replog

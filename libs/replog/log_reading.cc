@@ -38,7 +38,7 @@ bool Log::awaits_repair(LogPosition position, std::size_t size) const {
 }
 
 // Readers fetch again at once, which would spin until the repair is done.
-LogReader::Retry Log::paused_by_repair(Run range, LogReader::Retry retry) {
+LogReader::Retry Log::paused_by_repair(Run range, LogReader::Retry retry) const {
   if (repair_ == nullptr || !repair_->blocks_readers(range.position, range.end())) return retry;
   return [this, retry = std::move(retry)]() mutable { reader_->retry_later(std::move(retry)); };
 }
@@ -48,7 +48,7 @@ bool Log::in_memory(LogPosition position) const {
 }
 
 Result<protocol::RecordView> Log::read_record(LogPosition position, std::size_t size,
-                                              bool* would_block) {
+                                              bool* would_block) const {
   *would_block = false;
   if (position < files_->begin() || position + static_cast<std::int64_t>(size) > applied_) {
     return make_error(ErrorCode::kNotFound,
@@ -68,7 +68,8 @@ Result<protocol::RecordView> Log::read_record(LogPosition position, std::size_t 
   return verify_stored(*bytes, position, would_block);
 }
 
-Result<protocol::RecordView> Log::read_in_run(Run record, LogPosition run_end, bool* would_block) {
+Result<protocol::RecordView> Log::read_in_run(Run record, LogPosition run_end,
+                                              bool* would_block) const {
   // Damaged queue entries can make any range.
   const bool is_run = record.size <= RunReader::kRunBytesMax && record.end() <= run_end &&
                       std::cmp_less_equal(run_end - record.position, RunReader::kRunBytesMax);
@@ -86,7 +87,7 @@ Result<protocol::RecordView> Log::read_in_run(Run record, LogPosition run_end, b
 }
 
 Result<protocol::RecordView> Log::verify_stored(std::string_view bytes, LogPosition position,
-                                                bool* would_block) {
+                                                bool* would_block) const {
   auto record = verify_record(bytes, position, epochs_);
   if (!record) {
     ++stats_.corrupt_reads;
@@ -105,7 +106,7 @@ void Log::prefetch(LogPosition position, std::size_t size) const {
   for (std::size_t at = 0; at < cached.size(); at += kLineBytes) __builtin_prefetch(&cached[at]);
 }
 
-Result<std::string> Log::read_record_blocking(LogPosition position) {
+Result<std::string> Log::read_record_blocking(LogPosition position) const {
   if (position < files_->begin() || position >= applied_) {
     return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));
   }
@@ -131,7 +132,7 @@ Result<std::string> Log::read_record_blocking(LogPosition position) {
 }
 
 Result<protocol::RecordView> Log::find_record(LogPosition position,
-                                              std::optional<Missing>* missing) {
+                                              std::optional<Missing>* missing) const {
   const auto head = find_head(position, sizeof(std::uint32_t), missing);
   if (!head) return std::unexpected(head.error());
   const auto size = load_be<std::uint32_t>(head->data());
@@ -211,11 +212,11 @@ Result<std::string_view> Log::find_head(LogPosition position, std::size_t size,
   return read;
 }
 
-void Log::fetch(LogPosition position, std::size_t size, LogReader::Retry retry) {
+void Log::fetch(LogPosition position, std::size_t size, LogReader::Retry retry) const {
   reader_->fetch(position, size, written_, paused_by_repair({position, size}, std::move(retry)));
 }
 
-void Log::fetch(RunsToFetch runs, LogReader::Retry retry) {
+void Log::fetch(RunsToFetch runs, LogReader::Retry retry) const {
   // A damaged queue entry may point at bytes that can still change.
   std::erase_if(runs.needed, [&](const Run& run) { return run.end() > applied_; });
   if (!runs.needed.empty()) retry = paused_by_repair(runs.needed.front(), std::move(retry));

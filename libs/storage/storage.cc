@@ -28,9 +28,9 @@ constexpr std::chrono::seconds kIndexFlushMax{10};
 
 Storage::Storage(runtime::Loop& shard, io::FileSystem& files, const config::BrokerConfig& config,
                  Clock& clock, TuneLog tune, TuneReplica tune_replica, std::int32_t supported_level)
-    : tune_(std::move(tune)),
-      tune_replica_(std::move(tune_replica)),
-      parts_(shard, files, config, clock, supported_level) {}
+    : StoreView(shard, files, config, clock, supported_level),
+      tune_(std::move(tune)),
+      tune_replica_(std::move(tune_replica)) {}
 
 Result<void> Storage::open() {
   const config::BrokerConfig& config = parts_.config;
@@ -107,15 +107,15 @@ replog::ReplicaOptions Storage::replica_options(const protocol::RecordHost& stor
   return options;
 }
 
-std::int64_t Storage::repairs() {
+std::int64_t StoreView::repairs() {
   const std::uint64_t key_runs = index() == nullptr ? 0 : index()->stats().damaged_runs;
   return log_repair().repairs() + queue_repair_.repairs() + parts_.index_repairs +
          static_cast<std::int64_t>(key_runs);
 }
 
-bool Storage::alone() const { return storage::alone(parts_, recovered_.from_apache); }
+bool StoreView::alone() const { return storage::alone(parts_, recovered_.from_apache); }
 
-void Storage::propose_trim(LogPosition position, state::Proposals::Done done) {
+void StoreView::propose_trim(LogPosition position, state::Proposals::Done done) {
   // The state forgets terms that end before it; members that join need those of every file.
   assert(position.v % log().file_bytes() == 0);
   member_->queue_ends().note(position);

@@ -22,7 +22,7 @@ bool is_pending(const TimerEntry& timer, const state::TimerTable& progress) {
 }
 
 // Apache RocketMQ's entries have no time, so their records are read.
-std::optional<TimerEntry> timer_of(Storage& storage, index::QueueEntry entry) {
+std::optional<TimerEntry> timer_of(StoreView& storage, index::QueueEntry entry) {
   if (entry.blank() || entry.position < storage.state().timers().moved_below()) return std::nullopt;
   if (auto timer = timer_entry(entry)) return timer;
   const std::string bytes = storage.log().read_record_blocking(entry.position).value_or("");
@@ -33,7 +33,7 @@ std::optional<TimerEntry> timer_of(Storage& storage, index::QueueEntry entry) {
   return timer_entry(entry);
 }
 
-Result<void> for_each_queued_timer(Storage& storage,
+Result<void> for_each_queued_timer(StoreView& storage,
                                    const std::function<void(const TimerEntry&)>& take) {
   index::ConsumeQueue* const queue = storage.queues().find(state::kTimerTopic, 0);
   if (queue == nullptr) return {};
@@ -51,7 +51,7 @@ Result<void> for_each_queued_timer(Storage& storage,
 }
 
 // 0 if it cannot be read.
-std::int64_t count_indexed_timers(Storage& storage) {
+std::int64_t count_indexed_timers(StoreView& storage) {
   TimerIndex& index = storage.timers();
   std::array<TimerEntry, 256> entries;
   std::int64_t pending = 0;
@@ -70,7 +70,7 @@ std::int64_t count_indexed_timers(Storage& storage) {
 
 }  // namespace
 
-Result<void> rebuild_timer_index(Storage& storage, io::FileSystem& files,
+Result<void> rebuild_timer_index(StoreView& storage, io::FileSystem& files,
                                  const config::BrokerConfig& config) {
   GANTRY_TRY(for_each_queued_timer(storage, [](const TimerEntry&) {}));
   GANTRY_TRY(io::write_file_atomically(files, rebuild_mark(config), ""));
@@ -86,7 +86,7 @@ Result<void> rebuild_timer_index(Storage& storage, io::FileSystem& files,
   return {};
 }
 
-Result<void> check_timer_index(Storage& storage, io::FileSystem& files,
+Result<void> check_timer_index(StoreView& storage, io::FileSystem& files,
                                const config::BrokerConfig& config) {
   const bool was_rebuilt = files.exists(rebuild_mark(config)).value_or(false);
   if (storage.is_importing() || (config.tier_place.empty() && !was_rebuilt)) return {};

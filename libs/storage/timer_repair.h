@@ -9,11 +9,11 @@
 namespace gantry::storage {
 
 // After an error, the index is unchanged.
-Result<void> rebuild_timer_index(Storage& storage, io::FileSystem& files,
+Result<void> rebuild_timer_index(StoreView& storage, io::FileSystem& files,
                                  const config::BrokerConfig& config);
 // At start-up, because a corrupt file can load as a shorter index. It checks with a tierPlace, and
 // after a rebuild, which may have been interrupted.
-Result<void> check_timer_index(Storage& storage, io::FileSystem& files,
+Result<void> check_timer_index(StoreView& storage, io::FileSystem& files,
                                const config::BrokerConfig& config);
 
 }  // namespace gantry::storage

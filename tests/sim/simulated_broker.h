@@ -8,6 +8,7 @@
 
 #include "broker/common/stats.h"
 #include "broker/messaging/messaging.h"
+#include "storage/storage.h"
 
 namespace gantry::simtest {
 
@@ -22,14 +23,15 @@ class SimulatedBroker {
                 loop,
                 storage,
                 stats_,
-                *protocol::RecordHost::parse("127.0.0.1", 10911)} {}
+                *protocol::RecordHost::parse("127.0.0.1", 10911)},
+        messaging(context, replog::LogAppender(storage.log())) {}
 
  private:
   broker::BrokerStats stats_;
 
  public:
   broker::MessagingContext context;
-  broker::Messaging messaging{context};
+  broker::Messaging messaging;
   struct Session {
     std::shared_ptr<broker::ClientSession> session;
     broker::SessionId id = 0;

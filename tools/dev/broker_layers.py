@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """The layer rule of broker/, for tools/check-deps: includes point downward only."""
+
 import re
 from collections.abc import Iterator
 from pathlib import Path
 
 LAYERS = ("frontend", "control", "messaging", "common")  # from the top
-WIRING = ("main.cc", "app.h", "app.cc", "serving.h", "serving.cc")  # above all layers
+WIRING = ("main.cc", "app.h", "app.cc", "running_broker.h", "running_broker.cc")  # above all layers
 INCLUDE = re.compile(r'^\s*#\s*include\s+["<]([^">]+)[">]', re.M)
 # Code in these folders takes values and returns values.
 WITHOUT_PROTOCOL = ("control/admin/", "messaging/", "common/")
@@ -38,6 +39,9 @@ def violations_in(path: str, text: str) -> Iterator[str]:
 
 def violations(root: Path) -> list[str]:
     broker = root / "broker"
-    return [f"{file.relative_to(root)}: {violation}"
-            for file in sorted(broker.rglob("*")) if file.suffix in (".h", ".cc")
-            for violation in violations_in(file.relative_to(broker).as_posix(), file.read_text())]
+    return [
+        f"{file.relative_to(root)}: {violation}"
+        for file in sorted(broker.rglob("*"))
+        if file.suffix in (".h", ".cc")
+        for violation in violations_in(file.relative_to(broker).as_posix(), file.read_text())
+    ]

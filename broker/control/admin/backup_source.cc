@@ -120,7 +120,7 @@ void BackupSource::read_segment(const std::string& object, std::int64_t at, std:
 }
 
 Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   const LogPosition end = storage.log().committed();
   if (snapshot_ && snapshot_->end == end) return find_snapshot(end);
   if (end.v == 0 || storage.state().applied() > end || storage.state().import_open()) {
@@ -129,7 +129,7 @@ Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
   const std::int64_t began_us = context_.clock.steady_us();
   if (began_us < next_snapshot_us_)
     return make_error(ErrorCode::kBusy, "a snapshot has just been taken");
-  storage.state().advance(end);
+  storage.advance_state();
   snapshot_.reset();  // there may be no room for two
   auto body = storage.spool_state();
   next_snapshot_us_ = began_us + kPauseFactor * (context_.clock.steady_us() - began_us);

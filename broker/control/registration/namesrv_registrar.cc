@@ -37,14 +37,14 @@ NamesrvRegistrar::NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard
       client_(shard, nullptr, context.member_security),
       address_server_(context.config, shard, [this](const auto& found) { set_addresses(found); }) {
   for (const std::string& address : context.config.namesrv_addr) namesrvs_[address] = {};
-  context_.storage.state().add_listener(this);
+  context_.storage.add_listener(this);
   client_.on_lost([this](const std::string& address) { on_lost(address); });
 }
 
 NamesrvRegistrar::~NamesrvRegistrar() {
   lifetime_.end();
   context_.loop.unschedule(*this);
-  context_.storage.state().remove_listener(this);
+  context_.storage.remove_listener(this);
 }
 
 void NamesrvRegistrar::start() {

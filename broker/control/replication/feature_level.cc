@@ -11,7 +11,7 @@ namespace {
 constexpr Logger kLog("group");
 }  // namespace
 
-FeatureLevel::FeatureLevel(storage::Storage& storage, RaftPeers& peers)
+FeatureLevel::FeatureLevel(storage::StoreView& storage, RaftPeers& peers)
     : storage_(storage), peers_(peers) {
   storage_.add_role_observer(*this);
   peers_.watch(this, [this] { raise_if_possible(); });

@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "base/lifetime.h"
-#include "storage/storage.h"
+#include "storage/store_view.h"
 
 namespace gantry::broker {
 
@@ -16,7 +16,7 @@ class RaftPeers;
 
 class FeatureLevel final : private storage::RoleObserver {
  public:
-  FeatureLevel(storage::Storage& storage, RaftPeers& peers);
+  FeatureLevel(storage::StoreView& storage, RaftPeers& peers);
   ~FeatureLevel() override;
 
  private:
@@ -26,7 +26,7 @@ class FeatureLevel final : private storage::RoleObserver {
   std::int32_t supported_by_all() const;
   void raise_if_possible();
 
-  storage::Storage& storage_;
+  storage::StoreView& storage_;
   RaftPeers& peers_;
   bool raising_ = false;
   Lifetime lifetime_;

@@ -29,7 +29,7 @@ Maintenance::~Maintenance() { context_.storage.remove_role_observer(*this); }
 void Maintenance::begin() {
   if (std::exchange(on_, true)) return;
   kLog.info("maintenance: this member hands over what it leads");
-  context_.storage.replica().set_passive(true);
+  members_.set_passive(true);
   drive_timer_ = context_.loop.every(kDrivePeriod, [this] { drive(); });
   drive();
 }
@@ -39,7 +39,7 @@ void Maintenance::end() {
   kLog.info("maintenance is over");
   drive_timer_.reset();
   obstacle_.clear();
-  context_.storage.replica().set_passive(false);
+  members_.set_passive(false);
   refuse_messages(false);
 }
 

@@ -28,9 +28,10 @@ std::unexpected<Error> not_leader() {
 
 }  // namespace
 
-MembershipManager::MembershipManager(BrokerContext& context, RaftPeers& peers)
+MembershipManager::MembershipManager(BrokerContext& context, storage::Storage& storage,
+                                     RaftPeers& peers)
     : context_(context),
-      storage_(context.storage),
+      storage_(storage),
       peers_(peers),
       news_(context.clock),
       permits_(context.clock) {

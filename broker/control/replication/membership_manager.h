@@ -28,6 +28,7 @@
 #include "logging/log_deduplicator.h"
 #include "raft_transport/hello.h"
 #include "replog/replica.h"
+#include "storage/storage.h"
 
 namespace gantry::broker {
 
@@ -42,7 +43,7 @@ class MembershipManager final : private storage::RoleObserver {
   };
   using HandedOver = std::move_only_function<void(Result<raft::MemberId> leader)>;
 
-  MembershipManager(BrokerContext& context, RaftPeers& peers);
+  MembershipManager(BrokerContext& context, storage::Storage& storage, RaftPeers& peers);
   ~MembershipManager() override;
 
   // `uuid` or `address` (host:port of the Raft listener) or both. `done` when committed.
@@ -63,6 +64,7 @@ class MembershipManager final : private storage::RoleObserver {
   void leave(HandedOver done);
   // Durable when it returns. Done already is done.
   Result<void> recover(const Recovery& recovery);
+  void set_passive(bool passive) { storage_.replica().set_passive(passive); }  // see raft::Core
 
  private:
   struct Plan {

@@ -15,13 +15,13 @@ StateComparison::StateComparison(BrokerContext& context)
     : context_(context),
       timer_(context.loop.every(std::chrono::milliseconds(context.config.compare_state_interval_ms),
                                 [this] { compare(); })) {
-  context_.storage.state().add_listener(this);
+  context_.storage.add_listener(this);
 }
 
-StateComparison::~StateComparison() { context_.storage.state().remove_listener(this); }
+StateComparison::~StateComparison() { context_.storage.remove_listener(this); }
 
 void StateComparison::compare() {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   if (!storage.leading() || storage.replica().core().membership().members.size() < 2) return;
   if (storage.state().feature_level() < state::kCompareStateLevel) return;
   // The state is what it was at the last comparison: one more carries the digest of that one.

@@ -12,13 +12,13 @@ FirstUser::FirstUser(BrokerContext& context, access::LiveCredentials user)
     : context_(context), user_(std::move(user)) {
   if (user_.empty()) return;
   context_.storage.add_role_observer(*this);
-  context_.storage.state().add_listener(this);
+  context_.storage.add_listener(this);
 }
 
 FirstUser::~FirstUser() {
   lifetime_.end();
   context_.storage.remove_role_observer(*this);
-  context_.storage.state().remove_listener(this);
+  context_.storage.remove_listener(this);
 }
 
 void FirstUser::on_leading(Term /*term*/) { make_later(); }
@@ -31,7 +31,7 @@ void FirstUser::make_later() {
 
 void FirstUser::make() {
   const access::Credentials first = user_.get();
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   if (!storage.leading() || storage.state().feature_level() < state::kUsersLevel ||
       storage.state().users().find(first.user) != nullptr) {
     return;

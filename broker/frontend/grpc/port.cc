@@ -76,7 +76,7 @@ void Port::close() {
 }
 
 void Port::on_raft_changed() {
-  const raft::MemberId& leader = context_.storage.replica().core().leader();
+  const raft::MemberId& leader = context_.storage.raft().leader();
   if (std::exchange(leader_, leader) != leader && !leader.empty()) {
     service_->clients.on_leader_changed();
     service_->relay.on_leader_changed();

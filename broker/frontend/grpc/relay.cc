@@ -56,7 +56,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
   if (call->number == 0) call->number = ++calls_;
   const bool is_own = set == context.config.broker_name;
   if (is_own && context.storage.accepting()) {
-    auto rejection = fence_.rejects(call->token, context.storage.replica().core().term());
+    auto rejection = fence_.rejects(call->token, context.storage.raft().term());
     if (!rejection) return !waits_for_earlier(call, set, {});
     note_rare<"a forwarded call is fenced">();
     call->reject(*std::move(rejection));
@@ -78,7 +78,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
     } else {
       service_.routes.doubt(topic);
     }
-  } else if (!context.storage.replica().core().leading()) {
+  } else if (!context.storage.raft().is_elected()) {
     to.address = leader_route_.address();
     if (!to.address.empty()) own_leaders_.insert(to.address);
   }
@@ -99,7 +99,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
 Term Relay::term_of(const std::string& set) const {
   const BrokerContext& context = service_.context;
   const bool is_own = set == context.config.broker_name;
-  return tokens_.term_of(set, is_own ? context.storage.replica().core().term() : Term());
+  return tokens_.term_of(set, is_own ? context.storage.raft().term() : Term());
 }
 
 bool Relay::waits_for_earlier(const CallPtr& call, const std::string& set,

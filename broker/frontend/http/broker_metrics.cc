@@ -152,7 +152,7 @@ void collect_own(const ScrapeStep& step) {
                                        .help = "Requests rejected by access control, by reason"};
   static constexpr MetricSpec kDiskFull{
       .name = "gantry_disk_full", .help = "1 while messages are rejected because of disk usage"};
-  storage::Storage& storage = step.sources.context.storage;
+  storage::StoreView& storage = step.sources.context.storage;
   const replog::Log& log = storage.log();
   const auto stats = log.stats();
   const auto server = step.sources.server.stats();

@@ -40,12 +40,12 @@ void sample_rate(const ScrapeStep& step, const MetricSpec& spec, StatName name,
 void collect_followers(const ScrapeStep& step) {
   static constexpr MetricSpec kDiff{.name = "rocketmq_broker_commitlog_diff",
                                     .help = "Replication lag of a follower in bytes"};
-  const raft::Core& core = step.sources.context.storage.replica().core();
-  for (const auto& [id, progress] : core.progress()) {
-    const auto hello = step.sources.peers.hello_of(id);
+  const replog::RaftStatus status = step.sources.context.storage.raft();
+  for (const auto& follower : status.followers()) {
+    const auto hello = step.sources.peers.hello_of(follower.id);
     if (!hello || hello->client_address.empty()) continue;
     step.sink.sample(kDiff, with_broker(step, {{"brokerIP", hello->client_address}}),
-                     number(core.end() - progress.written()));
+                     number(follower.lag_bytes));
   }
 }
 

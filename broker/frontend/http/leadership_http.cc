@@ -29,7 +29,7 @@ LeadershipHttp::LeadershipHttp(runtime::Shard& shard, http::HttpServer& server) 
 
 LeadershipHttp::~LeadershipHttp() { close(); }
 
-void LeadershipHttp::attach(storage::Storage& storage) {
+void LeadershipHttp::attach(storage::StoreView& storage) {
   storage_ = &storage;
   storage.add_role_observer(*this);
   publish();
@@ -45,8 +45,9 @@ void LeadershipHttp::detach() {
 }
 
 void LeadershipHttp::publish() {
-  const raft::Core& core = storage_->replica().core();
-  board_.publish({.leading = storage_->leading(), .term = core.term().v, .leader = core.leader()});
+  const replog::RaftStatus status = storage_->raft();
+  board_.publish(
+      {.leading = storage_->leading(), .term = status.term().v, .leader = status.leader()});
 }
 
 http::Response LeadershipHttp::answer(const http::Request& request) {

@@ -10,7 +10,7 @@
 #include "broker/frontend/http/leadership_cache.h"
 #include "http/http_server.h"
 #include "runtime/shard.h"
-#include "storage/storage.h"
+#include "storage/store_view.h"
 
 namespace gantry::broker {
 
@@ -23,7 +23,7 @@ class LeadershipHttp final : private storage::RoleObserver {
   ~LeadershipHttp() override;
 
   // Log shard only: the storage whose leadership it is / nobody's.
-  void attach(storage::Storage& storage);
+  void attach(storage::StoreView& storage);
   void detach();
   // Any thread: lets those go that wait, so that the HTTP server can stop.
   void close() { board_.close(); }
@@ -37,7 +37,7 @@ class LeadershipHttp final : private storage::RoleObserver {
 
   runtime::Shard& shard_;
   LeadershipCache board_{kWaitingMax};
-  storage::Storage* storage_ = nullptr;  // shard only
+  storage::StoreView* storage_ = nullptr;  // shard only
 };
 
 }  // namespace gantry::broker

@@ -24,7 +24,7 @@ void histogram(Sink& sink, const MetricSpec& spec, const replog::Durations& dura
   sink.histogram(spec, {}, std::move(snapshot));
 }
 
-void collect_log(storage::Storage& storage, const replog::Log& log, Sink& sink) {
+void collect_log(storage::StoreView& storage, const replog::Log& log, Sink& sink) {
   static constexpr MetricSpec kBegin{.name = "gantry_log_begin_position",
                                      .help = "Start position of the log"};
   static constexpr MetricSpec kWritten{.name = "gantry_log_written_position",
@@ -54,7 +54,7 @@ void collect_log(storage::Storage& storage, const replog::Log& log, Sink& sink) 
   histogram(sink, kCommitSeconds, log.stats().commits);
 }
 
-void collect_raft(const replog::Replica& replica, Sink& sink) {
+void collect_raft(const storage::StoreView& storage, Sink& sink) {
   static constexpr MetricSpec kTerm{.name = "gantry_raft_term", .help = "Current Raft term"};
   static constexpr MetricSpec kLeader{.name = "gantry_raft_is_leader",
                                       .help = "1 on the leader of a broker set"};
@@ -79,22 +79,22 @@ void collect_raft(const replog::Replica& replica, Sink& sink) {
       .help = "Replication lag of a member behind the end of the leader's log"};
   static constexpr MetricSpec kMemberInfo{.name = "gantry_raft_member_info",
                                           .help = "Always 1; the label is this member's uuid"};
-  const raft::Core& core = replica.core();
-  sink.sample(kMemberInfo, {{"member", core.self()}}, 1);
-  sink.sample(kTerm, {}, static_cast<double>(core.term().v));
-  sink.sample(kLeader, {}, replica.leading() ? 1 : 0);
-  sink.sample(kHasLeader, {}, core.leader().empty() ? 0 : 1);
-  sink.sample(kRecovering, {}, core.recovering() ? 1 : 0);
-  const auto voters = core.membership().voter_count();
+  const replog::RaftStatus status = storage.raft();
+  sink.sample(kMemberInfo, {{"member", status.self()}}, 1);
+  sink.sample(kTerm, {}, static_cast<double>(status.term().v));
+  sink.sample(kLeader, {}, storage.leading() ? 1 : 0);
+  sink.sample(kHasLeader, {}, status.leader().empty() ? 0 : 1);
+  sink.sample(kRecovering, {}, status.recovering() ? 1 : 0);
+  const auto voters = status.membership().voter_count();
   sink.sample(kMembers, {{"kind", "voter"}}, static_cast<double>(voters));
   sink.sample(kMembers, {{"kind", "learner"}},
-              static_cast<double>(core.membership().members.size() - voters));
-  sink.sample(kElections, {}, static_cast<double>(replica.stats().elections));
-  sink.sample(kChanges, {}, static_cast<double>(replica.stats().leader_changes));
-  if (!core.leading()) return;
-  for (const auto& [id, progress] : core.progress()) {
-    sink.sample(kMatch, {{"member", id}}, bytes_of(progress.written()));
-    sink.sample(kLag, {{"member", id}}, static_cast<double>(core.end() - progress.written()));
+              static_cast<double>(status.membership().members.size() - voters));
+  sink.sample(kElections, {}, static_cast<double>(status.stats().elections));
+  sink.sample(kChanges, {}, static_cast<double>(status.stats().leader_changes));
+  if (!status.is_elected()) return;
+  for (const auto& follower : status.followers()) {
+    sink.sample(kMatch, {{"member", follower.id}}, bytes_of(follower.written));
+    sink.sample(kLag, {{"member", follower.id}}, static_cast<double>(follower.lag_bytes));
   }
 }
 
@@ -155,9 +155,9 @@ void collect_state(const state::StateMachine& state, const StateComparison& comp
 }  // namespace
 
 void collect_raft_metrics(const MetricSources& sources, Sink& sink) {
-  storage::Storage& storage = sources.context.storage;
+  storage::StoreView& storage = sources.context.storage;
   collect_log(storage, storage.log(), sink);
-  collect_raft(storage.replica(), sink);
+  collect_raft(storage, sink);
   collect_peers(sources.peers, sources.forwarder, sink);
   collect_state(storage.state(), sources.comparison, sink);
   collect_tier_metrics(*sources.context.tiering, sink);

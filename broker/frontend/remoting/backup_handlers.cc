@@ -23,7 +23,7 @@ void on_read_log(BrokerContext& context, Exchange& exchange,
                    .with("fileBytes", log.file_bytes())
                    .with("ownFrom", context.backups->own_from().v)
                    .with("brokerName", context.config.broker_name)
-                   .with("membership", context.storage.replica().core().membership().encode()));
+                   .with("membership", context.storage.raft().membership().encode()));
   };
   if (header.bytes == 0) return answer(std::string());
   context.backups->read_log(LogPosition(header.position), header.bytes, answer);

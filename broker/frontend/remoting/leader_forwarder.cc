@@ -107,7 +107,7 @@ LeaderForwarder::LeaderForwarder(BrokerContext& context, runtime::Shard& shard,
 LeaderForwarder::~LeaderForwarder() { lifetime_.end(); }
 
 void LeaderForwarder::on_raft_changed() {
-  const raft::MemberId& leader = context_.storage.replica().core().leader();
+  const raft::MemberId& leader = context_.storage.raft().leader();
   if (context_.storage.leading()) forwarded_connections_.clear();
   if (!leader.empty() && leader != leader_) {
     leader_ = leader;
@@ -128,7 +128,7 @@ void LeaderForwarder::on_raft_changed() {
 // outlive the time after which others are closed.
 void LeaderForwarder::move_consumers_later() {
   move_timer_.reset();
-  if (context_.storage.replica().core().leading() || !leader_has_address()) return;
+  if (context_.storage.raft().is_elected() || !leader_has_address()) return;
   const std::int64_t then_us = context_.clock.steady_us() + ForwardedConnections::kServedForUs;
   move_timer_ = context_.loop.every(kWaitingSweepPeriod, [this, then_us] {
     if (context_.clock.steady_us() < then_us || route_.address().empty()) return;
@@ -186,9 +186,10 @@ void LeaderForwarder::refuse_after_stall(const LateReply& late) {
 // A leader that may decide in a moment or hands over, or a member whose leader has gone just now.
 bool LeaderForwarder::may_wait() const {
   if (waiting_.size() >= kWaitingMax || waiting_bytes_ >= kWaitingBytesMax) return false;
-  const raft::Core& core = context_.storage.replica().core();
-  if (core.leading()) return !context_.storage.leading() || !core.transfer_target().empty();
-  return core.leader().empty() && core.membership().voter_count() > 1 &&
+  const replog::RaftStatus status = context_.storage.raft();
+  if (status.is_elected())
+    return !context_.storage.leading() || status.is_transferring_leadership();
+  return status.leader().empty() && status.membership().voter_count() > 1 &&
          context_.clock.steady_us() < leader_gone_us_ + kWaitMaxUs;
 }
 
@@ -200,7 +201,7 @@ bool LeaderForwarder::may_forward(const std::string& leader, std::int64_t hops) 
 // Access control lets only members send kForwardHops.
 std::optional<protocol::Command> LeaderForwarder::fenced_off(const protocol::CommandView& request) {
   if (!request.ext.find(kForwardHops)) return std::nullopt;
-  return fence_.rejects(request.ext.get(kFencingToken), context_.storage.replica().core().term());
+  return fence_.rejects(request.ext.get(kFencingToken), context_.storage.raft().term());
 }
 
 LeaderForwarder::Waiting LeaderForwarder::entry_for(const Row& row, Exchange& exchange) const {
@@ -218,8 +219,7 @@ void LeaderForwarder::wait(Waiting entry) {
 // This member may decide (again), or it is known who does.
 void LeaderForwarder::settle_waiting() {
   const std::string leader = route_.address();
-  if (!context_.storage.accepting() &&
-      (leader.empty() || context_.storage.replica().core().leading())) {
+  if (!context_.storage.accepting() && (leader.empty() || context_.storage.raft().is_elected())) {
     return;
   }
   std::vector<Waiting> waiting = std::exchange(waiting_, {});
@@ -295,7 +295,7 @@ void LeaderForwarder::forward(const std::string& address, Waiting entry) {
   const auto timeout = kForwardTimeout + poll_time_of(request);
   if (!request.find(kFencingToken)) {
     request.with(std::string(kFencingToken),
-                 tokens_.token(tokens_.term_of({}, context_.storage.replica().core().term())));
+                 tokens_.token(tokens_.term_of({}, context_.storage.raft().term())));
   }
   in_flight_bytes_ += bytes_of(entry.request);
   client_.call(address, std::move(request), timeout,

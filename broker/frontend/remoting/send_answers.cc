@@ -39,7 +39,7 @@ void SendAnswers::add(Exchange& exchange, const Sent& sent) {
   // other members.
   if (!sent.wait && sent.due_us == 0 &&
       (context_.storage.log().flush_mode() == replog::FlushMode::kSync ||
-       context_.storage.replica().core().membership().voter_count() > 1)) {
+       context_.storage.raft().membership().voter_count() > 1)) {
     exchange.connection().output().append(staged_, begin);
     exchange.connection().touch();
     staged_.resize(begin);

@@ -78,7 +78,7 @@ void SendHandlers::refuse(Exchange& exchange, Refusal refusal) const {
 const protocol::RecordHost& SendHandlers::born_host(const Exchange& exchange) {
   // Another member of the set has passed it on: the client is where it says.
   const auto forwarded = exchange.request().ext.find(kForwardedBornHost);
-  if (forwarded && context_.storage.replica().core().membership().members.size() > 1) {
+  if (forwarded && context_.storage.raft().membership().members.size() > 1) {
     const auto client = net::parse_host_port(*forwarded);
     born_host_ = client ? host_of(*client) : protocol::RecordHost{};
     born_host_of_ = 0;

@@ -62,7 +62,8 @@ Refusal put_failure(const Error& error) {
   }
 }
 
-MessageAppender::MessageAppender(MessagingContext& context) : context_(context) {
+MessageAppender::MessageAppender(MessagingContext& context, replog::LogAppender log)
+    : context_(context), log_(log) {
   context_.storage.add_observer(*this);
   timer_ = context_.loop.every(kSweepPeriod, [this] { sweep_timeouts(); });
 }
@@ -120,7 +121,7 @@ Result<Appended> MessageAppender::append_light(OutgoingMessage message) {
 Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
   if (!message.light_queues.empty()) return append_light(message);
   if (!message.lite.empty()) return append_lite(message);
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   protocol::RecordFields fields;
   fields.topic = message.topic;
   fields.queue_id = message.queue_id;
@@ -138,7 +139,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
     return make_error(ErrorCode::kInvalidArgument, "properties are longer than 32767 bytes");
   }
   const std::size_t size = protocol::encoded_size(fields);
-  const auto place = log.reserve(size, message.kind);
+  const auto place = log_.reserve(size, message.kind);
   if (!place) {
     ++context_.stats.put_failed;
     return std::unexpected(place.error());
@@ -148,7 +149,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
   fields.queue_offset = queue.next();
   fields.store_timestamp_ms = message.store_ms ? *message.store_ms : log.store_time_ms();
   protocol::encode_record(fields, place->data);
-  log.publish(*place);
+  log_.publish(*place);
   queue.take_next();
   context_.stats.count_put(message.topic, message.type, size, message.body.size());
   return Appended{place->position, place->position + static_cast<std::int64_t>(size),
@@ -156,7 +157,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
 }
 
 Result<std::size_t> MessageAppender::check(const OutgoingMessage& message) {
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   std::size_t added = 0;  // by append_light() or append_lite()
   if (!message.light_queues.empty() || !message.lite.empty()) {
     constexpr std::size_t kNameBytes = 70;  // of the properties
@@ -182,7 +183,7 @@ Result<std::size_t> MessageAppender::check(const OutgoingMessage& message) {
   fields.body = message.body;
   fields.properties = message.properties;
   const std::size_t size = protocol::encoded_size(fields) + added;
-  const auto admitted = log.ensure_capacity(size, size, message.kind);
+  const auto admitted = log_.ensure_capacity(size, size, message.kind);
   if (admitted) return size;
   ++context_.stats.put_failed;
   return std::unexpected(admitted.error());

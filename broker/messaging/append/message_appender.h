@@ -64,12 +64,16 @@ class MessageAppender final : private storage::CommitObserver {
   // message stays and will commit later), or when the broker stops before that.
   using OnCommit = std::move_only_function<void(Outcome)>;
 
-  explicit MessageAppender(MessagingContext& context);
+  MessageAppender(MessagingContext& context, replog::LogAppender log);
   ~MessageAppender() override;
 
   Result<Appended> append(const OutgoingMessage& message);
   // An upper bound of the record's size, or the error that append() would return. Stores nothing.
   Result<std::size_t> check(const OutgoingMessage& message);
+  // Succeeds if the log accepts records of `total` bytes now, none of them larger than `largest`.
+  Result<void> ensure_capacity(std::size_t largest, std::size_t total) {
+    return log_.ensure_capacity(largest, total, replog::AppendKind::kMessage);
+  }
   // `end` must not be below that of the call before. If it is committed, `done` runs at once.
   void when_committed(LogPosition end, OnCommit done);
   std::size_t waiting() const { return waiters_.size(); }
@@ -88,6 +92,7 @@ class MessageAppender final : private storage::CommitObserver {
   Result<Appended> append_light(OutgoingMessage message);
 
   MessagingContext& context_;
+  replog::LogAppender log_;
   std::string lite_properties_;  // of one append
   replog::CommitQueue<Waiter> waiters_;
   std::unique_ptr<runtime::Timer> timer_;

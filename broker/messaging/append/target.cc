@@ -8,7 +8,7 @@
 
 namespace gantry::broker {
 
-void delay(const storage::Storage& storage, std::int32_t level, Target& target,
+void delay(const storage::StoreView& storage, std::int32_t level, Target& target,
            std::string& properties) {
   storage::append_real_target(properties, {target.topic, target.queue_id});
   target = {state::kScheduleTopic, storage.delay_levels().clamp(level) - 1, MessageType::kDelay};

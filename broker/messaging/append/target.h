@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "broker/common/stats.h"
-#include "storage/storage.h"
+#include "storage/store_view.h"
 
 namespace gantry::broker {
 
@@ -20,7 +20,7 @@ struct Target {
 };
 
 // To the schedule topic, until the time of this delay level is over.
-void delay(const storage::Storage& storage, std::int32_t level, Target& target,
+void delay(const storage::StoreView& storage, std::int32_t level, Target& target,
            std::string& properties);
 // To the timer topic, until the second after TIMER_OUT_MS.
 void wait_for_time(std::int64_t out_ms, Target& target, std::string& properties);

@@ -108,7 +108,7 @@ ClientManager::~ClientManager() { context_.storage.remove_role_observer(*this); 
 
 SubscriptionReplicator& ClientManager::keeper() {
   if (!keeper_) {
-    storage::Storage& storage = context_.storage;
+    storage::StoreView& storage = context_.storage;
     keeper_ = std::make_unique<SubscriptionReplicator>(storage.state(), storage.proposals(),
                                                        context_.clock);
   }
@@ -125,7 +125,7 @@ void ClientManager::on_leading(Term /*term*/) {
 void ClientManager::wake_consumers_of_silent_leader() {
   const std::int64_t now_us = context_.clock.steady_us();
   if (consumers_.empty() || now_us < may_wake_us_ ||
-      context_.storage.replica().core().leader_silent_ticks() < kSilentLeaderTicks) {
+      context_.storage.raft().leader_silent_ticks() < kSilentLeaderTicks) {
     return;
   }
   may_wake_us_ = now_us + kWakeIntervalUs;

@@ -55,10 +55,10 @@ MatchSpans::Count MatchCounter::Scan::count_from(QueueOffset offset) const {
 
 MatchCounter::MatchCounter(MessagingContext& context, std::size_t bytes_max)
     : context_(context), reader_(context), bytes_max_(bytes_max) {
-  context_.storage.state().add_listener(this);
+  context_.storage.add_listener(this);
 }
 
-MatchCounter::~MatchCounter() { context_.storage.state().remove_listener(this); }
+MatchCounter::~MatchCounter() { context_.storage.remove_listener(this); }
 
 MatchCounter::TopicScans* MatchCounter::scans_of(const state::QueueKey& of,
                                                  const FilterText& filter) {

@@ -7,10 +7,10 @@
 namespace gantry::broker {
 
 RecreatedTopics::RecreatedTopics(MessagingContext& context) : context_(context) {
-  context_.storage.state().add_listener(this);
+  context_.storage.add_listener(this);
 }
 
-RecreatedTopics::~RecreatedTopics() { context_.storage.state().remove_listener(this); }
+RecreatedTopics::~RecreatedTopics() { context_.storage.remove_listener(this); }
 
 void RecreatedTopics::on_topics_changed(std::span<const std::string> names) {
   for (const std::string& topic : names) {

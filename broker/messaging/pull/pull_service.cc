@@ -292,21 +292,18 @@ void PullService::on_session_ended(SessionId session) {
 // live one that is furthest; the leader's 0 when there is none. A follower keeps them, unless it is
 // about to go: until their next route, clients would dial an address where nobody is.
 // whichBrokerWhenConsumeSlowly names a number that nobody may have here.
-std::int64_t PullService::reader_of_old_messages(const replog::Replica& replica) {
-  const raft::Core& core = replica.core();
+std::int64_t PullService::reader_of_old_messages(const replog::RaftStatus& status) {
   const auto number_of = [&](const raft::MemberId& id) -> std::int64_t {
-    const raft::Member* member = core.membership().find(id);
+    const raft::Member* member = status.membership().find(id);
     return member == nullptr ? 0 : member->number;
   };
-  if (!core.leading()) return core.passive() ? 0 : number_of(core.self());
+  if (!status.is_elected()) return status.passive() ? 0 : number_of(status.self());
   std::int64_t best = 0;
   LogPosition reached(-1);
-  for (const auto& [id, progress] : core.progress()) {
-    const bool live = progress.state() == raft::Progress::State::kReplicate &&
-                      !progress.recovering && !progress.passive && core.answers(progress);
-    if (!live || progress.written() <= reached) continue;
-    reached = progress.written();
-    best = number_of(id);
+  for (const auto& follower : status.followers()) {
+    if (!follower.is_live || follower.written <= reached) continue;
+    reached = follower.written;
+    best = number_of(follower.id);
   }
   return best;
 }
@@ -318,7 +315,7 @@ std::int64_t PullService::suggested_broker(const HeldPull& pull, const PullResul
   if (context_.stale_offsets->is_guarded(
           {pull.request.group, pull.request.topic, pull.request.queue_id}))
     return 0;
-  return result.lagging ? reader_of_old_messages(context_.storage.replica()) : group->broker_id;
+  return result.lagging ? reader_of_old_messages(context_.storage.raft()) : group->broker_id;
 }
 
 void PullService::count_answer(const HeldPull& pull, const PullResult& result) {

@@ -45,7 +45,7 @@ class PullService final : private storage::CommitObserver {
   void wait_for_quota(HeldPull pull, const ReadQuota::Line& line, const PullResult& found);
   void answer(HeldPull& pull, const PullResult& result, protocol::ResponseCode code);
   void count_answer(const HeldPull& pull, const PullResult& result);
-  static std::int64_t reader_of_old_messages(const replog::Replica& replica);
+  static std::int64_t reader_of_old_messages(const replog::RaftStatus& status);
   std::int64_t suggested_broker(const HeldPull& pull, const PullResult& result) const;
 
   void on_light_message(std::string_view queue, QueueOffset offset,

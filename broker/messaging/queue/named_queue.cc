@@ -35,7 +35,7 @@ void delete_linked_queue(const NamedQueue& queue, WhenDone done) {
       protocol::split_lite_queue(queue.name)
           .value_or(protocol::LiteName{state::LiteTable::kLightQueues, queue.name});
   const std::string only(name);
-  storage::Storage& storage = queue.context.storage;
+  storage::StoreView& storage = queue.context.storage;
   storage.proposals().delete_lites(topic, {&only, 1}, storage.log().end(),
                                    when_applied(std::move(done)));
 }

@@ -3,12 +3,12 @@
 #pragma once
 
 #include "replog/log_repair.h"
-#include "storage/storage.h"
+#include "storage/store_view.h"
 
 namespace gantry::broker {
 
 // Messages before this position are read from the bucket.
-inline LogPosition local_reads_begin(storage::Storage& storage) {
+inline LogPosition local_reads_begin(storage::StoreView& storage) {
   const state::TierTable& tier = storage.state().tier();
   const LogPosition begin = storage.log().begin();
   const bool is_damaged = tier.is_enabled() && tier.offloaded_end() > begin &&

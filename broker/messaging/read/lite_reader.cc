@@ -68,7 +68,7 @@ PullResult LiteReader::read(std::string_view queue, QueueOffset offset, std::uin
 }
 
 Result<protocol::RecordView> LiteReader::find_record(LogPosition position, PullResult& result) {
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   if (position >= local_reads_begin(context_.storage)) {
     std::optional<replog::Log::Missing> missing;
     auto record = log.find_record(position, &missing);

@@ -14,8 +14,8 @@ void fetch_missing(MessagingContext& context, Missing missing,
     return context.history->cache().fetch(*piece, std::move(fetched));
   }
   replog::LogReader::Retry retry = [fetched = std::move(fetched)]() mutable { fetched({}); };
-  storage::Storage& storage = context.storage;
-  replog::Log& log = storage.log();
+  storage::StoreView& storage = context.storage;
+  const replog::Log& log = storage.log();
   if (const auto* const range = std::get_if<replog::Log::Missing>(&missing)) {
     return log.fetch(range->position, range->size, std::move(retry));
   }

@@ -323,7 +323,7 @@ bool QueueReader::copy_cached(const index::QueueEntry& entry) {
 
 Result<protocol::RecordView> QueueReader::record_of(ReadPlan::Entries entries, Walk& walk,
                                                     bool* would_block) {
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   const replog::Run record{entries.front().position,
                            static_cast<std::size_t>(entries.front().size)};
   if (log.in_memory(record.position)) {

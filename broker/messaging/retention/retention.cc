@@ -42,14 +42,14 @@ double Retention::disk_ratio() const {
 }
 
 void Retention::refuse_messages_if_full(double used_percent) {
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   const bool full = refuses_messages(context_.config, used_percent);
   if (full != log.disk_full()) {
     kLog.warn("{} messages: disk used {:.1f} %, diskSpaceWarningLevelRatio {} %",
               full ? "refusing" : "accepting", used_percent,
               context_.config.disk_space_warning_level_ratio);
   }
-  log.set_disk_full(full);
+  context_.storage.set_disk_full(full);
 }
 
 void Retention::run(bool at_any_hour) {
@@ -112,7 +112,7 @@ LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round&
 // Between a file's last message and the next file's first one may lie days without traffic.
 void Retention::check_last_message(LogPosition file, const Round& round) {
   if (!complete(file)) return finish(file, round);
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   const LogPosition next = file + log.file_bytes();
   if (last_message_ && last_message_->file == file) {
     const auto& store_ms = last_message_->store_ms;
@@ -147,7 +147,7 @@ void Retention::end_round() {
 }
 
 void Retention::finish(LogPosition keep, const Round& round) {
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   if (keep <= log.begin() && round.reach == Reach::kOldest && complete(log.begin())) {
     keep = log.begin() + log.file_bytes();
   }

@@ -213,7 +213,7 @@ std::optional<LogPosition> DelayLevel::needed_before(LogPosition limit) const {
 
 void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> done) {
   look_up(context_.storage.log(), [this, limit, done = std::move(done)](LogLookup& lookup) mutable {
-    storage::Storage& storage = context_.storage;
+    storage::StoreView& storage = context_.storage;
     index::ConsumeQueue* const waiting = queue();
     if (!active() || waiting == nullptr || storage.is_importing() ||
         correction_ != Correction::kNone ||

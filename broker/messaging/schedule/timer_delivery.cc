@@ -234,7 +234,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
 
 // 0 also for a timer that cannot be postponed.
 std::int64_t TimerDelivery::too_early_ms(const protocol::RecordView& stored) const {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   if (storage.proposals().feature_level() < state::kPostponedTimersLevel ||
       !has_capacity_for_notes(stored.properties)) {
     return 0;
@@ -432,7 +432,7 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
 // It delivers what lies in the queue from an offset on, so what waits must lie behind what has been
 // delivered.
 void TimerDelivery::leave() {
-  const storage::Storage& storage = context_.storage;
+  const storage::StoreView& storage = context_.storage;
   const index::ConsumeQueue* const queue =
       context_.storage.queues().find(state::kTimerTopic, kTimerQueue);
   if (queue == nullptr || !storage.leading() || !storage.alone()) return;

@@ -166,7 +166,7 @@ Deduplicator::Original Deduplicator::find(std::string_view topic,
 
 // A record that is corrupt or gone is no original, because no consumer will get it.
 Deduplicator::Original Deduplicator::read(LogPosition position) {
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   std::optional<replog::Log::Missing> missing;
   auto record = position < log.committed() ? log.find_record(position, &missing)
                                            : protocol::decode_record(log.tail_cache().at(position));
@@ -187,7 +187,7 @@ Deduplicator::Original Deduplicator::read(LogPosition position) {
 
 bool Deduplicator::still_counts(std::string_view topic,
                                 const protocol::RecordView& original) const {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   const std::int64_t age_ms =
       storage.store_time().now_ms(original.position) - original.store_timestamp_ms;
   // A purge spares the messages that still wait in a system topic.
@@ -214,7 +214,7 @@ void Deduplicator::add(const MessageDigest& digest, const Appended& appended) {
 
 // A follower's own clock must not shorten the window that it will need as the leader.
 std::int64_t Deduplicator::store_time_ms() const {
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   return context_.storage.leading() ? log.store_time_ms() : log.last_store_time_ms();
 }
 

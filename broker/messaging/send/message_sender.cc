@@ -123,7 +123,7 @@ std::optional<SendRefusal> MessageSender::refuses(std::span<const SendRequest> s
     if (refusal) break;
   }
   if (!refusal && run.total > run.largest) {
-    const auto admitted = context_.storage.log().ensure_capacity(run.largest, run.total);
+    const auto admitted = context_.appender->ensure_capacity(run.largest, run.total);
     if (!admitted) refusal.emplace(put_failure(admitted.error()));
   }
   dry_run_.reset();
@@ -300,7 +300,7 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
 std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
     const TimerProperties& timer) const {
   // Store time may be some milliseconds behind the wall clock, and it is what the record will show.
-  replog::Log& log = context_.storage.log();
+  const replog::Log& log = context_.storage.log();
   const std::int64_t now_ms =
       timer.deliver_ms.empty() ? 0
                                : std::min(log.store_clock().time_of_day_ms(), log.store_time_ms());
@@ -446,8 +446,8 @@ bool MessageSender::may_fail_midway(const SendRequest& send, const protocol::Top
   };
   return topic.has_lites() || std::ranges::any_of(items, is_unusual) ||
          std::ranges::any_of(digests_, may_be_retry) ||
-         !context_.storage.log().ensure_capacity(send.body.size() + added,
-                                                 send.body.size() + items.size() * added);
+         !context_.appender->ensure_capacity(send.body.size() + added,
+                                             send.body.size() + items.size() * added);
 }
 
 std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& send,

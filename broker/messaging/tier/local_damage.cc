@@ -8,16 +8,16 @@
 
 namespace gantry::broker {
 
-LogPosition upload_start(storage::Storage& storage) {
+LogPosition upload_start(storage::StoreView& storage) {
   // A trim may have been under way when tiering was enabled.
   return std::max(storage.state().tier().offloaded_end(),
                   std::min(storage.state().trim_position(), storage.log().begin()));
 }
 
-Result<void> recreate_lost_files(storage::Storage& storage) {
-  replog::Log& log = storage.log();
+Result<void> recreate_lost_files(storage::StoreView& storage) {
+  const replog::Log& log = storage.log();
   while (storage.state().tier().is_enabled() && upload_start(storage) < log.begin()) {
-    if (const auto made = log.prepend_file(); !made) {
+    if (const auto made = storage.prepend_log_file(); !made) {
       return make_error(ErrorCode::kCorrupt, Cause::kDamagedLog,
                         "a log file is missing: " + made.error().message);
     }
@@ -29,13 +29,13 @@ Result<void> recreate_lost_files(storage::Storage& storage) {
   return {};
 }
 
-bool upload_awaits_repair(storage::Storage& storage) {
+bool upload_awaits_repair(storage::StoreView& storage) {
   const LogPosition from = upload_start(storage);
   const LogPosition to = storage.log().files().file_start(from) + storage.log().file_bytes();
   return storage.log_repair().is_damaged(from, to) || storage.queue_repair().is_running();
 }
 
-void report_damage(storage::Storage& storage, const tier::FoundDamage& damage,
+void report_damage(storage::StoreView& storage, const tier::FoundDamage& damage,
                    LogPosition seen_at) {
   for (const replog::DamagedRange& range : damage.log) {
     storage.log_repair().report_damage(range.from, range.to);
@@ -47,7 +47,7 @@ void report_damage(storage::Storage& storage, const tier::FoundDamage& damage,
   }
 }
 
-std::string describe_damage(storage::Storage& storage) {
+std::string describe_damage(storage::StoreView& storage) {
   std::string problem = storage.log_repair().problem();
   if (problem.empty()) problem = storage.queue_repair().error();
   return problem.empty() ? problem : numbered(Cause::kDamagedLog, problem);

@@ -4,20 +4,21 @@
 
 #include <string>
 
-#include "storage/storage.h"
+#include "storage/store_view.h"
 #include "tier/log_upload.h"
 
 namespace gantry::broker {
 
 // Where the next upload starts. It lies before the local log if the oldest files are lost.
-LogPosition upload_start(storage::Storage& storage);
+LogPosition upload_start(storage::StoreView& storage);
 // Recreates such files, and starts their repair. Leader only; blocks.
-Result<void> recreate_lost_files(storage::Storage& storage);
+Result<void> recreate_lost_files(storage::StoreView& storage);
 // The next upload would fail before a repair has ended, or an operator has accepted a loss.
-bool upload_awaits_repair(storage::Storage& storage);
+bool upload_awaits_repair(storage::StoreView& storage);
 // `seen_at`: the end of the log when the upload was planned.
-void report_damage(storage::Storage& storage, const tier::FoundDamage& damage, LogPosition seen_at);
+void report_damage(storage::StoreView& storage, const tier::FoundDamage& damage,
+                   LogPosition seen_at);
 // For the operator. Empty: no known corruption is left.
-std::string describe_damage(storage::Storage& storage);
+std::string describe_damage(storage::StoreView& storage);
 
 }  // namespace gantry::broker

@@ -144,7 +144,7 @@ bool Offloader::update_catalog() {
 
 // From now on, a queue begins at its topic's start, and no longer at its first local message.
 bool Offloader::enable() {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   const state::StateMachine& state = storage.state();
   if (state.feature_level() < state::kHistoryLevel || storage.is_importing() ||
       !state.topics().knows_all_begins()) {
@@ -193,7 +193,7 @@ void Offloader::write_segment(Change change, Write write) {
 }
 
 tier::LogUpload Offloader::plan_upload() const {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   const replog::Log& log = storage.log();
   tier::LogUpload job{.log = {log, log.begin(), log.committed()},
                       .from = upload_start(storage),
@@ -225,7 +225,7 @@ bool Offloader::replace_missing() {
 }
 
 void Offloader::upload(const state::Segment* replaced) {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   if (upload_start(storage) < storage.log().begin()) return finish(recreate_lost_files(storage));
   tier::LogUpload planned = plan_upload();
   Change change{.kind = Change::Kind::kAdd, .position = catalog().offloaded_end()};

@@ -14,10 +14,10 @@ constexpr std::int64_t kHeartbeatSecondsMax = 30, kHeartbeatRetryUs = 5'000'000;
 }  // namespace
 
 // A restore gives nobody up, because the original may still be running.
-tier::Claim claim_of(storage::Storage& storage, bool takes_over) {
+tier::Claim claim_of(storage::StoreView& storage, bool takes_over) {
   const state::TierTable& catalog = storage.state().tier();
   tier::Claim claim{{catalog.id()}, !catalog.segments().empty()};
-  for (const raft::Recovery& recovery : storage.replica().core().membership().recoveries) {
+  for (const raft::Recovery& recovery : storage.raft().membership().recoveries) {
     const bool is_restore = recovery.given_up.empty();
     if (is_restore) claim.replaced.clear();
     if (!is_restore || takes_over) claim.replaced.push_back(claim.lineages.back());

@@ -13,7 +13,7 @@
 namespace gantry::broker {
 
 // `takes_over`: tierTakeOver applies.
-tier::Claim claim_of(storage::Storage& storage, bool takes_over = false);
+tier::Claim claim_of(storage::StoreView& storage, bool takes_over = false);
 
 class PrefixKeeper {
  public:

@@ -140,7 +140,7 @@ void RecoverySchedule::adopt(const backup::Piece& piece) {
 }
 
 void RecoverySchedule::write(Writer::Source source) {
-  storage::Storage& storage = context_.storage;
+  storage::StoreView& storage = context_.storage;
   const LogPosition end = source.range.end;
   last_us_ = context_.clock.steady_us();
   const auto written = [this, now_ms = context_.clock.wall_ms()](const Result<void>& done) {
@@ -161,8 +161,8 @@ void RecoverySchedule::write(Writer::Source source) {
   backup::Manifest manifest;
   manifest.made_ms = context_.clock.wall_ms();
   manifest.term = storage.log().term().v;
-  manifest.membership = storage.replica().core().membership().encode();
-  storage.state().advance(end);
+  manifest.membership = storage.raft().membership().encode();
+  storage.advance_state();
   oldest_end_ = std::min(oldest_end_, end);
   run(
       [source = std::move(source), manifest = std::move(manifest), ends = std::move(ends),

@@ -20,10 +20,10 @@ state::TierSettings tier_settings_of(const config::BrokerConfig& config) {
 }
 
 std::optional<state::TierSettings> SharedSettings::effective() const {
-  const raft::Core& core = context_.storage.replica().core();
+  const replog::RaftStatus status = context_.storage.raft();
   state::TierSettings settings = tier_settings_of(context_.config);
-  for (const raft::Member& member : core.membership().members) {
-    if (!member.voter || member.id == core.self()) continue;
+  for (const raft::Member& member : status.membership().members) {
+    if (!member.voter || member.id == status.self()) continue;
     auto theirs = ask_(member.id);
     if (!theirs) theirs = context_.storage.state().tier().settings();
     if (!theirs) return std::nullopt;

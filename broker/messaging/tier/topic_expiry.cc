@@ -32,8 +32,7 @@ std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
 // The messages of an old backup may be past their retention. The operator gets time to raise it.
 bool was_just_restored(MessagingContext& context) {
   const state::StateMachine& state = context.storage.state();
-  if (!state.tier().is_enabled() ||
-      context.storage.replica().core().membership().recoveries.empty())
+  if (!state.tier().is_enabled() || context.storage.raft().membership().recoveries.empty())
     return false;
   const auto settings = context.tiering->settings().effective();
   if (!settings || context.storage.is_recording_fork()) return true;

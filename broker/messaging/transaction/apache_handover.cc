@@ -59,7 +59,7 @@ QueueOffset end_of(index::QueueStore& queues, std::string_view topic) {
 }  // namespace
 
 void leave_transactions(MessagingContext& context, const TransactionEnder& ender) {
-  storage::Storage& storage = context.storage;
+  storage::StoreView& storage = context.storage;
   if (!storage.leading() || !storage.alone()) return;
   const QueueOffset halves = end_of(storage.queues(), state::kTransHalfTopic);
   const QueueOffset ops = end_of(storage.queues(), state::kTransOpHalfTopic);

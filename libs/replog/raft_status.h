@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "replog/replica.h"
+
+namespace gantry::replog {
+
+// This member's role in its broker set, for code that takes no part in consensus. Log shard only.
+class RaftStatus {
+ public:
+  explicit RaftStatus(const Replica& replica) : replica_(replica), core_(replica.core()) {}
+
+  const raft::MemberId& self() const { return core_.self(); }
+  const raft::MemberId& leader() const { return core_.leader(); }  // empty if none is known
+  const raft::Membership& membership() const { return core_.membership(); }
+  Term term() const { return core_.term(); }
+  raft::Role role() const { return core_.role(); }
+  // An elected member may decide only after its term's first record is applied.
+  bool is_elected() const { return core_.leading(); }
+  bool is_transferring_leadership() const { return !core_.transfer_target().empty(); }
+  bool recovering() const { return core_.recovering(); }
+  bool passive() const { return core_.passive(); }
+  int leader_silent_ticks() const { return core_.leader_silent_ticks(); }
+  const Replica::Stats& stats() const { return replica_.stats(); }
+
+  struct Follower {
+    raft::MemberId id;
+    LogPosition written;
+    std::int64_t lag_bytes = 0;
+    bool is_live = false;  // it replicates and responds, and is neither recovering nor passive
+  };
+  // Only a leader knows its followers.
+  std::vector<Follower> followers() const {
+    std::vector<Follower> all;
+    for (const auto& [id, progress] : core_.progress()) {
+      all.push_back({id, progress.written(), core_.end() - progress.written(),
+                     progress.state() == raft::Progress::State::kReplicate &&
+                         !progress.recovering && !progress.passive && core_.answers(progress)});
+    }
+    return all;
+  }
+
+ private:
+  const Replica& replica_;
+  const raft::Core& core_;
+};
+
+}  // namespace gantry::replog

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "replog/raft_status.h"
+#include "storage/applier.h"
+#include "storage/checkpoints.h"
+#include "storage/member.h"
+#include "storage/parts.h"
+#include "storage/queue_repair.h"
+#include "storage/recovery.h"
+
+namespace gantry::storage {
+
+// The store as a broker's services see it. They can read the log and the state, and propose
+// changes. Appending messages and driving Raft need the Storage itself. Log shard only.
+class StoreView {
+ public:
+  // From Storage::open() on.
+  const replog::Log& log() const { return *parts_.log; }
+  const replog::ScanResult& recovery() const { return recovered_.log.scan; }
+  // As far as the state knows: this member is the only voter of its set.
+  bool alone() const;
+  // From Storage::start() on.
+  const replog::Replica& replica() const { return member_->replica(); }
+  replog::RaftStatus raft() const { return replog::RaftStatus(replica()); }
+  state::Proposals& proposals() { return member_->proposals(); }
+  state::OffsetManager& offsets() { return member_->offsets(); }
+  StoreTime& store_time() { return member_->store_time(); }
+  replog::LogRepair& log_repair() { return member_->replica().repair(); }
+  const QueueRepair& queue_repair() const { return queue_repair_; }
+  std::int64_t repairs();  // of the log and all indexes, since the start
+  void count_index_repair() { ++parts_.index_repairs; }
+  void set_disk_full(bool full) { parts_.log->set_disk_full(full); }
+  Result<void> prepend_log_file() { return parts_.log->prepend_file(); }
+  // Asks for removal of the log files before the one that begins at `position`; `done` when
+  // applied.
+  void propose_trim(LogPosition position, state::Proposals::Done done);
+
+  // This member leads its broker set and may decide.
+  bool leading() const { return member_ && member_->replica().leading(); }
+  // ... and is not handing over.
+  bool accepting() const { return member_ && member_->replica().accepting(); }
+  // A fork at the present ends of the queues is not committed yet (ADR 0045).
+  bool is_recording_fork() const { return member_ && member_->is_recording_fork(); }
+  // A store of Apache RocketMQ is being taken over: topics and groups are still missing.
+  bool is_importing() const {
+    return (member_ && member_->is_importing()) || parts_.state.import_open();
+  }
+  const state::StateMachine& state() const { return parts_.state; }
+  // Before a snapshot: notes that the state is current at the commit position.
+  void advance_state() { parts_.state.advance(log().committed()); }
+  Result<io::Spool> spool_state() const { return parts_.spool_state(); }
+  index::QueueStore& queues() { return parts_.queues; }
+  TimerIndex& timers() { return parts_.timers; }
+  DedupIndex& dedup() { return parts_.dedup; }
+  index::KeyIndex* index() { return parts_.index.index(); }  // null: there is none
+  const state::SystemTopics& system_topics() const { return parts_.system_topics; }
+  const DelayLevels& delay_levels() const { return parts_.delay_levels; }
+
+  void add_listener(state::StateMachine::Listener* l) { parts_.state.add_listener(l); }
+  void remove_listener(state::StateMachine::Listener* l) { parts_.state.remove_listener(l); }
+  void add_observer(CommitObserver& observer) { parts_.commit_observers.push_back(&observer); }
+  void remove_observer(CommitObserver& o) { std::erase(parts_.commit_observers, &o); }
+  void add_role_observer(RoleObserver& observer) { parts_.role_observers.push_back(&observer); }
+  void remove_role_observer(RoleObserver& o) { std::erase(parts_.role_observers, &o); }
+
+ private:
+  friend class Storage;
+  StoreView(runtime::Loop& shard, io::FileSystem& files, const config::BrokerConfig& config,
+            Clock& clock, std::int32_t supported_level)
+      : parts_(shard, files, config, clock, supported_level) {}
+
+  std::shared_ptr<void> lock_;
+  Parts parts_;
+  Applier applier_{parts_};
+  WriteBack write_back_{parts_};
+  Checkpoints checkpoints_{parts_, write_back_};
+  Recovered recovered_;
+  std::unique_ptr<Member> member_;
+  QueueRepair queue_repair_{parts_, applier_};
+};
+
+}  // namespace gantry::storage
