@@ -8,7 +8,7 @@ target_link_libraries(gantry_wire_proto PUBLIC protobuf::libprotobuf)
 gantry_library(NAME broker_app
   SRCS
     app.cc
-    running_broker.cc
+    common/lifecycle.cc
     common/log_lookup.cc
     common/memory_pressure_handler.cc
     common/retry_topics.cc
@@ -31,12 +31,13 @@ gantry_library(NAME broker_app
     control/registration/registration_parts.cc
     control/registration/store_host.cc
     control/replication/feature_level.cc
-    control/replication/membership_manager.cc
-    control/replication/raft_peers.cc
     control/replication/maintenance.cc
     control/replication/member_relay.cc
     control/replication/member_rules.cc
+    control/replication/membership_manager.cc
     control/replication/no_leader.cc
+    control/replication/raft_peers.cc
+    control/replication/raft_status.cc
     control/replication/removed_store.cc
     control/replication/state_comparison.cc
     control/replication/stop_permits.cc
@@ -44,8 +45,15 @@ gantry_library(NAME broker_app
     control/security/security.cc
     frontend/auth/access_control.cc
     frontend/auth/message_access.cc
+    frontend/auth/request_needs.cc
     frontend/forwarding/fence.cc
     frontend/grpc/ack_handlers.cc
+    frontend/grpc/admin/admin_service.cc
+    frontend/grpc/admin/cluster.cc
+    frontend/grpc/admin/consumer_methods.cc
+    frontend/grpc/admin/local_methods.cc
+    frontend/grpc/admin/progress_methods.cc
+    frontend/grpc/admin/topic_methods.cc
     frontend/grpc/call.cc
     frontend/grpc/client_handlers.cc
     frontend/grpc/clients.cc
@@ -63,12 +71,6 @@ gantry_library(NAME broker_app
     frontend/grpc/session.cc
     frontend/grpc/settings.cc
     frontend/grpc/values.cc
-    frontend/grpc/admin/admin_service.cc
-    frontend/grpc/admin/cluster.cc
-    frontend/grpc/admin/consumer_methods.cc
-    frontend/grpc/admin/local_methods.cc
-    frontend/grpc/admin/progress_methods.cc
-    frontend/grpc/admin/topic_methods.cc
     frontend/http/broker_http.cc
     frontend/http/broker_metrics.cc
     frontend/http/consumer_lag.cc
@@ -76,16 +78,15 @@ gantry_library(NAME broker_app
     frontend/http/exporter_metrics.cc
     frontend/http/exporter_runtime.cc
     frontend/http/external_address_http.cc
-    frontend/http/membership_http.cc
-    frontend/http/raft_metrics.cc
-    control/replication/raft_status.cc
     frontend/http/lag_http.cc
     frontend/http/leadership_cache.cc
     frontend/http/leadership_http.cc
+    frontend/http/membership_http.cc
     frontend/http/metric_exporters.cc
     frontend/http/metrics_path.cc
     frontend/http/node_status.cc
     frontend/http/quota_metrics.cc
+    frontend/http/raft_metrics.cc
     frontend/http/scrape.cc
     frontend/http/tier_metrics.cc
     frontend/remoting/assignment_handlers.cc
@@ -95,20 +96,19 @@ gantry_library(NAME broker_app
     frontend/remoting/client_handlers.cc
     frontend/remoting/client_relay.cc
     frontend/remoting/consumer_handlers.cc
+    frontend/remoting/forwarded_connections.cc
     frontend/remoting/group_handlers.cc
     frontend/remoting/leader_forwarder.cc
     frontend/remoting/lite_handlers.cc
     frontend/remoting/lock_handlers.cc
     frontend/remoting/member_handlers.cc
     frontend/remoting/offset_handlers.cc
-    frontend/remoting/forwarded_connections.cc
     frontend/remoting/pop_handlers.cc
     frontend/remoting/pull_handlers.cc
     frontend/remoting/query_handlers.cc
     frontend/remoting/quota_handlers.cc
     frontend/remoting/remoting_session.cc
     frontend/remoting/request_filters.cc
-    frontend/auth/request_needs.cc
     frontend/remoting/send_answers.cc
     frontend/remoting/send_fields.cc
     frontend/remoting/send_handlers.cc
@@ -117,57 +117,62 @@ gantry_library(NAME broker_app
     frontend/remoting/topic_handlers.cc
     frontend/remoting/transaction_handlers.cc
     frontend/remoting/user_handlers.cc
-    messaging/messaging.cc
+    messaging/append/client_properties.cc
+    messaging/append/destination.cc
+    messaging/append/lite_places.cc
+    messaging/append/message_appender.cc
+    messaging/append/target.cc
+    messaging/append/topic_resolver.cc
     messaging/client/assignment.cc
     messaging/client/client_footprint.cc
     messaging/client/client_manager.cc
     messaging/client/consumer_reports.cc
     messaging/client/group_resolver.cc
+    messaging/client/pull_rules.cc
     messaging/client/subscription_replicator.cc
     messaging/lag/group_filters.cc
     messaging/lag/lag_service.cc
     messaging/lag/match_counter.cc
     messaging/lag/match_spans.cc
     messaging/lite/light_queue_sweep.cc
-    messaging/queue/light_queues.cc
+    messaging/lite/lite_events.cc
     messaging/lite/lite_expiry.cc
     messaging/lite/lite_info.cc
     messaging/lite/lite_lags.cc
-    messaging/pop/lite_leases.cc
-    messaging/lite/lite_events.cc
-    messaging/append/lite_places.cc
-    messaging/read/lite_reader.cc
     messaging/lite/lite_subscribing.cc
     messaging/lock/lock_service.cc
     messaging/lock/queue_locks.cc
+    messaging/messaging.cc
     messaging/offset/consumer_offsets.cc
-    messaging/read/offset_by_time.cc
     messaging/offset/recreated_topics.cc
     messaging/offset/stale_offsets.cc
     messaging/pop/held_pops.cc
     messaging/pop/lease_relocator.cc
+    messaging/pop/lite_leases.cc
     messaging/pop/pop_ages.cc
-    messaging/pop/redelivery_timers.cc
-    messaging/pop/stale_lease_mover.cc
     messaging/pop/pop_log.cc
     messaging/pop/pop_queues.cc
     messaging/pop/pop_reader.cc
     messaging/pop/pop_service.cc
+    messaging/pop/redelivery_timers.cc
     messaging/pop/retry_policy.cc
+    messaging/pop/stale_lease_mover.cc
     messaging/pull/held_pulls.cc
-    messaging/read/missing.cc
-    messaging/read/pull_result.cc
-    messaging/client/pull_rules.cc
     messaging/pull/pull_service.cc
-    messaging/read/queue_reader.cc
-    messaging/read/read_plan.cc
     messaging/query/find_messages.cc
     messaging/query/tag_queries.cc
+    messaging/queue/light_queues.cc
     messaging/queue/named_queue.cc
     messaging/quota/creation_quota.cc
     messaging/quota/quota_accounts.cc
     messaging/quota/read_quota.cc
     messaging/quota/send_quota.cc
+    messaging/read/lite_reader.cc
+    messaging/read/missing.cc
+    messaging/read/offset_by_time.cc
+    messaging/read/pull_result.cc
+    messaging/read/queue_reader.cc
+    messaging/read/read_plan.cc
     messaging/retention/retention.cc
     messaging/retention/retention_rules.cc
     messaging/schedule/delay_delivery.cc
@@ -178,15 +183,11 @@ gantry_library(NAME broker_app
     messaging/schedule/timer_recall.cc
     messaging/schedule/timer_times.cc
     messaging/schedule/timer_window.cc
-    messaging/append/client_properties.cc
     messaging/send/deduplicator.cc
-    messaging/append/destination.cc
-    messaging/append/message_appender.cc
-    messaging/send/retry_service.cc
     messaging/send/message_sender.cc
     messaging/send/reply_service.cc
-    messaging/append/target.cc
-    messaging/append/topic_resolver.cc
+    messaging/send/retry_service.cc
+    messaging/tier/buckets.cc
     messaging/tier/collection_plan.cc
     messaging/tier/local_damage.cc
     messaging/tier/offloader.cc
@@ -205,6 +206,7 @@ gantry_library(NAME broker_app
     messaging/transaction/resume.cc
     messaging/transaction/transaction_ender.cc
     messaging/transaction/transactions.cc
+    running_broker.cc
   DEPS access backup base bucket errors client logging json metrics config io runtime filter protocol net remoting http grpc_server otlp raft_transport raft replog memory index state storage secrets tier tls
   LINK gantry_wire_proto)
 target_include_directories(gantry_broker_app PUBLIC "${PROJECT_SOURCE_DIR}")

@@ -78,7 +78,6 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
     void on_request(net::Connection& connection, protocol::CommandView& request) override {
       broker_.client_connections_.note(connection.id(), request);
       Exchange exchange(broker_.hooks_, connection, request, fast_);
-      const Quotas::Acting acting = broker_.act_for(request);
       broker_.requests_.dispatch(exchange);
     }
     void on_close(net::Connection& connection) override { broker_.on_close(connection.id()); }
@@ -88,9 +87,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
     const bool fast_;
   };
 
-  void on_leading(Term term) override;
-  void on_following() override;
-  void on_raft_changed() override;
+  void on_leading(Term /*term*/) override { note_serving(); }
   void note_serving();
   void close_store();
 
@@ -100,21 +97,12 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
     return tls::server_layer(tls, config_.tls_server_mode == config::TlsServerMode::kPermissive);
   }
   Result<std::uint16_t> listen();
-  void introduce_parts();
+  config::BrokerConfig swap_config(config::BrokerConfig next);
   void note_answer(const remoting::Answered& answered);
   std::unique_ptr<runtime::Timer> sample_stats();
-  Quotas::Acting act_for(const protocol::CommandView& request) const {
-    return {*context_.quotas, [&] { return access_.quota_user(request); }};
-  }
   void on_close(net::ConnectionId id) {
     client_connections_.forget(id);
-    access_.on_connection_closed(id);
-    forwarder_.on_connection_closed(id);
-    grpc_.on_remoting_closed(id);
-    context_.quotas->reads.drop_session(id);
-    context_.pulls->on_session_ended(id);
-    context_.pops->on_session_ended(id);
-    context_.clients->on_session_ended(id);
+    lifecycle_.session_ended(id);
   }
 
   const BrokerDependencies dependencies_;
@@ -122,6 +110,9 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   runtime::Shard& shard_ = dependencies_.shard;
   const Security& security_ = dependencies_.security;
   const std::unique_ptr<storage::Storage> storage_;
+  const BrokerEnvironment& environment_ = dependencies_.environment;
+  Lifecycle lifecycle_{*storage_};
+  bool refuses_messages_ = false;
   bool is_serving_ = false, has_handed_over_ = false, is_store_closed_ = false;
   ClientConnections client_connections_;
   ConnectionDirectory connections_;
@@ -140,54 +131,66 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   std::unique_ptr<net::RemotingServer> fast_server_ =
       std::make_unique<net::RemotingServer>(shard_, fast_listener_, server_options());
   const Result<std::uint16_t> port_ = listen();  // an error is that of start()
-  StoreHost store_host_{shard_, config_, remoting_port(), config::detect_host().ipv4,
-                        [this](const protocol::RecordHost& host) { context_.store_host = host; }};
-  ConfigFile config_file_{*dependencies_.environment.files, shard_,
-                          dependencies_.environment.inputs};
+  std::string address_ = net::HostPort{config_.broker_ip1, remoting_port()}.text();
+  StoreHost store_host_{lifecycle_, shard_, config_, remoting_port(), config::detect_host().ipv4};
+  ConfigFile config_file_{*environment_.files, shard_, environment_.inputs};
+  Buckets buckets_{config_, *environment_.clock, *environment_.files, shard_, *storage_};
   BrokerContext context_{
-      {config_, *dependencies_.environment.clock, *dependencies_.environment.files, shard_,
-       *storage_, stats_, store_host_.value(), &buffers_},
-      config_file_,
-      connections_,
-      net::HostPort{config_.broker_ip1, remoting_port()}.text(),
+      {config_, *environment_.clock, *environment_.files, shard_, *storage_, buckets_.history,
+       lifecycle_, stats_, store_host_.value(), refuses_messages_, &buffers_},
+      address_,
       net::HostPort{config_.broker_ip1, dependencies_.http_port}.text(),
       security_.member,
       security_.as_client()};
   AccessControl access_{context_, security_.first_user};
   FirstUser first_user_{context_, security_.first_user};
-  RaftPeers peers_{shard_, *storage_, config_, security_, context_.clock};
+  RaftPeers peers_{context_, shard_, *storage_, security_};
   LeaderRoute leader_route_{shard_, [this] { return peers_.leader_client_address(); }};
   LeaderForwarder forwarder_{
       context_, shard_, leader_route_,
       [this](net::Connection& connection, const protocol::CommandView& request) {
         Exchange exchange(hooks_, connection, request);
-        const Quotas::Acting acting = act_for(request);
         requests_.serve(*requests_.find(request.code), exchange);
       },
-      [this] { context_.pulls->send_away(); }};
+      [this] { messaging_.pulls.send_away(); }};
   MembershipManager members_{context_, *storage_, peers_};
   RemovalWatch removal_{context_, peers_, dependencies_.on_removed};
   MemberRelay member_relay_{context_, peers_};
-  Maintenance maintenance_{context_, members_};
-  FeatureLevel feature_level_{*storage_, peers_};
+  FeatureLevel feature_level_{context_, peers_};
   StateComparison comparison_{context_};
-  Messaging messaging_{context_, replog::LogAppender(storage_->log())};
+  Messaging messaging_{context_, replog::LogAppender(storage_->log()), buckets_,
+                       [this](const raft::MemberId& voter) {
+                         const auto hello = peers_.hello_of(voter);
+                         return hello ? state::TierSettings::of(hello->tier_settings)
+                                      : std::nullopt;
+                       }};
   MemoryPressureHandler memory_{config_,         shard_,   context_.clock,
                                 storage_->log(), buffers_, runtime::process_limits().memory_bytes};
-  BackupSource backups_{context_};
-  ConsumerReports reports_{context_};
+  BackupSource backups_{context_, buckets_};
+  ConsumerReports reports_{context_, messaging_.clients};
+  SendHandlers sends_{context_,           access_,
+                      forwarder_,         messaging_.sender,
+                      messaging_.replies, messaging_.retries,
+                      connections_,       messaging_.quotas.sends};
   NamesrvRegistrar registrar_{context_, shard_};
-  SendHandlers sends_{context_};
+  Maintenance maintenance_{context_, registrar_, members_};
+  HandlerContext handlers_{context_,     messaging_,
+                           registrar_,   store_host_,
+                           config_file_, std::bind_front(&BrokerParts::swap_config, this)};
   grpc::Port grpc_{
-      context_,
+      handlers_,
+      access_,
+      connections_,
       shard_,
       {config_.server_socket_backlog, tls_layer(security_.grpc_tls), socket_threads_.get()},
       buffers_,
       leader_route_};
+  RemotingContext remoting_{handlers_, connections_, access_,       forwarder_,
+                            sends_,    backups_,     member_relay_, grpc_};
   const std::unique_ptr<runtime::Timer> sample_timer_ = sample_stats();
   remoting::ListQueue lists_{shard_, hooks_};
   const RequestTable requests_{
-      context_,
+      remoting_,
       request_filters(),
       {send_requests(),       pull_requests(),        pop_requests(),     lite_requests(),
        assignment_requests(), transaction_requests(), timer_requests(),   client_requests(),
@@ -200,7 +203,6 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
 
 BrokerParts::BrokerParts(BrokerDependencies dependencies, std::unique_ptr<storage::Storage> storage)
     : dependencies_(std::move(dependencies)), storage_(std::move(storage)) {
-  introduce_parts();
   storage_->add_role_observer(*this);
 }
 
@@ -242,25 +244,11 @@ Result<std::uint16_t> BrokerParts::listen() {
   return port;
 }
 
-void BrokerParts::introduce_parts() {
-  context_.access = &access_;
-  context_.backups = &backups_;
-  context_.forwarder = &forwarder_;
-  context_.member_relay = &member_relay_;
-  context_.sends = &sends_;
-  context_.registrar = &registrar_;
-  context_.store_host_source = &store_host_;
-  context_.swap_config = [this](config::BrokerConfig next) {
-    std::swap(dependencies_.config, next);
-    peers_.announce_tier_settings();
-    context_.tiering->settings().replicate();
-    return next;
-  };
-  context_.tiering->settings().ask_voters_with([this](const raft::MemberId& voter) {
-    const auto hello = peers_.hello_of(voter);
-    return hello ? state::TierSettings::of(hello->tier_settings) : std::nullopt;
-  });
-  context_.started_ms = context_.clock.wall_ms();
+config::BrokerConfig BrokerParts::swap_config(config::BrokerConfig next) {
+  std::swap(dependencies_.config, next);
+  peers_.announce_tier_settings();
+  messaging_.tiering.settings().replicate();
+  return next;
 }
 
 std::vector<std::int32_t> BrokerParts::request_codes() const {
@@ -293,13 +281,10 @@ Result<void> BrokerParts::begin() {
   GANTRY_TRY(peers_.listen(context_.address, dependencies_.http_port));
   GANTRY_TRY(storage_->start(store_host_.value(), peers_.transport()));
   GANTRY_TRY(peers_.start());
-  messaging_.start();
+  lifecycle_.started();
   for (const auto* topic : storage_->state().topics().all())
-    warn_of_unsupported_attributes(context_, *topic);
-  store_host_.look_up();
-  registrar_.start();
-  dependencies_.attach({context_, *server_, *context_.pulls, *context_.clients, reports_, peers_,
-                        forwarder_, comparison_, context_.transactions->ender()},
+    warn_of_unsupported_attributes(handlers_, *topic);
+  dependencies_.attach({handlers_, *server_, access_, reports_, peers_, forwarder_, comparison_},
                        {context_, peers_, members_, maintenance_});
   // Alone, it serves as soon as it leads; else clients may come and are told who does.
   const raft::Core& core = storage_->replica().core();
@@ -314,24 +299,6 @@ void BrokerParts::note_serving() {
   kLog.info("broker {} is serving on {} store={}", config_.broker_name, context_.address,
             config_.store_path_root_dir);
   dependencies_.on_serving();
-}
-
-void BrokerParts::on_leading(Term /*term*/) {
-  store_host_.look_up();
-  forwarder_.on_raft_changed();
-  registrar_.on_role_changed();
-  note_serving();
-}
-
-void BrokerParts::on_following() {
-  sends_.refuse_waiting("service not available now: this broker is not the master any more");
-  registrar_.on_role_changed();
-}
-
-void BrokerParts::on_raft_changed() {
-  grpc_.on_raft_changed();
-  forwarder_.on_raft_changed();
-  registrar_.on_role_changed();
 }
 
 std::chrono::milliseconds BrokerParts::forward_time() const {
@@ -350,12 +317,11 @@ void BrokerParts::only_forward() {
 
 void BrokerParts::close_store() {
   if (std::exchange(is_store_closed_, true)) return;
-  messaging_.leave();
+  lifecycle_.stopping();
   if (const auto stopped = storage_->stop(); !stopped) {
     kLog.error("the store was not closed cleanly: {}", stopped.error().message);
   }
-  sends_.refuse_waiting("the broker is stopping");
-  messaging_.stop();
+  lifecycle_.stopped();
 }
 
 void BrokerParts::stop() {
@@ -371,7 +337,7 @@ config::Reread BrokerParts::reread(config::BrokerConfig read) {
   if (!config::is_given(dependencies_.environment.inputs, kLogFileSizeKey)) {
     read.mapped_file_size_commit_log = config_.mapped_file_size_commit_log;  // as at the start
   }
-  return take_over_config(context_, read);
+  return take_over_config(handlers_, read);
 }
 
 // Whoever leads lets another member lead before it goes: clients wait milliseconds instead of an

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dependencies of the messaging layer. It knows no connection, protocol or registration, so the
-// simulator can run it without sockets. Everything belongs to the log shard.
+// The environment that all services of the messaging layer share. It holds no service: each gets
+// its collaborators in its constructor. Log shard only.
 #pragma once
 
 #include "base/clock.h"
+#include "broker/common/lifecycle.h"
 #include "config/broker_config.h"
 #include "io/file_system.h"
 #include "net/buffer_budget.h"
@@ -18,24 +19,6 @@ class History;
 namespace gantry::broker {
 
 class BrokerStats;
-class ClientManager;
-class DelayDelivery;
-class LagService;
-struct Lites;
-class MessageAppender;
-class RetryService;
-class MessageSender;
-class PopService;
-class PullService;
-class QueueLocks;
-class Quotas;
-class Retention;
-class StaleOffsets;
-class TagQueries;
-class Tiering;
-class TimerDelivery;
-class TopicExpiry;
-class Transactions;
 
 struct MessagingContext {
   const config::BrokerConfig& config;  // its values may change between two tasks
@@ -43,31 +26,12 @@ struct MessagingContext {
   io::FileSystem& files;
   runtime::Loop& loop;
   storage::StoreView& storage;
+  tier::History& history;  // reads offloaded messages
+  Lifecycle& lifecycle;
   BrokerStats& stats;
-  protocol::RecordHost store_host;       // goes into records and message ids: see StoreHost
-  net::BufferBudget* buffers = nullptr;  // for responses to all clients; null: unlimited
-  bool refuses_messages = false;         // maintenance without a successor
-
-  // The services of Messaging, which sets them.
-  MessageAppender* appender = nullptr;
-  Quotas* quotas = nullptr;
-  QueueLocks* locks = nullptr;
-  ClientManager* clients = nullptr;
-  MessageSender* sender = nullptr;
-  RetryService* returns = nullptr;
-  PullService* pulls = nullptr;
-  PopService* pops = nullptr;
-  LagService* lag = nullptr;
-  Lites* lites = nullptr;
-  DelayDelivery* delays = nullptr;
-  TimerDelivery* timers = nullptr;
-  Transactions* transactions = nullptr;
-  StaleOffsets* stale_offsets = nullptr;
-  Retention* retention = nullptr;
-  TagQueries* tags = nullptr;
-  tier::History* history = nullptr;
-  Tiering* tiering = nullptr;
-  TopicExpiry* expiry = nullptr;
+  const protocol::RecordHost& store_host;  // goes into records and message ids: see StoreHost
+  bool& refuses_messages;                  // set by Maintenance while no other member can lead
+  net::BufferBudget* buffers = nullptr;    // limits the responses to all clients; may be null
 };
 
 }  // namespace gantry::broker

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// The messaging core of a broker: what it does with messages, consumer groups and clients, whatever
-// protocol these speak. Its parts find each other through the MessagingContext, where this class
-// introduces them. They need a storage and a runtime::Loop but no socket, so the simulator runs the
-// same core. Log shard only.
+// The services that handle messages, consumer groups and clients, whatever protocol the clients
+// speak. This class constructs them and gives each its collaborators. They need no socket. Log
+// shard only.
 #pragma once
 
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lag/lag_service.h"
-#include "broker/messaging/lite/lites.h"
-#include "broker/messaging/lock/queue_locks.h"
+#include "broker/messaging/lite/light_queue_sweep.h"
+#include "broker/messaging/lite/lite_expiry.h"
+#include "broker/messaging/lite/lite_subscribing.h"
+#include "broker/messaging/lock/lock_service.h"
 #include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/pop/lite_leases.h"
 #include "broker/messaging/pop/pop_service.h"
@@ -23,6 +24,7 @@
 #include "broker/messaging/schedule/scheduler.h"
 #include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/send/message_sender.h"
+#include "broker/messaging/send/reply_service.h"
 #include "broker/messaging/send/retry_service.h"
 #include "broker/messaging/tier/tiering.h"
 #include "broker/messaging/tier/topic_expiry.h"
@@ -30,48 +32,60 @@
 
 namespace gantry::broker {
 
-class Messaging final : private storage::RoleObserver {
- public:
-  // Between open() and start() of the storage. The context must outlive this object.
-  Messaging(MessagingContext& context, replog::LogAppender log);
-  ~Messaging() override;
+class Messaging final : private LifecycleListener {
+  MessagingContext& context_;
 
-  // After the storage has started. What only a leader does begins when this member leads.
-  void start();
-  // Drops the counters of topics and groups that do not exist any more. Call it now and then.
+ public:
+  // Construct it between Storage::open() and Storage::start(). The arguments outlive it.
+  Messaging(MessagingContext& context, replog::LogAppender log, Buckets& buckets,
+            SharedSettings::AskVoter ask_voter);
+
+  // Drops the counters of deleted topics and groups. The owner calls it periodically.
   void forget_deleted();
-  // Before the clean stop of the storage: nothing is delivered any more, held pulls are answered.
-  void leave();
-  // After it: whoever still waits for a commit is told that none comes.
-  void stop();
+
+  // A service uses only those above it. Two callbacks point the other way: lite events wake POP
+  // consumers, and an upload starts retention.
+  Quotas quotas{context_};
+  GroupResolver groups{context_, quotas.creations};
+  LitePlaces lite_places{context_};
+  LiteEvents lite_events{context_,
+                         [this](const LiteConsumer& consumer) { return pops.wake(consumer); }};
+  LiteSubscribing lite_subscribing{context_, groups, lite_events};
+  LiteExpiry lite_expiry{context_};
+  LightQueueSweep light_queue_sweep{context_};
+  LiteLags lite_lags{context_};
+  MessageAppender appender;
+  LockService locks{context_};
+  ClientManager clients{context_, groups, quotas.creations};
+  PullRules pull_rules{context_, groups, clients};
+  StaleOffsets stale_offsets{context_, clients};
+  ConsumerOffsets offsets{context_, groups, clients, stale_offsets};
+  LagService lag{context_, clients, offsets, lite_lags};
+  Scheduler scheduler{context_.loop};
+  // Delay levels start before timers, so they come first. Only relocation uses `timers`.
+  DelayDelivery delays{context_, appender, timers, scheduler};
+  TimerDelivery timers{context_, appender, scheduler};
+  Transactions transactions{context_, appender, clients, scheduler};
+  MessageSender sender{context_, appender, quotas, groups, locks, timers, transactions};
+  ReplyService replies{context_, quotas, clients, sender};
+  RetryService retries{context_, appender, groups, quotas.creations};
+  PullService pulls{context_, quotas, groups, pull_rules, lag.filters(), stale_offsets};
+  PopService pops{context_, quotas,      groups,  pull_rules, lag.filters(),
+                  offsets,  lite_events, retries, scheduler};
+  LeaseRelocator relocator{context_, clients, retries};
+  StaleLeaseMover stale_leases{context_, pops, relocator};
+  LiteLeases lite_leases{context_, pops, relocator};
+  TagQueries tags{context_};
+  Tiering tiering;
+  TopicExpiry expiry{context_, tiering, stale_leases, lite_leases};
+  Retention retention{context_,
+                      tiering,
+                      {{&transactions, &delays, &timers}, &timers, {&stale_leases, &lite_leases}}};
 
  private:
   void on_leading(Term term) override;
-  void on_following() override;
-
-  MessagingContext& context_;
-  Quotas quotas_{context_};
-  Lites lites_{context_};
-  MessageAppender appender_;
-  QueueLocks locks_{context_.config.lock_max_live_time_ms};
-  ClientManager clients_{context_};
-  LagService lag_{context_};
-  MessageSender sender_{context_};
-  RetryService returns_{context_};
-  PullService pulls_{context_};
-  Scheduler scheduler_{context_.loop};
-  DelayDelivery delays_{context_, scheduler_};
-  TimerDelivery timers_{context_, scheduler_};
-  Transactions transactions_{context_, scheduler_};
-  PopService pops_{context_, scheduler_};
-  StaleLeaseMover stale_leases_{context_};
-  LiteLeases lite_leases_{context_};
-  Retention retention_{
-      context_, {{&transactions_, &delays_, &timers_}, &timers_, {&stale_leases_, &lite_leases_}}};
-  StaleOffsets stale_offsets_{context_};
-  TagQueries tags_{context_};
-  TopicExpiry expiry_{context_, stale_leases_, lite_leases_};
-  Tiering tiering_{context_};  // goes first, with the requests that wait for the bucket
+  void on_following() override { scheduler.stop(); }
+  void on_stopping() override { scheduler.stop(); }
 };
 
 }  // namespace gantry::broker

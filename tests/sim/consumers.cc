@@ -110,8 +110,7 @@ void Consumers::go(int client) {
       const auto session = broker.sessions.extract(client);
       if (session.empty()) return;
       session.mapped().session->close("the client has gone");
-      broker.context.pulls->on_session_ended(session.mapped().id);
-      broker.context.clients->on_session_ended(session.mapped().id);
+      broker.lifecycle.session_ended(session.mapped().id);
     });
   }
 }
@@ -139,14 +138,14 @@ void Consumers::heartbeat(int client, SimulatedBroker& broker) {
   channel.client_id = name(client);
   channel.address = "127.0.0.1:1";
   // If it is refused, the next one follows.
-  broker.context.clients->take_heartbeat(std::move(channel), heartbeat_of(name(client)),
-                                         [](bool) {});
+  broker.messaging.clients.take_heartbeat(std::move(channel), {}, heartbeat_of(name(client)),
+                                          [](bool) {});
 }
 
 // Queues belong to the clients that the leader knows, in turn.
 void Consumers::divide(int client) {
   ask_leader(cluster_, [this, client](SimulatedBroker& broker) {
-    const broker::ConsumerGroup* const group = broker.context.clients->consumers(kGroup);
+    const broker::ConsumerGroup* const group = broker.messaging.clients.consumers(kGroup);
     if (group == nullptr) return;
     reply(cluster_, [this, client, online = group->client_ids()] { take_share(client, online); });
   });
@@ -190,7 +189,7 @@ void Consumers::commit(int client) {
   for (const auto& [queue, claim] : clients_[static_cast<std::size_t>(client)].claims) {
     if (!claim.known) continue;
     ask_leader(cluster_, [at = queue, next = claim.next](SimulatedBroker& broker) {
-      broker::commit_offset(broker.context, {kGroup, at.topic, at.id}, next, /*one_way=*/false);
+      broker.messaging.offsets.commit({kGroup, at.topic, at.id}, next, {}, /*one_way=*/false);
     });
   }
 }
@@ -201,7 +200,7 @@ void Consumers::find_offset(int client, const Queue& queue) {
     broker::look_up_messages(broker.context, [this, ticket, &broker](auto& lookup) {
       if (lookup.failure()) return;
       const auto& [topic, id] = ticket.queue;
-      const auto found = broker::find_offset(broker.context, lookup, {kGroup, topic, id}, true);
+      const auto found = broker.messaging.offsets.find(lookup, {kGroup, topic, id}, true);
       if (!lookup.complete()) return;
       if (!found && found.error().code != ResponseCode::kQueryNotFound) return;
       // Without an offset it begins with the first message.
@@ -233,13 +232,14 @@ void Consumers::pull(int client, const Queue& queue) {
     pull.sub_version = 1;
     pull.session = session->second.id;
     // A refusal is like no answer: the client pulls again when the time for it is over.
-    broker.context.pulls->pull(std::move(pull), [this, ticket](const broker::PullResponse& answer) {
-      if (answer.failure != nullptr) return;
-      const broker::PullResult& result = answer.result;
-      const auto batch = std::make_shared<Batch>(
-          Batch{std::string(result.records), 0, result.min, result.next_begin});
-      reply(cluster_, [this, ticket, batch] { process(ticket, batch); });
-    });
+    broker.messaging.pulls.pull(
+        std::move(pull), [this, ticket](const broker::PullResponse& answer) {
+          if (answer.failure != nullptr) return;
+          const broker::PullResult& result = answer.result;
+          const auto batch = std::make_shared<Batch>(
+              Batch{std::string(result.records), 0, result.min, result.next_begin});
+          reply(cluster_, [this, ticket, batch] { process(ticket, batch); });
+        });
   };
   Node& any = cluster_.node(
       static_cast<int>(cluster_.world.random(static_cast<std::int64_t>(cluster_.nodes().size()))));
@@ -299,7 +299,7 @@ void Consumers::give_back(const Ticket& ticket, const std::shared_ptr<Batch>& ba
   ask_leader(cluster_, [this, back, batch, after, number,
                         position = record.position](SimulatedBroker& broker) {
     ledger_.given_back(number, kRetryDelayUs);
-    broker.context.returns->take(
+    broker.messaging.retries.take(
         {.group = std::string(kGroup), .position = position},
         [this, back, batch, after](const std::optional<broker::Refusal>& refused) {
           if (refused) return;

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "protocol/lite.h"
 #include "protocol/message_id.h"
@@ -81,10 +80,10 @@ void LiteClients::send() {
     request.queue_id = -1;
     request.properties = properties;
     request.body = body;
-    const auto sent = broker.context.sender->send(request);
+    const auto sent = broker.messaging.sender.send(request);
     if (!sent) return;
     messages_[number].position = protocol::decode_message_id(sent->message_ids)->position;
-    broker.context.appender->when_committed(
+    broker.messaging.appender.when_committed(
         sent->end, [this, number](broker::MessageAppender::Outcome outcome) {
           if (outcome != broker::MessageAppender::Outcome::kCommitted) return;
           messages_[number].acknowledged = true;
@@ -111,8 +110,8 @@ void LiteClients::subscribe(SimulatedBroker& broker, std::size_t client) {
   for (std::size_t lite = client; lite < kLites; lite += kClients) {
     wanted.lites.push_back(name_of_lite(lite));
   }
-  broker.context.lites->subscribing.change(
-      {wanted}, nullptr, [this, client](const std::optional<broker::Refusal>& refused) {
+  broker.messaging.lite_subscribing.change(
+      {wanted}, nullptr, {}, [this, client](const std::optional<broker::Refusal>& refused) {
         if (!refused) reply(cluster_, [this, client] { subscribed_[client] = true; });
       });
 }
@@ -145,7 +144,7 @@ void LiteClients::take(SimulatedBroker& broker, std::size_t client) {
     return true;
   };
   // A refusal is like no answer.
-  broker.context.pops->pop(std::move(request), {}, {}, popped);
+  broker.messaging.pops.pop(std::move(request), {}, {}, popped);
 }
 
 void LiteClients::note(const state::QueueKey& of, const protocol::RecordView& record,
@@ -177,7 +176,7 @@ void LiteClients::acknowledge(const std::vector<Taken>& taken) {
 
 // A broker also says yes when the message has been given out again by now: its state tells.
 void LiteClients::finish(SimulatedBroker& broker, const Taken& taken) {
-  broker.context.pops->ack(
+  broker.messaging.pops.ack(
       {{taken.of, {taken.delivery}}},
       [this, &broker, taken](const std::optional<broker::Refusal>& refused) {
         storage::Storage& storage = broker.context.storage;

@@ -50,7 +50,7 @@ Node::Node(Cluster& cluster, int number)
 
 void Node::trim_offloaded_files() {
   const std::int64_t before = std::exchange(config_.tier_local_time_s, 0);
-  process_->broker->context.retention->run(false);
+  process_->broker->messaging.retention.run(false);
   config_.tier_local_time_s = before;
 }
 
@@ -98,10 +98,8 @@ void Node::start() {
     auto opened = storage.open();
     if (opened) storage.log().store_clock().judge_by([this] { return median_wall(); });
     if (opened && cluster_.options.messaging) {
-      process_->broker =
-          std::make_unique<SimulatedBroker>(process_->loop, *disk_, config_, clock, storage);
-      process_->broker->context.tiering->settings().ask_voters_with(
-          [this](const raft::MemberId& voter) {
+      process_->broker = std::make_unique<SimulatedBroker>(
+          process_->loop, *disk_, config_, clock, storage, [this](const raft::MemberId& voter) {
             const Node* const node = cluster_.by_uuid(voter);
             return node != nullptr && node->up()
                        ? std::optional(broker::tier_settings_of(node->config_))
@@ -111,7 +109,7 @@ void Node::start() {
     if (opened) opened = storage.start(*protocol::RecordHost::parse("127.0.0.1", 10911), *this);
     if (!opened) throw sim::ProcessEnded{opened.error().message};
     check_that_a_loss_was_noticed();
-    if (process_->broker) process_->broker->messaging.start();
+    if (process_->broker) process_->broker->lifecycle.started();
     uuid_ = storage.log().member_uuid();
     serving_ = true;
   };
@@ -209,11 +207,11 @@ void Node::stop_cleanly() {
   // that stands for that end cannot leave.
   if (fail_syncs_) return kill();
   sim::SimLoop::Task stop = [this] {
-    if (process_->broker) process_->broker->messaging.leave();
+    if (process_->broker) process_->broker->lifecycle.stopping();
     if (const auto stopped = process_->storage->stop(); !stopped) {
       throw sim::ProcessEnded{stopped.error().message};
     }
-    if (process_->broker) process_->broker->messaging.stop();
+    if (process_->broker) process_->broker->lifecycle.stopped();
   };
   process_->loop.enter(stop);
   kill();

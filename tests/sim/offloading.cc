@@ -152,8 +152,8 @@ void Offloading::trim() {
 
 void Offloading::collect() {
   ask_leader(cluster_, [](SimulatedBroker& broker) {
-    broker.context.expiry->run();
-    broker.context.tiering->collect();
+    broker.messaging.expiry.run();
+    broker.messaging.tiering.collect();
   });
 }
 
@@ -179,7 +179,7 @@ void Offloading::repeat_step() {
     message.step = storage::step_in(record.prepared_transaction_offset);
     const replog::Log& log = broker.context.storage.log();
     const std::int64_t file = log.end().v / log.file_bytes();
-    while (log.end().v / log.file_bytes() == file && broker.context.appender->append(message)) {
+    while (log.end().v / log.file_bytes() == file && broker.messaging.appender.append(message)) {
       ++counts_["repeated step"];
     }
   });
@@ -298,13 +298,13 @@ void Offloading::check_done() {
   collect();
   // A recovery point from a clock that was days ahead keeps garbage for as long.
   const auto is_settled = [&] {
-    const protocol::TierStatus status = leader().broker()->context.tiering->status();
+    const protocol::TierStatus status = leader().broker()->messaging.tiering.status();
     return status.enabled && status.pending_bytes == 0 && status.error.empty() &&
            (status.garbage_count == 0 || cluster_.options.recovery_interval_s > 0);
   };
   do {
     if (world.now_us() > until_us) {
-      const protocol::TierStatus status = leader().broker()->context.tiering->status();
+      const protocol::TierStatus status = leader().broker()->messaging.tiering.status();
       throw Violation{fmt::format("healed, but {} bytes and {} deletions are pending: {}",
                                   status.pending_bytes, status.garbage_count, status.error)};
     }

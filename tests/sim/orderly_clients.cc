@@ -33,18 +33,18 @@ void OrderlyClients::renew(int client, std::int64_t until_us) {
   if (cluster_.world.now_us() >= until_us) return;
   std::vector<protocol::MessageQueue> wanted;
   for (std::int32_t id = 0; id < kLockedQueues; ++id) wanted.push_back({"T", "set", id});
-  ask_leader(cluster_, [this, client, wanted,
-                        asked_us = cluster_.world.now_us()](SimulatedBroker& broker) {
-    broker::lock_queues(broker.context, {"orderly", name(client), wanted},
-                        [this, client, asked_us](const auto& held) {
-                          if (!held) return;
-                          for (const protocol::MessageQueue& queue : *held) {
-                            reply(cluster_, [this, client, asked_us, id = queue.queue_id] {
-                              take(client, id, asked_us);
-                            });
-                          }
-                        });
-  });
+  ask_leader(cluster_,
+             [this, client, wanted, asked_us = cluster_.world.now_us()](SimulatedBroker& broker) {
+               broker.messaging.locks.lock(
+                   {"orderly", name(client), wanted}, [this, client, asked_us](const auto& held) {
+                     if (!held) return;
+                     for (const protocol::MessageQueue& queue : *held) {
+                       reply(cluster_, [this, client, asked_us, id = queue.queue_id] {
+                         take(client, id, asked_us);
+                       });
+                     }
+                   });
+             });
   const std::int64_t pause_us =
       cluster_.world.one_in(10) ? cluster_.world.random(kSilentUs) : kRenewUs;
   cluster_.world.at(pause_us, [this, client, until_us] { renew(client, until_us); });

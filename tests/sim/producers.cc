@@ -63,11 +63,11 @@ void Producers::send() {
     request.born_timestamp_ms = clock_.wall_ms();
     request.properties = properties;
     request.body = body;
-    const auto sent = broker.context.sender->send(request);
+    const auto sent = broker.messaging.sender.send(request);
     if (!sent) return;
     const LogPosition position = protocol::decode_message_id(sent->message_ids)->position;
     ledger_.stored(number, position);
-    broker.context.appender->when_committed(
+    broker.messaging.appender.when_committed(
         sent->end, [this, number, kind, position,
                     offset = sent->queue_offset](broker::MessageAppender::Outcome outcome) {
           if (outcome != broker::MessageAppender::Outcome::kCommitted) return;
@@ -94,7 +94,7 @@ void Producers::answer_check(const protocol::RecordView& half) {
 void Producers::end(std::size_t number, LogPosition half, QueueOffset half_offset,
                     bool from_check) {
   ask_leader(cluster_, [this, number, half, half_offset, from_check](SimulatedBroker& broker) {
-    broker.context.transactions->end(
+    broker.messaging.transactions.end(
         {.producer_group = std::string(kProducers),
          .message_id = std::to_string(number),
          .half = half,

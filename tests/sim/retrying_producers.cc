@@ -68,7 +68,7 @@ void RetryingProducers::serve(SimulatedBroker& broker, std::size_t number) {
   request.body = body;
   replog::Log& log = broker.context.storage.log();
   const LogPosition end = log.end();
-  const auto sent = broker.context.sender->send(request);
+  const auto sent = broker.messaging.sender.send(request);
   if (!sent) {
     if (const auto& missing = sent.error().missing)
       log.fetch(missing->position, missing->size, [] {});
@@ -81,7 +81,7 @@ void RetryingProducers::serve(SimulatedBroker& broker, std::size_t number) {
   const LogPosition position = protocol::decode_message_id(sent->message_ids)->position;
   if (sent->is_duplicate) ++counts_["duplicate sends"];
   messages_[number].appended.push_back(position);
-  broker.context.appender->when_committed(
+  broker.messaging.appender.when_committed(
       sent->end, [this, &broker, number, position](broker::MessageAppender::Outcome outcome) {
         if (outcome == broker::MessageAppender::Outcome::kCommitted)
           acknowledge(broker, number, position);

@@ -16,20 +16,22 @@ class SimulatedBroker {
  public:
   // Between open() and start() of the storage; all arguments outlive this object.
   SimulatedBroker(runtime::Loop& loop, io::FileSystem& files, config::BrokerConfig& config,
-                  Clock& clock, storage::Storage& storage)
-      : context{config,
-                clock,
-                files,
-                loop,
-                storage,
-                stats_,
-                *protocol::RecordHost::parse("127.0.0.1", 10911)},
-        messaging(context, replog::LogAppender(storage.log())) {}
+                  Clock& clock, storage::Storage& storage,
+                  broker::SharedSettings::AskVoter ask_voter)
+      : buckets_(config, clock, files, loop, storage),
+        lifecycle(storage),
+        context{config,           clock,     files,  loop,  storage,
+                buckets_.history, lifecycle, stats_, host_, refuses_messages_},
+        messaging(context, replog::LogAppender(storage.log()), buckets_, std::move(ask_voter)) {}
 
  private:
   broker::BrokerStats stats_;
+  const protocol::RecordHost host_ = *protocol::RecordHost::parse("127.0.0.1", 10911);
+  bool refuses_messages_ = false;
+  broker::Buckets buckets_;
 
  public:
+  broker::Lifecycle lifecycle;
   broker::MessagingContext context;
   broker::Messaging messaging;
   struct Session {

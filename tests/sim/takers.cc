@@ -56,7 +56,7 @@ void Takers::take(int client) {
       return is_there;
     };
     // A refusal is like no answer.
-    broker.context.pops->pop(std::move(request), {}, {}, popped);
+    broker.messaging.pops.pop(std::move(request), {}, {}, popped);
   });
   cluster_.world.at(cluster_.world.random(kTakerPauseUs), [this, client] { take(client); });
 }
@@ -89,7 +89,7 @@ void Takers::acknowledge(const std::vector<Taken>& taken) {
 // A broker also says yes when somebody else has the message by now: its state tells.
 void Takers::finish(SimulatedBroker& broker, const Taken& taken) {
   const auto& [queue_id, offset] = taken.place;
-  broker.context.pops->ack(
+  broker.messaging.pops.ack(
       {{key_of(queue_id), {{offset, taken.popped_ms}}}},
       [this, &broker, taken](const std::optional<broker::Refusal>& refused) {
         if (refused) return;

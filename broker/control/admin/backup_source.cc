@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "broker/messaging/tier/tiering.h"
 #include "errors/cause.h"
 #include "protocol/backup_headers.h"
 #include "replog/log_files.h"
@@ -110,7 +109,7 @@ void BackupSource::read_segment(const std::string& object, std::int64_t at, std:
        std::ranges::count(catalog.garbage(), upload, &state::TierGarbage::upload) == 0)) {
     return done(erased);
   }
-  read([&bucket = context_.tiering->bucket_for_readers(), object, at,
+  read([&bucket = *buckets_.reads, object, at,
         bytes] { return tier::download(bucket, object, at, bytes); },
        [is_live, erased, done = std::move(done)](Result<std::string> part) mutable {
          if (!part && part.error().code == ErrorCode::kUnavailable)

@@ -9,13 +9,14 @@
 
 #include "base/lifetime.h"
 #include "broker/control/context.h"
+#include "broker/messaging/tier/buckets.h"
 #include "io/spool.h"
 
 namespace gantry::broker {
 
 class BackupSource {
  public:
-  explicit BackupSource(BrokerContext& context) : context_(context) {}
+  BackupSource(BrokerContext& context, Buckets& buckets) : context_(context), buckets_(buckets) {}
   ~BackupSource() { lifetime_.end(); }
 
   // Files before it may still be there, but the state has forgotten them.
@@ -47,6 +48,7 @@ class BackupSource {
   Result<void> check_range(LogPosition position, std::int64_t bytes) const;
 
   BrokerContext& context_;
+  Buckets& buckets_;
   std::optional<Snapshot> snapshot_;
   std::unique_ptr<runtime::Timer> forget_timer_;
   std::int64_t next_snapshot_us_ = 0;

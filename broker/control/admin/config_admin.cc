@@ -30,14 +30,14 @@ void append_key(std::string& list, const std::string& key) {
 }
 
 // The other members of a set would not talk to this one any more.
-bool names_the_set(const BrokerContext& context, const config::Entry& entry) {
+bool names_the_set(const HandlerContext& context, const config::Entry& entry) {
   if (context.storage.replica().core().membership().members.size() < 2) return false;
   return (entry.key == "brokerName" && entry.value != context.config.broker_name) ||
          (entry.key == "brokerClusterName" && entry.value != context.config.broker_cluster_name);
 }
 
 // On a copy of the configuration, so that a bad value changes nothing.
-std::expected<Outcome, Refusal> change(const BrokerContext& context, config::BrokerConfig& config,
+std::expected<Outcome, Refusal> change(const HandlerContext& context, config::BrokerConfig& config,
                                        const std::vector<config::Entry>& entries) {
   const auto updated = config::update(config, entries);
   if (!updated)
@@ -73,23 +73,23 @@ std::expected<Outcome, Refusal> change(const BrokerContext& context, config::Bro
   return outcome;
 }
 
-void take_effect(BrokerContext& context, config::BrokerConfig changed) {
+void take_effect(HandlerContext& context, config::BrokerConfig changed) {
   const config::BrokerConfig before = context.swap_config(std::move(changed));
   const config::BrokerConfig& now = context.config;
   if (now.log_level != before.log_level) {
     if (const auto level = logging::parse_level(now.log_level)) logging::set_level(*level);
   }
-  if (now.namesrv_addr != before.namesrv_addr) context.registrar->set_addresses(now.namesrv_addr);
+  if (now.namesrv_addr != before.namesrv_addr) context.registrar.set_addresses(now.namesrv_addr);
   if (now.broker_permission != before.broker_permission ||
       now.leader_external_address != before.leader_external_address) {
-    context.registrar->register_all();
+    context.registrar.register_all();
   }
-  if (now.store_host_external || before.store_host_external) context.store_host_source->look_up();
+  if (now.store_host_external || before.store_host_external) context.store_host_source.look_up();
 }
 
 // As in RocketMQ, routes follow brokerIP1 and listenPort at once, while the sockets stay until the
 // next start. A broker in a container advertises its published port that way.
-void advertise(BrokerContext& context, const std::vector<config::Entry>& entries) {
+void advertise(HandlerContext& context, const std::vector<config::Entry>& entries) {
   auto address = net::parse_host_port(context.address);
   if (!address) return;
   for (const config::Entry& entry : entries) {
@@ -104,8 +104,8 @@ void advertise(BrokerContext& context, const std::vector<config::Entry>& entries
   if (address->text() == context.address) return;
   context.address = address->text();
   kLog.info("the broker now advertises {}", context.address);
-  context.store_host_source->set_own_address(*address);
-  context.registrar->register_all();
+  context.store_host_source.set_own_address(*address);
+  context.registrar.register_all();
 }
 
 // The change is in force; the remark says what about it is not as one might think.
@@ -124,7 +124,7 @@ std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
 
 // Once the file has taken it, or cannot take it: then the change holds until the next start only.
 // Others may have changed the configuration meanwhile.
-std::expected<std::string, Refusal> finish_update(BrokerContext& context,
+std::expected<std::string, Refusal> finish_update(HandlerContext& context,
                                                   const std::vector<config::Entry>& entries,
                                                   const Result<void>& stored) {
   if (!stored && stored.error().code == ErrorCode::kInvalidArgument) {
@@ -153,7 +153,7 @@ std::expected<std::string, Refusal> finish_update(BrokerContext& context,
 
 }  // namespace
 
-void update_config(BrokerContext& context, std::vector<config::Entry> entries, WhenUpdated done) {
+void update_config(HandlerContext& context, std::vector<config::Entry> entries, WhenUpdated done) {
   config::BrokerConfig changed = context.config;
   auto outcome = change(context, changed, entries);
   if (!outcome) return done(std::unexpected(std::move(outcome).error()));
@@ -165,7 +165,7 @@ void update_config(BrokerContext& context, std::vector<config::Entry> entries, W
         const std::string address = context.address;
         auto remark = finish_update(context, entries, stored);
         if (address == context.address) return done(std::move(remark));
-        context.registrar->after_routes_are_updated(
+        context.registrar.after_routes_are_updated(
             [done = std::move(done), text = fmt::format("routes name {} from now on; {}",
                                                         context.address, *remark)]() mutable {
               done(std::move(text));
@@ -173,14 +173,14 @@ void update_config(BrokerContext& context, std::vector<config::Entry> entries, W
       });
 }
 
-config::Reread take_over_config(BrokerContext& context, const config::BrokerConfig& read) {
+config::Reread take_over_config(HandlerContext& context, const config::BrokerConfig& read) {
   config::BrokerConfig changed = context.config;
   config::Reread reread = config::take_over(changed, read);
   take_effect(context, std::move(changed));
   return reread;
 }
 
-config::BrokerConfig config_with_role(const BrokerContext& context) {
+config::BrokerConfig config_with_role(const HandlerContext& context) {
   config::BrokerConfig shown = context.config;
   const raft::Core& core = context.storage.replica().core();
   const raft::Member* const self = core.membership().find(core.self());
@@ -196,7 +196,7 @@ config::BrokerConfig config_with_role(const BrokerContext& context) {
   return shown;
 }
 
-Result<void> set_external_address(BrokerContext& context, const std::string& address) {
+Result<void> set_external_address(HandlerContext& context, const std::string& address) {
   if (address == context.config.leader_external_address) return {};
   constexpr std::string_view kKey = "leaderExternalAddress";
   config::BrokerConfig changed = context.config;

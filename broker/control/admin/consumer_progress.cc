@@ -17,7 +17,7 @@ namespace gantry::broker {
 namespace {
 
 // Adds all read queues of `topic` as `group` sees them.
-void add_topic(BrokerContext& context, const std::string& group, const std::string& topic,
+void add_topic(HandlerContext& context, const std::string& group, const std::string& topic,
                protocol::ConsumeStats& stats) {
   const auto named = resolve_queue(context, topic);
   if (!named) return;
@@ -37,7 +37,7 @@ void add_topic(BrokerContext& context, const std::string& group, const std::stri
       context.stats.item(StatName::kGroupGetNums, topic + "@" + group).minute().tps;
 }
 
-protocol::QueueTimeSpan time_span(BrokerContext& context, LogLookup& lookup,
+protocol::QueueTimeSpan time_span(HandlerContext& context, LogLookup& lookup,
                                   const std::string& topic, const std::string& group,
                                   std::int32_t id) {
   protocol::QueueTimeSpan span;
@@ -64,25 +64,25 @@ protocol::QueueTimeSpan time_span(BrokerContext& context, LogLookup& lookup,
 
 }  // namespace
 
-std::vector<std::string> topics_consumed(const BrokerContext& context, const std::string& group) {
+std::vector<std::string> topics_consumed(const HandlerContext& context, const std::string& group) {
   std::vector<std::string> topics = context.storage.offsets().topics_of(group);
   std::erase_if(topics, protocol::is_lite_queue);  // there may be millions
-  const ConsumerGroup* online = context.clients->consumers(group);
+  const ConsumerGroup* online = context.messaging.clients.consumers(group);
   if (online != nullptr && !online->subscriptions.empty()) {
     std::erase_if(topics, [&](const auto& t) { return online->subscription(t) == nullptr; });
   }
   return topics;
 }
 
-protocol::ConsumeStats offsets_of(BrokerContext& context, const std::string& group,
+protocol::ConsumeStats offsets_of(HandlerContext& context, const std::string& group,
                                   const std::vector<std::string>& topics) {
   protocol::ConsumeStats stats;
   for (const std::string& topic : topics) add_topic(context, group, topic, stats);
   return stats;
 }
 
-protocol::ConsumeStats progress(BrokerContext& context, LogLookup& lookup, const std::string& group,
-                                const std::vector<std::string>& topics) {
+protocol::ConsumeStats progress(HandlerContext& context, LogLookup& lookup,
+                                const std::string& group, const std::vector<std::string>& topics) {
   protocol::ConsumeStats stats = offsets_of(context, group, topics);
   for (auto& [queue, entry] : stats.offset_table) {
     if (entry.consumer_offset <= 0) continue;
@@ -93,11 +93,12 @@ protocol::ConsumeStats progress(BrokerContext& context, LogLookup& lookup, const
   return stats;
 }
 
-void add_lag(BrokerContext& context, LogLookup& lookup, const std::string& group,
+void add_lag(HandlerContext& context, LogLookup& lookup, const std::string& group,
              const std::vector<std::string>& topics, protocol::ConsumeStats& stats) {
-  stats.broadcasts = context.lag->broadcasts(group);
+  stats.broadcasts = context.messaging.lag.broadcasts(group);
   for (const std::string& topic : topics) {
-    for (std::int32_t id = 0; const QueueLag& lag : context.lag->lag(lookup, group, topic)) {
+    for (std::int32_t id = 0;
+         const QueueLag& lag : context.messaging.lag.lag(lookup, group, topic)) {
       const auto entry = stats.offset_table.find({topic, context.config.broker_name, id++});
       if (entry == stats.offset_table.end()) continue;
       entry->second.unconsumed = lag.messages();
@@ -106,7 +107,7 @@ void add_lag(BrokerContext& context, LogLookup& lookup, const std::string& group
   }
 }
 
-protocol::ConsumeStatsList progress_of_all(BrokerContext& context, LogLookup& lookup,
+protocol::ConsumeStatsList progress_of_all(HandlerContext& context, LogLookup& lookup,
                                            bool ordered) {
   protocol::ConsumeStatsList all;
   all.broker_addr = context.address;
@@ -129,7 +130,7 @@ protocol::ConsumeStatsList progress_of_all(BrokerContext& context, LogLookup& lo
   return all;
 }
 
-std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(BrokerContext& context,
+std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(HandlerContext& context,
                                                                   LogLookup& lookup,
                                                                   const std::string& group,
                                                                   const std::string& topic) {

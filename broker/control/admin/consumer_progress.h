@@ -9,28 +9,29 @@
 
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "protocol/consume_stats.h"
 #include "protocol/consume_time_span.h"
 
 namespace gantry::broker {
 
 // Where the group has offsets; of a group that is online, only what it still subscribes to.
-std::vector<std::string> topics_consumed(const BrokerContext& context, const std::string& group);
+std::vector<std::string> topics_consumed(const HandlerContext& context, const std::string& group);
 
-protocol::ConsumeStats offsets_of(BrokerContext& context, const std::string& group,
+protocol::ConsumeStats offsets_of(HandlerContext& context, const std::string& group,
                                   const std::vector<std::string>& topics);
 // The same with the store times of the last consumed messages.
-protocol::ConsumeStats progress(BrokerContext& context, LogLookup& lookup, const std::string& group,
-                                const std::vector<std::string>& topics);
+protocol::ConsumeStats progress(HandlerContext& context, LogLookup& lookup,
+                                const std::string& group, const std::vector<std::string>& topics);
 // Adds Gantry's consumer lag to the offsets of these topics.
-void add_lag(BrokerContext& context, LogLookup& lookup, const std::string& group,
+void add_lag(HandlerContext& context, LogLookup& lookup, const std::string& group,
              const std::vector<std::string>& topics, protocol::ConsumeStats& stats);
 // `ordered`: only topics whose messages are in order.
-protocol::ConsumeStatsList progress_of_all(BrokerContext& context, LogLookup& lookup, bool ordered);
+protocol::ConsumeStatsList progress_of_all(HandlerContext& context, LogLookup& lookup,
+                                           bool ordered);
 
 // What each queue of the topic spans in time, and how old what the group gets next is.
-std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(BrokerContext& context,
+std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(HandlerContext& context,
                                                                   LogLookup& lookup,
                                                                   const std::string& group,
                                                                   const std::string& topic);

@@ -35,7 +35,7 @@ std::optional<Refusal> refuse_group(const protocol::SubscriptionGroupConfig& gro
 
 using Named = std::pair<std::string_view, std::string_view>;  // what it is, and its name
 
-std::optional<Refusal> refuse_names(const BrokerContext& context,
+std::optional<Refusal> refuse_names(const HandlerContext& context,
                                     std::initializer_list<Named> names) {
   for (const auto& [what, name] : names) {
     // The names of lite topics and of some retry topics have further characters.
@@ -49,8 +49,9 @@ std::optional<Refusal> refuse_names(const BrokerContext& context,
 
 }  // namespace
 
-void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupConfig> groups,
-                Arrival arrival, WhenDone done) {
+void put_groups(HandlerContext& context, std::string_view user,
+                std::vector<protocol::SubscriptionGroupConfig> groups, Arrival arrival,
+                WhenDone done) {
   std::vector<std::string> created;
   for (auto& group : groups) {
     if (auto refusal = refuse_group(group)) return done(std::move(refusal));
@@ -71,16 +72,15 @@ void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupC
     group.attributes = *std::move(attributes);
     if (current == nullptr) created.push_back(group.group_name);
   }
-  Quotas& quotas = *context.quotas;
-  if (auto refusal =
-          quotas.creations.refuses(quotas.user(), protocol::QuotaKind::kGroup, created)) {
+  Quotas& quotas = context.messaging.quotas;
+  if (auto refusal = quotas.creations.refuses(user, protocol::QuotaKind::kGroup, created)) {
     return done(std::move(refusal));
   }
   context.storage.proposals().put_groups(std::move(groups), when_applied(std::move(done)));
-  quotas.creations.note(quotas.user(), protocol::QuotaKind::kGroup, created);
+  quotas.creations.note(user, protocol::QuotaKind::kGroup, created);
 }
 
-void delete_group(BrokerContext& context, std::string_view group, state::CleanOffsets clean,
+void delete_group(HandlerContext& context, std::string_view group, state::CleanOffsets clean,
                   WhenDone done) {
   // Like RocketMQ, we agree to delete a group that does not exist, whatever its name.
   if (!state::validate_known_name("group", group) &&
@@ -90,12 +90,12 @@ void delete_group(BrokerContext& context, std::string_view group, state::CleanOf
   // With its offsets kept, a group of the same name gets these messages again.
   if (clean == state::CleanOffsets::kYes) {
     context.stats.dropped_with_group += context.storage.state().pops().leases_of(group, {});
-    context.clients->begin_anew(group);
+    context.messaging.clients.begin_anew(group);
   }
   context.storage.proposals().delete_group(group, clean, when_applied(std::move(done)));
 }
 
-void delete_groups(BrokerContext& context, const std::vector<std::string>& groups,
+void delete_groups(HandlerContext& context, const std::vector<std::string>& groups,
                    state::CleanOffsets clean, WhenDone done) {
   if (std::ranges::count(groups, "") > 0) {
     return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
@@ -115,7 +115,7 @@ void delete_groups(BrokerContext& context, const std::vector<std::string>& group
   }
 }
 
-void clone_offsets(BrokerContext& context, std::string_view from, std::string_view to,
+void clone_offsets(HandlerContext& context, std::string_view from, std::string_view to,
                    std::string_view topic, WhenDone done) {
   auto refusal = refuse_names(context, {{"group", from}, {"group", to}});
   if (!refusal && !topic.empty()) refusal = refuse_names(context, {{"topic", topic}});
@@ -123,7 +123,7 @@ void clone_offsets(BrokerContext& context, std::string_view from, std::string_vi
   context.storage.offsets().clone(from, to, topic, when_applied(std::move(done)));
 }
 
-void allow_to_read(BrokerContext& context, const std::string& group, const std::string& topic,
+void allow_to_read(HandlerContext& context, const std::string& group, const std::string& topic,
                    bool allowed, WhenDone done) {
   const std::int32_t now = context.storage.state().groups().forbidden(group, topic);
   const std::int32_t next = allowed ? now & ~protocol::kPermRead : now | protocol::kPermRead;

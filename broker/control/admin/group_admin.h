@@ -8,24 +8,25 @@
 
 #include "broker/common/refusal.h"
 #include "broker/control/admin/arrival.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "protocol/subscription_group_config.h"
 
 namespace gantry::broker {
 
 // All of them or none.
-void put_groups(BrokerContext& context, std::vector<protocol::SubscriptionGroupConfig> groups,
-                Arrival arrival, WhenDone done);
-void delete_groups(BrokerContext& context, const std::vector<std::string>& groups,
+void put_groups(HandlerContext& context, std::string_view user,
+                std::vector<protocol::SubscriptionGroupConfig> groups, Arrival arrival,
+                WhenDone done);
+void delete_groups(HandlerContext& context, const std::vector<std::string>& groups,
                    state::CleanOffsets clean, WhenDone done);
-void delete_group(BrokerContext& context, std::string_view group, state::CleanOffsets clean,
+void delete_group(HandlerContext& context, std::string_view group, state::CleanOffsets clean,
                   WhenDone done);
 
 // An empty `topic` stands for every topic of the group `from`.
-void clone_offsets(BrokerContext& context, std::string_view from, std::string_view to,
+void clone_offsets(HandlerContext& context, std::string_view from, std::string_view to,
                    std::string_view topic, WhenDone done);
 
-void allow_to_read(BrokerContext& context, const std::string& group, const std::string& topic,
+void allow_to_read(HandlerContext& context, const std::string& group, const std::string& topic,
                    bool allowed, WhenDone done);
 
 }  // namespace gantry::broker

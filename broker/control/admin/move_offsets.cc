@@ -11,7 +11,6 @@
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/lag/lag_service.h"
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
@@ -31,7 +30,7 @@ struct Target {
   QueueOffset offset;
 };
 
-std::expected<QueueOffset, Refusal> target_of(BrokerContext& context, LogLookup& lookup,
+std::expected<QueueOffset, Refusal> target_of(HandlerContext& context, LogLookup& lookup,
                                               const MoveOffsets& move, std::int32_t id) {
   const QueueBounds queue = queue_bounds(context, move.topic, id).value_or(QueueBounds());
   const QueueOffset min = queue.min, max = queue.max;
@@ -46,17 +45,17 @@ std::expected<QueueOffset, Refusal> target_of(BrokerContext& context, LogLookup&
 }
 
 // Means nothing until `lookup` is complete.
-std::expected<std::vector<Target>, Refusal> targets_of(BrokerContext& context, LogLookup& lookup,
+std::expected<std::vector<Target>, Refusal> targets_of(HandlerContext& context, LogLookup& lookup,
                                                        const MoveOffsets& move) {
   const auto topic = resolve_queue(context, move.topic);
   if (!topic) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("Topic {} does not exist", move.topic));
   }
-  const auto* const group = preview_group(context, move.group);
+  const auto* const group = context.messaging.groups.preview(move.group, move.user);
   if (group == nullptr) {
-    return std::unexpected(
-        no_group(context, move.group, fmt::format("Group {} not exist!", move.group)));
+    return std::unexpected(context.messaging.groups.not_found(
+        move.group, move.user, fmt::format("Group {} not exist!", move.group)));
   }
   if (lite_topic_of(*group) == move.topic &&
       context.storage.offsets().queues(move.group, move.topic).empty()) {
@@ -94,9 +93,9 @@ protocol::ResetOffsetBody as_clients_name_it(const std::optional<NamedQueue>& to
 }
 
 // Every client of the group is told, and moves by itself.
-void tell_clients(BrokerContext& context, const MoveOffsets& move, protocol::ResetOffsetBody body,
+void tell_clients(HandlerContext& context, const MoveOffsets& move, protocol::ResetOffsetBody body,
                   WhenMoved done) {
-  const ConsumerGroup* online = context.clients->consumers(move.group);
+  const ConsumerGroup* online = context.messaging.clients.consumers(move.group);
   if (online == nullptr) {
     return done(refuse(
         ResponseCode::kConsumerNotOnline, Cause::kClientOffline,
@@ -112,15 +111,15 @@ void tell_clients(BrokerContext& context, const MoveOffsets& move, protocol::Res
                          .offsets = offsets};
   for (const auto& [id, channel] : online->channels) {
     for (const auto& [queue, offset] : body.offset_table) {
-      context.stale_offsets->note_told(id, move.topic, queue.queue_id, QueueOffset(offset),
-                                       StaleOffsets::Told::kTarget);
+      context.messaging.stale_offsets.note_told(id, move.topic, queue.queue_id, QueueOffset(offset),
+                                                StaleOffsets::Told::kTarget);
     }
     channel.session->tell_offsets_reset(told);
   }
   done(std::move(body));
 }
 
-void move_to(BrokerContext& context, const MoveOffsets& move, const std::vector<Target>& targets,
+void move_to(HandlerContext& context, const MoveOffsets& move, const std::vector<Target>& targets,
              WhenMoved done) {
   protocol::ResetOffsetBody body;
   std::vector<state::OffsetEntry> entries;
@@ -128,8 +127,8 @@ void move_to(BrokerContext& context, const MoveOffsets& move, const std::vector<
     body.offset_table[{move.topic, context.config.broker_name, target.queue_id}] = target.offset.v;
     entries.push_back({move.group, move.topic, target.queue_id, target.offset});
   }
-  const ConsumerGroup* const online = context.clients->consumers(move.group);
-  const bool broadcasts = context.lag->broadcasts(move.group);
+  const ConsumerGroup* const online = context.messaging.clients.consumers(move.group);
+  const bool broadcasts = context.messaging.lag.broadcasts(move.group);
   // Not kConsumerNotOnline, after which tools write offsets that these consumers never read.
   if (broadcasts &&
       (online == nullptr || online->consume_type == protocol::ConsumeType::kActively)) {
@@ -148,32 +147,30 @@ void move_to(BrokerContext& context, const MoveOffsets& move, const std::vector<
   if (const auto admitted = context.storage.offsets().admit(entries); !admitted) {
     return done(std::unexpected(refusal_of(admitted.error())));
   }
-  find_or_create_group(context, move.group);
+  context.messaging.groups.find_or_create(move.group, move.user);
   context.storage.offsets().reset(std::move(entries), state::PendingReset::kYes,
                                   when_applied([&context, move, body = std::move(body),
                                                 done = std::move(done)](auto refusal) mutable {
                                     if (refusal) return done(std::unexpected(*std::move(refusal)));
-                                    context.lites->news.add(move.topic, move.group);
+                                    context.messaging.lite_events.add(move.topic, move.group);
                                     done(std::move(body));
                                   }));
 }
 
 }  // namespace
 
-void move_offsets(BrokerContext& context, MoveOffsets move, WhenMoved done) {
-  look_up_messages(
-      context, [&context, move = std::move(move), user = std::string(context.quotas->user()),
-                done = std::move(done)](LogLookup& lookup) mutable {
-        if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
-        const Quotas::Acting acting(*context.quotas, [&] { return std::string_view(user); });
-        auto targets = targets_of(context, lookup, move);
-        if (!lookup.complete()) return;
-        if (!targets) return done(std::unexpected(std::move(targets).error()));
-        move_to(context, move, *targets, std::move(done));
-      });
+void move_offsets(HandlerContext& context, MoveOffsets move, WhenMoved done) {
+  look_up_messages(context, [&context, move = std::move(move),
+                             done = std::move(done)](LogLookup& lookup) mutable {
+    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
+    auto targets = targets_of(context, lookup, move);
+    if (!lookup.complete()) return;
+    if (!targets) return done(std::unexpected(std::move(targets).error()));
+    move_to(context, move, *targets, std::move(done));
+  });
 }
 
-std::map<std::int32_t, std::int64_t> lowest_offsets(const BrokerContext& context,
+std::map<std::int32_t, std::int64_t> lowest_offsets(const HandlerContext& context,
                                                     std::string_view topic,
                                                     std::string_view compare,
                                                     std::string_view left_out) {

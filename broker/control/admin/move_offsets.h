@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "broker/common/refusal.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "protocol/reset_offset.h"
 
 namespace gantry::broker {
@@ -23,15 +23,16 @@ struct MoveOffsets {
   std::int64_t timestamp_ms = -1;        // to the first message at or after that; -1: to the end
   std::optional<std::int64_t> offset{};  // of one queue, whatever the time is
   bool force = false;
+  std::string user{};  // whose quotas apply; empty if none do
 };
 
 // `done` runs now or later, with the group's new offset in each queue.
 using WhenMoved = std::move_only_function<void(std::expected<protocol::ResetOffsetBody, Refusal>)>;
-void move_offsets(BrokerContext& context, MoveOffsets move, WhenMoved done);
+void move_offsets(HandlerContext& context, MoveOffsets move, WhenMoved done);
 
 // By queue: the lowest offset of the topic's groups, without `compare` and those that stand in
 // `left_out`; INT64_MAX where `compare` is behind it.
-std::map<std::int32_t, std::int64_t> lowest_offsets(const BrokerContext& context,
+std::map<std::int32_t, std::int64_t> lowest_offsets(const HandlerContext& context,
                                                     std::string_view topic,
                                                     std::string_view compare,
                                                     std::string_view left_out);

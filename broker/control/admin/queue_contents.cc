@@ -37,7 +37,7 @@ Result<std::vector<index::QueueEntry>> read(index::ConsumeQueue& queue, QueueOff
 }  // namespace
 
 std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
-    BrokerContext& context, std::string_view topic, std::int32_t queue_id, QueueOffset from,
+    HandlerContext& context, std::string_view topic, std::int32_t queue_id, QueueOffset from,
     std::int32_t count, std::string_view group) {
   using protocol::ResponseCode;
   if (const auto named = resolve_queue(context, topic); named && named->is_linked()) {
@@ -56,7 +56,8 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
   contents.min_queue_index = min.v;
   contents.max_queue_index = queue->max().v;
   MessageFilter filter;
-  if (const ConsumerGroup* online = group.empty() ? nullptr : context.clients->consumers(group)) {
+  if (const ConsumerGroup* online =
+          group.empty() ? nullptr : context.messaging.clients.consumers(group)) {
     if (const auto* data = online->subscription(topic)) {
       contents.subscription_data = *data;
       filter = MessageFilter(*data);

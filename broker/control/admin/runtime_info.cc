@@ -67,7 +67,7 @@ void add_puts(const BrokerStats& s, Table& t) {
                                  s.found().rate(600) + s.missed().rate(600));
 }
 
-void add_log(BrokerContext& context, LogLookup& lookup, Table& t) {
+void add_log(HandlerContext& context, LogLookup& lookup, Table& t) {
   const replog::Log& log = context.storage.log();
   t["commitLogMinOffset"] = std::to_string(log.begin().v);
   t["commitLogMaxOffset"] = std::to_string(log.committed().v);
@@ -78,7 +78,7 @@ void add_log(BrokerContext& context, LogLookup& lookup, Table& t) {
   t["pageCacheLockTimeMills"] = "0";
   const auto earliest = lookup.store_time_ms(log.begin());
   t["earliestMessageTimeStamp"] = std::to_string(earliest.value_or(-1));
-  const std::string ratio = fmt::format("{:.2f}", context.retention->disk_ratio());
+  const std::string ratio = fmt::format("{:.2f}", context.messaging.retention.disk_ratio());
   t["commitLogDiskRatio"] = ratio;
   t["commitLogDiskRatio_" + context.config.store_path_commit_log] = ratio;
   t["consumeQueueDiskRatio"] = ratio;
@@ -93,7 +93,7 @@ void add_log(BrokerContext& context, LogLookup& lookup, Table& t) {
 
 // RocketMQ's thread pools. Here requests are handled as they arrive: what can wait is a held pull
 // or a send before its commit.
-void add_queues(const BrokerContext& context, Table& t) {
+void add_queues(const HandlerContext& context, Table& t) {
   const auto pool = [&](const std::string& name, std::size_t size, std::size_t capacity) {
     t[name + "ThreadPoolQueueSize"] = std::to_string(size);
     t[name + "ThreadPoolQueueCapacity"] = std::to_string(capacity);
@@ -108,12 +108,12 @@ void add_queues(const BrokerContext& context, Table& t) {
   t["EndTransactionThreadPoolQueueCapacity"] = "100000";
   t["timerReadBehind"] = t["timerOffsetBehind"] = t["timerCongestNum"] = "0";
   t["timerEnqueueTps"] = t["timerDequeueTps"] = "0.0";
-  t["heldPulls"] = std::to_string(context.pulls->held());
+  t["heldPulls"] = std::to_string(context.messaging.pulls.held());
 }
 
 }  // namespace
 
-protocol::KVTable runtime_info(BrokerContext& context, LogLookup& lookup) {
+protocol::KVTable runtime_info(HandlerContext& context, LogLookup& lookup) {
   protocol::KVTable table;
   Table& t = table.table;
   const std::int64_t up_s = (context.clock.wall_ms() - context.started_ms) / 1000;
@@ -132,7 +132,7 @@ protocol::KVTable runtime_info(BrokerContext& context, LogLookup& lookup) {
   add_puts(context.stats, t);
   add_log(context, lookup, t);
   add_queues(context, t);
-  for (const DelayDelivery::LevelStatus& level : context.delays->status()) {
+  for (const DelayDelivery::LevelStatus& level : context.messaging.delays.status()) {
     t[fmt::format("scheduleMessageOffset_{}", level.level)] =
         fmt::format("{},{}", level.next.v, level.max.v);
   }

@@ -4,12 +4,12 @@
 #pragma once
 
 #include "broker/common/log_lookup.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "protocol/kv_table.h"
 
 namespace gantry::broker {
 
 // A pass of look_up().
-protocol::KVTable runtime_info(BrokerContext& context, LogLookup& lookup);
+protocol::KVTable runtime_info(HandlerContext& context, LogLookup& lookup);
 
 }  // namespace gantry::broker

@@ -26,7 +26,7 @@ protocol::TopicSummary summary_of(const NamedQueue& topic) {
   return summary;
 }
 
-std::int64_t missed_messages(const BrokerContext& context, const protocol::ConsumeStats& stats) {
+std::int64_t missed_messages(const HandlerContext& context, const protocol::ConsumeStats& stats) {
   std::int64_t missed = 0;
   for (const auto& [queue, offsets] : stats.offset_table) {
     const auto bounds = queue_bounds(context, queue.topic, queue.queue_id);
@@ -37,9 +37,10 @@ std::int64_t missed_messages(const BrokerContext& context, const protocol::Consu
   return missed;
 }
 
-void add_topic_lag(BrokerContext& context, LogLookup& lookup, const std::string& group,
+void add_topic_lag(HandlerContext& context, LogLookup& lookup, const std::string& group,
                    const std::string& topic, bool with_ages, protocol::GroupSummary& summary) {
-  for (std::int32_t id = -1; const QueueLag& lag : context.lag->lag(lookup, group, topic)) {
+  for (std::int32_t id = -1;
+       const QueueLag& lag : context.messaging.lag.lag(lookup, group, topic)) {
     ++id;
     summary.retained_lag = summary.lag += lag.messages();
     if (!with_ages || !lag.oldest_unacknowledged) continue;
@@ -52,7 +53,7 @@ void add_topic_lag(BrokerContext& context, LogLookup& lookup, const std::string&
 
 }  // namespace
 
-protocol::Summaries summarize(BrokerContext& context, LogLookup& lookup,
+protocol::Summaries summarize(HandlerContext& context, LogLookup& lookup,
                               const std::vector<std::string>& topics,
                               const std::vector<std::string>& groups, bool with_ages) {
   protocol::Summaries all;
@@ -64,15 +65,16 @@ protocol::Summaries summarize(BrokerContext& context, LogLookup& lookup,
   }
   for (const std::string& group : groups) {
     if (queues >= kSummarizedQueuesMax) break;
-    const std::vector<std::string> consumed = context.lag->topics_of(group);
+    const std::vector<std::string> consumed = context.messaging.lag.topics_of(group);
     const protocol::ConsumeStats stats = offsets_of(context, group, consumed);
     queues += stats.offset_table.size();
     protocol::GroupSummary& summary = all.groups[group];
-    summary = {.missed = context.lag->broadcasts(group) ? 0 : missed_messages(context, stats),
-               .consume_tps = stats.consume_tps};
+    summary = {
+        .missed = context.messaging.lag.broadcasts(group) ? 0 : missed_messages(context, stats),
+        .consume_tps = stats.consume_tps};
     for (const std::string& topic : consumed)
       add_topic_lag(context, lookup, group, topic, with_ages, summary);
-    summary.online = context.clients->consumers(group) != nullptr;
+    summary.online = context.messaging.clients.consumers(group) != nullptr;
   }
   return all;
 }

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "broker/common/log_lookup.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "protocol/summaries.h"
 
 namespace gantry::broker {
 
-protocol::Summaries summarize(BrokerContext& context, LogLookup& lookup,
+protocol::Summaries summarize(HandlerContext& context, LogLookup& lookup,
                               const std::vector<std::string>& topics,
                               const std::vector<std::string>& groups, bool with_ages);
 

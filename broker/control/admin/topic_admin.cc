@@ -28,7 +28,7 @@ namespace {
 using protocol::ResponseCode;
 
 // Whether administrators may create, change and delete it.
-std::optional<Refusal> refuse_name(const BrokerContext& context, std::string_view topic) {
+std::optional<Refusal> refuse_name(const HandlerContext& context, std::string_view topic) {
   std::string checked(topic);
   if (protocol::is_retry_topic(topic))
     std::ranges::replace(checked, '+', '_');  // %RETRY%group+topic
@@ -42,7 +42,7 @@ std::optional<Refusal> refuse_name(const BrokerContext& context, std::string_vie
   return std::nullopt;
 }
 
-Result<void> check_deduplication(const BrokerContext& context, std::string_view topic) {
+Result<void> check_deduplication(const HandlerContext& context, std::string_view topic) {
   if (protocol::is_retry_topic(topic) || protocol::is_dlq_topic(topic)) {
     return make_error(ErrorCode::kInvalidArgument,
                       "retry and dead-letter topics cannot have dedup=true");
@@ -55,7 +55,7 @@ Result<void> check_deduplication(const BrokerContext& context, std::string_view 
                                 state::kDedupLevel, level));
 }
 
-Result<protocol::TopicConfig> complete(BrokerContext& context, TopicChange change,
+Result<protocol::TopicConfig> complete(HandlerContext& context, TopicChange change,
                                        Arrival arrival) {
   protocol::TopicConfig& config = change.config;
   GANTRY_TRY(state::validate_queue_nums(config.read_queue_nums));
@@ -99,7 +99,7 @@ Result<void> check_successor(const protocol::TopicQueueMappingInfo& known,
   return wrong("remapping is not supported: the queues of a static topic stay where they are");
 }
 
-Result<protocol::SharedQueueMapping> mapping_of(const BrokerContext& context,
+Result<protocol::SharedQueueMapping> mapping_of(const HandlerContext& context,
                                                 const std::string& topic,
                                                 const protocol::TopicQueueMappingDetail& detail) {
   constexpr std::size_t kScopeBytesMax = 127;
@@ -122,7 +122,7 @@ Result<protocol::SharedQueueMapping> mapping_of(const BrokerContext& context,
 }
 
 // The topic's POP retry topics, which are deleted with it.
-void add_retry_topics(BrokerContext& context, const std::string& topic,
+void add_retry_topics(HandlerContext& context, const std::string& topic,
                       std::vector<std::string>& names) {
   const state::Proposals& tables = context.storage.proposals();
   std::vector<std::string> groups = context.storage.offsets().groups_of(topic);
@@ -147,7 +147,7 @@ void add_retry_topics(BrokerContext& context, const std::string& topic,
 
 }  // namespace
 
-void purge_topic(BrokerContext& context, const std::string& topic, WhenDone done) {
+void purge_topic(HandlerContext& context, const std::string& topic, WhenDone done) {
   if (const auto queue = resolve_queue(context, topic); queue && queue->is_linked())
     return delete_linked_queue(*queue, std::move(done));
   if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
@@ -163,7 +163,7 @@ void purge_topic(BrokerContext& context, const std::string& topic, WhenDone done
                                                when_applied(std::move(done)));
 }
 
-void warn_of_unsupported_attributes(const BrokerContext& context,
+void warn_of_unsupported_attributes(const HandlerContext& context,
                                     const protocol::TopicConfig& topic) {
   if (context.config.topic_retention_enable || !context.config.tier_place.empty()) return;
   static constexpr Logger kAttributeLog("topics");
@@ -176,18 +176,18 @@ void warn_of_unsupported_attributes(const BrokerContext& context,
   }
 }
 
-void put_static_topic(BrokerContext& context, protocol::TopicConfig config,
+void put_static_topic(HandlerContext& context, std::string_view user, protocol::TopicConfig config,
                       const protocol::TopicQueueMappingDetail& detail, WhenDone done) {
   auto mapping = mapping_of(context, config.topic_name, detail);
   if (!mapping) {
     return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings, mapping.error().message});
   }
   config.mapping = *std::move(mapping);
-  put_topics(context, {{std::move(config), {}}}, Arrival::kDirect, std::move(done));
+  put_topics(context, user, {{std::move(config), {}}}, Arrival::kDirect, std::move(done));
 }
 
-void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arrival arrival,
-                WhenDone done) {
+void put_topics(HandlerContext& context, std::string_view user, std::vector<TopicChange> changes,
+                Arrival arrival, WhenDone done) {
   std::vector<protocol::TopicConfig> topics;
   std::vector<std::string> created;
   for (TopicChange& change : changes) {
@@ -208,9 +208,8 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arriva
     topics.push_back(*std::move(topic));
     if (context.storage.proposals().find_topic(name) == nullptr) created.push_back(name);
   }
-  Quotas& quotas = *context.quotas;
-  if (auto refusal =
-          quotas.creations.refuses(quotas.user(), protocol::QuotaKind::kTopic, created)) {
+  Quotas& quotas = context.messaging.quotas;
+  if (auto refusal = quotas.creations.refuses(user, protocol::QuotaKind::kTopic, created)) {
     return done(std::move(refusal));
   }
   // Programs such as RocketMQ Streams look up the route as soon as they have the response.
@@ -218,13 +217,13 @@ void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arriva
       std::move(topics),
       when_applied([&context, done = std::move(done)](std::optional<Refusal> refusal) mutable {
         if (refusal) return done(std::move(refusal));
-        context.registrar->after_routes_are_updated(
+        context.registrar.after_routes_are_updated(
             [done = std::move(done)]() mutable { done(std::nullopt); });
       }));
-  quotas.creations.note(quotas.user(), protocol::QuotaKind::kTopic, created);
+  quotas.creations.note(user, protocol::QuotaKind::kTopic, created);
 }
 
-void delete_topics(BrokerContext& context, std::vector<std::string> topics, WhenDone done) {
+void delete_topics(HandlerContext& context, std::vector<std::string> topics, WhenDone done) {
   for (const std::string& topic : topics) {
     if (topic.empty()) {
       return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
@@ -260,12 +259,12 @@ void delete_topics(BrokerContext& context, std::vector<std::string> topics, When
                                          std::optional<Refusal> refusal) mutable {
         if (!refusal) refusal = *failure;
         if (refusal) return done(std::move(refusal));
-        context.registrar->after_registrations(
+        context.registrar.after_registrations(
             [done = std::move(done)]() mutable { done(std::nullopt); });
       }));
 }
 
-std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& context,
+std::expected<protocol::TopicStatsTable, Refusal> topic_stats(HandlerContext& context,
                                                               LogLookup& lookup,
                                                               const std::string& topic) {
   const auto named = resolve_queue(context, topic);
@@ -288,8 +287,8 @@ std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& con
   return stats;
 }
 
-std::vector<std::string> groups_of_topic(BrokerContext& context, std::string_view topic) {
-  std::vector<std::string> groups = context.clients->groups_subscribing(topic);
+std::vector<std::string> groups_of_topic(HandlerContext& context, std::string_view topic) {
+  std::vector<std::string> groups = context.messaging.clients.groups_subscribing(topic);
   for (std::string& group : context.storage.offsets().groups_of(topic)) {
     if (std::ranges::find(groups, group) == groups.end()) groups.push_back(std::move(group));
   }

@@ -10,7 +10,7 @@
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/control/admin/arrival.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "protocol/static_topic.h"
 #include "protocol/topic_config.h"
 #include "protocol/topic_stats_table.h"
@@ -24,25 +24,25 @@ struct TopicChange {
 };
 
 // All of them or none.
-void put_topics(BrokerContext& context, std::vector<TopicChange> changes, Arrival arrival,
-                WhenDone done);
+void put_topics(HandlerContext& context, std::string_view user, std::vector<TopicChange> changes,
+                Arrival arrival, WhenDone done);
 // With the topics in which groups keep its retries.
-void delete_topics(BrokerContext& context, std::vector<std::string> topics, WhenDone done);
+void delete_topics(HandlerContext& context, std::vector<std::string> topics, WhenDone done);
 // Creates a static topic, or adds queues to one.
-void put_static_topic(BrokerContext& context, protocol::TopicConfig config,
+void put_static_topic(HandlerContext& context, std::string_view user, protocol::TopicConfig config,
                       const protocol::TopicQueueMappingDetail& detail, WhenDone done);
 // Logs the attributes that have no effect.
-void warn_of_unsupported_attributes(const BrokerContext& context,
+void warn_of_unsupported_attributes(const HandlerContext& context,
                                     const protocol::TopicConfig& topic);
 
 // Makes all committed messages of the topic expire. Its settings and offsets stay.
-void purge_topic(BrokerContext& context, const std::string& topic, WhenDone done);
+void purge_topic(HandlerContext& context, const std::string& topic, WhenDone done);
 
 // What its queues hold. A pass of look_up().
-std::expected<protocol::TopicStatsTable, Refusal> topic_stats(BrokerContext& context,
+std::expected<protocol::TopicStatsTable, Refusal> topic_stats(HandlerContext& context,
                                                               LogLookup& lookup,
                                                               const std::string& topic);
 // Groups that subscribe to it now, and those that have offsets there.
-std::vector<std::string> groups_of_topic(BrokerContext& context, std::string_view topic);
+std::vector<std::string> groups_of_topic(HandlerContext& context, std::string_view topic);
 
 }  // namespace gantry::broker

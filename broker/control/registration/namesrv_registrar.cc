@@ -32,7 +32,8 @@ constexpr std::array kTroubles{reason::kNameServerUnresolvable, reason::kNameSer
 }  // namespace
 
 NamesrvRegistrar::NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard)
-    : IterationHook(Phase::kCommit),
+    : LifecycleListener(context.lifecycle, Stage::kFrontend),
+      IterationHook(Phase::kCommit),
       context_(context),
       client_(shard, nullptr, context.member_security),
       address_server_(context.config, shard, [this](const auto& found) { set_addresses(found); }) {
@@ -47,7 +48,7 @@ NamesrvRegistrar::~NamesrvRegistrar() {
   context_.storage.remove_listener(this);
 }
 
-void NamesrvRegistrar::start() {
+void NamesrvRegistrar::on_started() {
   running_ = true;
   register_all();
   address_server_.start();
@@ -63,7 +64,7 @@ void NamesrvRegistrar::start() {
   });
 }
 
-void NamesrvRegistrar::on_role_changed() {
+void NamesrvRegistrar::on_raft_changed() {
   if (!running_) return;
   const auto id = broker_id();
   const Term term = context_.storage.replica().core().term();

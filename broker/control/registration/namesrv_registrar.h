@@ -28,15 +28,13 @@
 
 namespace gantry::broker {
 
-class NamesrvRegistrar final : private state::StateMachine::Listener,
+class NamesrvRegistrar final : private LifecycleListener,
+                               private state::StateMachine::Listener,
                                private runtime::IterationHook {
  public:
   NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard);
   ~NamesrvRegistrar() override;
 
-  void start();
-  // Role, leader, term or membership have changed: what every NameServer knows of us has, too.
-  void on_role_changed();
   // Takes the broker out of every route; `done` runs when all have answered or timed out.
   void unregister(std::move_only_function<void()> done);
   // All topics, now (brokerPermission changed, or a tool asks).
@@ -77,6 +75,11 @@ class NamesrvRegistrar final : private state::StateMachine::Listener,
   std::optional<NotReady> obstacle() const;
 
  private:
+  void on_started() override;
+  // Role, leader, term or membership have changed: what every NameServer knows of us has, too.
+  void on_raft_changed() override;
+  void on_leading(Term /*term*/) override { on_raft_changed(); }
+  void on_following() override { on_raft_changed(); }
   struct Namesrv {
     bool registered = false;  // it has taken our last registration
     std::int64_t last_success_ms = 0;

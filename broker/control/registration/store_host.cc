@@ -23,12 +23,14 @@ net::HostPort wanted_by(const config::BrokerConfig& config, const net::HostPort&
 
 }  // namespace
 
-StoreHost::StoreHost(runtime::Shard& shard, const config::BrokerConfig& config, std::uint16_t port,
-                     const std::string& own_ip, Changed changed)
-    : shard_(shard),
+StoreHost::StoreHost(Lifecycle& lifecycle, runtime::Shard& shard,
+                     const config::BrokerConfig& config, std::uint16_t port,
+                     const std::string& own_ip)
+    : LifecycleListener(lifecycle, Stage::kFrontend),
+      shard_(shard),
       config_(config),
       own_{config.broker_ip1, port},
-      changed_(std::move(changed)),
+
       wanted_(wanted_by(config, own_)),
       lookup_(shard) {
   auto host = protocol::RecordHost::parse(wanted_.host, wanted_.port);
@@ -67,7 +69,6 @@ void StoreHost::take(const protocol::RecordHost& host) {
   if (host == value_) return;
   value_ = host;
   kLog.info("records name {} for {}", value_.text(), wanted_.host);
-  changed_(value_);
 }
 
 }  // namespace gantry::broker

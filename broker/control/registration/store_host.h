@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include "broker/common/lifecycle.h"
 #include "config/broker_config.h"
 #include "net/connection.h"
 #include "net/name_lookup.h"
@@ -17,13 +18,11 @@
 
 namespace gantry::broker {
 
-class StoreHost {
+class StoreHost final : private LifecycleListener {
  public:
-  using Changed = std::function<void(const protocol::RecordHost&)>;
-
   // `own_ip` stands for a name as long as that is not known. `changed` runs on the shard.
-  StoreHost(runtime::Shard& shard, const config::BrokerConfig& config, std::uint16_t port,
-            const std::string& own_ip, Changed changed);
+  StoreHost(Lifecycle& lifecycle, runtime::Shard& shard, const config::BrokerConfig& config,
+            std::uint16_t port, const std::string& own_ip);
 
   const protocol::RecordHost& value() const { return value_; }
 
@@ -33,13 +32,14 @@ class StoreHost {
   void set_own_address(net::HostPort address);
 
  private:
+  void on_started() override { look_up(); }
+  void on_leading(Term /*term*/) override { look_up(); }
   void on_found(const Result<std::string>& ip);
   void take(const protocol::RecordHost& host);
 
   runtime::Shard& shard_;
   const config::BrokerConfig& config_;
   net::HostPort own_;
-  const Changed changed_;
   net::HostPort wanted_;
   protocol::RecordHost value_;
   bool warned_ = false;

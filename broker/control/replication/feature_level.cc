@@ -11,16 +11,14 @@ namespace {
 constexpr Logger kLog("group");
 }  // namespace
 
-FeatureLevel::FeatureLevel(storage::StoreView& storage, RaftPeers& peers)
-    : storage_(storage), peers_(peers) {
-  storage_.add_role_observer(*this);
+FeatureLevel::FeatureLevel(const BrokerContext& context, RaftPeers& peers)
+    : LifecycleListener(context.lifecycle, Stage::kReplication),
+      storage_(context.storage),
+      peers_(peers) {
   peers_.watch(this, [this] { raise_if_possible(); });
 }
 
-FeatureLevel::~FeatureLevel() {
-  peers_.unwatch(this);
-  storage_.remove_role_observer(*this);
-}
+FeatureLevel::~FeatureLevel() { peers_.unwatch(this); }
 
 void FeatureLevel::on_leading(Term /*term*/) { raise_if_possible(); }
 void FeatureLevel::on_raft_changed() { raise_if_possible(); }

@@ -8,15 +8,15 @@
 #include <memory>
 
 #include "base/lifetime.h"
-#include "storage/store_view.h"
+#include "broker/control/context.h"
 
 namespace gantry::broker {
 
 class RaftPeers;
 
-class FeatureLevel final : private storage::RoleObserver {
+class FeatureLevel final : private LifecycleListener {
  public:
-  FeatureLevel(storage::StoreView& storage, RaftPeers& peers);
+  FeatureLevel(const BrokerContext& context, RaftPeers& peers);
   ~FeatureLevel() override;
 
  private:

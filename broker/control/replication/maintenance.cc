@@ -4,7 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "broker/control/registration/namesrv_registrar.h"
 #include "logging/log.h"
 
 namespace gantry::broker {
@@ -19,12 +18,12 @@ constexpr std::chrono::microseconds kSuccessorWaitMax{std::chrono::seconds(10)};
 
 }  // namespace
 
-Maintenance::Maintenance(BrokerContext& context, MembershipManager& members)
-    : context_(context), members_(members) {
-  context_.storage.add_role_observer(*this);
-}
-
-Maintenance::~Maintenance() { context_.storage.remove_role_observer(*this); }
+Maintenance::Maintenance(BrokerContext& context, NamesrvRegistrar& registrar,
+                         MembershipManager& members)
+    : LifecycleListener(context.lifecycle, Stage::kReplication),
+      context_(context),
+      registrar_(registrar),
+      members_(members) {}
 
 void Maintenance::begin() {
   if (std::exchange(on_, true)) return;
@@ -66,13 +65,13 @@ void Maintenance::leads_on(const std::string& why) {
   const bool lasts = now_us - obstacle_since_us_ >= kSuccessorWaitMax.count();
   if (alone || lasts) refuse_messages(true);
   // This waits even if it is alone, so that a restart moves no ordered messages to other queues.
-  if (lasts) context_.registrar->set_read_only(true);
+  if (lasts) registrar_.set_read_only(true);
 }
 
 void Maintenance::refuse_messages(bool refuse) {
   if (std::exchange(context_.refuses_messages, refuse) == refuse) return;
   if (refuse) return kLog.warn("maintenance: messages are rejected");
-  context_.registrar->set_read_only(false);
+  registrar_.set_read_only(false);
 }
 
 void Maintenance::on_following() {

@@ -10,14 +10,14 @@
 #include <string>
 
 #include "broker/control/context.h"
+#include "broker/control/registration/namesrv_registrar.h"
 #include "broker/control/replication/membership_manager.h"
 
 namespace gantry::broker {
 
-class Maintenance final : private storage::RoleObserver {
+class Maintenance final : private LifecycleListener {
  public:
-  Maintenance(BrokerContext& context, MembershipManager& members);
-  ~Maintenance() override;
+  Maintenance(BrokerContext& context, NamesrvRegistrar& registrar, MembershipManager& members);
 
   void begin();
   void end();
@@ -35,6 +35,7 @@ class Maintenance final : private storage::RoleObserver {
   void refuse_messages(bool refuse);
 
   BrokerContext& context_;
+  NamesrvRegistrar& registrar_;
   MembershipManager& members_;
   bool on_ = false;
   std::string obstacle_;

@@ -30,18 +30,16 @@ std::unexpected<Error> not_leader() {
 
 MembershipManager::MembershipManager(BrokerContext& context, storage::Storage& storage,
                                      RaftPeers& peers)
-    : context_(context),
+    : LifecycleListener(context.lifecycle, Stage::kReplication),
+      context_(context),
       storage_(storage),
       peers_(peers),
       news_(context.clock),
-      permits_(context.clock) {
-  storage_.add_role_observer(*this);
-}
+      permits_(context.clock) {}
 
 MembershipManager::~MembershipManager() {
   lifetime_.end();
   end_hand_over(make_error(ErrorCode::kUnavailable, "the broker is stopping"));
-  storage_.remove_role_observer(*this);
 }
 
 Result<raft_transport::Hello> MembershipManager::candidate(const raft::MemberId& uuid,

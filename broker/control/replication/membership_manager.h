@@ -34,7 +34,7 @@ namespace gantry::broker {
 
 class RaftPeers;
 
-class MembershipManager final : private storage::RoleObserver {
+class MembershipManager final : private LifecycleListener {
  public:
   using Done = replog::Replica::Done;
   // Every voter of the set but this member, which is asked, is in one of the two.

@@ -36,13 +36,14 @@ net::FrameOptions frame_options(const config::BrokerConfig& config, const Securi
 
 }  // namespace
 
-RaftPeers::RaftPeers(runtime::Shard& shard, storage::Storage& storage,
-                     const config::BrokerConfig& config, const Security& security, Clock& clock)
-    : shard_(shard),
+RaftPeers::RaftPeers(const BrokerContext& context, runtime::Shard& shard, storage::Storage& storage,
+                     const Security& security)
+    : LifecycleListener(context.lifecycle, Stage::kReplication),
+      shard_(shard),
       storage_(storage),
-      config_(config),
+      config_(context.config),
       security_(security),
-      clock_(clock),
+      clock_(context.clock),
       transport_(shard,
                  {[this](raft::Message message, std::string_view body) {
                     storage_.replica().receive(std::move(message), body);
@@ -57,15 +58,13 @@ RaftPeers::RaftPeers(runtime::Shard& shard, storage::Storage& storage,
                          std::string_view body) {
                     storage_.replica().receive_repair(sender, message, body);
                   }},
-                 frame_options(config, security), clock) {
-  storage_.add_role_observer(*this);
+                 frame_options(context.config, security), context.clock) {
   storage_.log().store_clock().judge_by([this] { return median_wall(); });
 }
 
 RaftPeers::~RaftPeers() {
   lifetime_.end();
   storage_.log().store_clock().judge_by({});
-  storage_.remove_role_observer(*this);
 }
 
 Result<void> RaftPeers::listen(const std::string& client_address, std::uint16_t http_port) {
@@ -361,7 +360,6 @@ void RaftPeers::close() {
   secrets_timer_.reset();
   invited_.clear();
   storage_.log().store_clock().judge_by({});
-  storage_.remove_role_observer(*this);
   transport_.close();
 }
 

@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "base/lifetime.h"
 #include "base/result.h"
+#include "broker/control/context.h"
 #include "config/broker_config.h"
 #include "raft_transport/formation.h"
 #include "raft_transport/tcp_transport.h"
@@ -25,10 +26,10 @@ namespace gantry::broker {
 
 struct Security;
 
-class RaftPeers final : private storage::RoleObserver {
+class RaftPeers final : private LifecycleListener {
  public:
-  RaftPeers(runtime::Shard& shard, storage::Storage& storage, const config::BrokerConfig& config,
-            const Security& security, Clock& clock);
+  RaftPeers(const BrokerContext& context, runtime::Shard& shard, storage::Storage& storage,
+            const Security& security);
   ~RaftPeers() override;
 
   // Listens, unless this member is alone. `client_address`: where this member serves clients, told

@@ -9,15 +9,15 @@ constexpr Logger kLog("access");
 }  // namespace
 
 FirstUser::FirstUser(BrokerContext& context, access::LiveCredentials user)
-    : context_(context), user_(std::move(user)) {
+    : LifecycleListener(context.lifecycle, Stage::kReplication),
+      context_(context),
+      user_(std::move(user)) {
   if (user_.empty()) return;
-  context_.storage.add_role_observer(*this);
   context_.storage.add_listener(this);
 }
 
 FirstUser::~FirstUser() {
   lifetime_.end();
-  context_.storage.remove_role_observer(*this);
   context_.storage.remove_listener(this);
 }
 

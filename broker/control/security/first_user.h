@@ -11,7 +11,7 @@
 
 namespace gantry::broker {
 
-class FirstUser final : private storage::RoleObserver, private state::StateMachine::Listener {
+class FirstUser final : private LifecycleListener, private state::StateMachine::Listener {
  public:
   FirstUser(BrokerContext& context, access::LiveCredentials user);
   ~FirstUser() override;

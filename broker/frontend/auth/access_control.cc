@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/frontend/remoting/leader_forwarder.h"
 #include "config/option.h"
 #include "net/connection.h"
 
@@ -58,7 +57,7 @@ AccessControl::Client requesting_client(const Exchange& exchange) {
 
 }  // namespace
 
-bool AccessControl::admit(const Row& row, Exchange& exchange) {
+bool AccessControl::admit(const RequestTraits& traits, Exchange& exchange) {
   const config::BrokerConfig& config = context_.config;
   const std::int32_t code = exchange.request().code;
   if (!config.authentication_enabled || is_listed(config.authentication_whitelist, code)) {
@@ -67,11 +66,11 @@ bool AccessControl::admit(const Row& row, Exchange& exchange) {
   const std::string_view user = exchange.request().ext.get(access::kUser);
   if (is_anonymous(user)) {
     ++stats_.anonymous;
-    if (!row.traits.frequent) note_change(row, exchange, "(anonymous)");
+    if (!traits.frequent) note_change(traits, exchange, "(anonymous)");
     return true;
   }
   Session& session = sessions_[exchange.connection().id()];
-  const bool is_proved = row.traits.frequent && session.user == user && !user.empty() &&
+  const bool is_proved = traits.frequent && session.user == user && !user.empty() &&
                          session.users_version == context_.storage.state().users().version() &&
                          context_.clock.steady_us() < session.proved_until_us;
   const std::string& address = exchange.connection().peer().host;
@@ -88,15 +87,15 @@ bool AccessControl::admit(const Row& row, Exchange& exchange) {
                   "only members of the broker set may forward requests");
   }
   // Even without authorization, some requests need a super user.
-  const bool may_be_forbidden = config.authorization_enabled || !row.traits.frequent ||
-                                row.traits.needs == needs::only_super_users;
+  const bool may_be_forbidden =
+      config.authorization_enabled || !traits.frequent || traits.needs == needs::only_super_users;
   if (!session.is_super && may_be_forbidden && !is_listed(config.authorization_whitelist, code)) {
-    find_needs(row, exchange);
+    find_needs(traits, exchange);
     if (auto why = forbids(session, needs_, address)) {
       return refuse(exchange, Cause::kNotAllowed, *std::move(why));
     }
   }
-  if (!row.traits.frequent) note_change(row, exchange, user);
+  if (!traits.frequent) note_change(traits, exchange, user);
   return true;
 }
 
@@ -122,9 +121,9 @@ std::optional<AccessControl::Denial> AccessControl::refuses(std::string_view cal
   return Denial{*std::move(why), is_proved};
 }
 
-void AccessControl::find_needs(const Row& row, const Exchange& exchange) {
+void AccessControl::find_needs(const RequestTraits& traits, const Exchange& exchange) {
   needs_.begin(context_.config.broker_cluster_name);
-  row.traits.needs(exchange.request(), needs_);
+  traits.needs(exchange.request(), needs_);
 }
 
 std::optional<std::string> AccessControl::prove(Session& session, const Claim& claim) {
@@ -261,10 +260,11 @@ MessageCheck AccessControl::message_check(Client client, std::string_view source
   };
 }
 
-void AccessControl::note_change(const Row& row, const Exchange& exchange, std::string_view user) {
+void AccessControl::note_change(const RequestTraits& traits, const Exchange& exchange,
+                                std::string_view user) {
   // The member that serves it notes it.
-  if (row.traits.decides != Decides::kAnyMember && !context_.storage.accepting()) return;
-  find_needs(row, exchange);
+  if (traits.decides != Decides::kAnyMember && !context_.storage.accepting()) return;
+  find_needs(traits, exchange);
   std::vector<std::string> changes;
   for (const access::Wanted& wanted : needs_.all()) {
     if ((wanted.actions & kChanges) != 0) changes.push_back(text_of(wanted));

@@ -16,23 +16,27 @@
 #include "access/login_limit.h"
 #include "access/signature.h"
 #include "broker/common/topic_check.h"
+#include "broker/control/context.h"
 #include "broker/frontend/auth/message_access.h"
-#include "broker/frontend/remoting/requests.h"
+#include "broker/frontend/auth/request_traits.h"
+#include "broker/frontend/forwarding/forwarded_fields.h"
 #include "logging/log.h"
+#include "remoting/exchange.h"
 
 namespace gantry::broker {
 
-// The user of a request that another member has passed on. Only members may say it.
-inline constexpr std::string_view kForwardedUser = "gantryUser";
+using remoting::Exchange;
 
-class AccessControl {
+class AccessControl final : private LifecycleListener {
  public:
   // `first_user`: counts until there is a user of that name.
   AccessControl(BrokerContext& context, access::LiveCredentials first_user)
-      : context_(context), first_user_(std::move(first_user)) {}
+      : LifecycleListener(context.lifecycle, Stage::kFrontend),
+        context_(context),
+        first_user_(std::move(first_user)) {}
 
   // False: it has been refused and answered.
-  bool admit(const Row& row, Exchange& exchange);
+  bool admit(const RequestTraits& traits, Exchange& exchange);
   // The same for a call of another protocol, which proves its user every time. Returns why not.
   struct Claim {
     std::string_view user;
@@ -44,13 +48,17 @@ class AccessControl {
     bool is_proved;  // the user is who it claims to be, but lacks a right
   };
   std::optional<Denial> refuses(std::string_view call, const Claim& claim, const Needs& needs);
-  void on_connection_closed(net::ConnectionId id) { sessions_.erase(id); }
 
   // Of a request that was admitted. Without access control everybody is one.
   bool is_super(const protocol::CommandView& request) const;
   // The user for whose quotas a request counts, if it is admitted. Empty: none, because it is
   // anonymous or a member's own.
-  std::string_view quota_user(const protocol::CommandView& request) const;
+  std::string_view quota_user(const Exchange& exchange) const {
+    return has_user_quotas() ? quota_user(exchange.request()) : std::string_view();
+  }
+  bool has_user_quotas() const {
+    return !context_.storage.state().quotas().all(protocol::QuotaKind::kUser).empty();
+  }
   std::string_view quota_user(std::string_view claimed) const;
   // For what turns out after the request was admitted; may outlive it.
   TopicCheck topic_check(const Exchange& exchange) const;
@@ -78,6 +86,7 @@ class AccessControl {
   const Stats& stats() const { return stats_; }
 
  private:
+  void on_session_ended(net::ConnectionId id) override { sessions_.erase(id); }
   // What a connection has proved.
   struct Session {
     struct Allowed {
@@ -95,7 +104,8 @@ class AccessControl {
 
   MessageCheck request_message_check(const Exchange& exchange, std::string_view source,
                                      access::Actions actions) const;
-  void find_needs(const Row& row, const Exchange& exchange);
+  std::string_view quota_user(const protocol::CommandView& request) const;
+  void find_needs(const RequestTraits& traits, const Exchange& exchange);
   // These return why not.
   std::optional<std::string> prove(Session& session, const Claim& claim);
   std::optional<std::string> forbids(Session& session, const Needs& needs,
@@ -103,7 +113,7 @@ class AccessControl {
   bool remembers(const Session& session, const access::Wanted& wanted) const;
   bool is_anonymous(std::string_view user) const;  // and therefore served unchecked
   bool is_super(std::string_view user) const;
-  void note_change(const Row& row, const Exchange& exchange, std::string_view user);
+  void note_change(const RequestTraits& traits, const Exchange& exchange, std::string_view user);
   bool refuse(Exchange& exchange, Cause cause, std::string why);
 
   BrokerContext& context_;

@@ -56,7 +56,7 @@ std::optional<Held> find(Service& service, const CallPtr& call, const Request& r
   service.leases.forget(*call, request.group().name(), request.receipt());
   if (!service.relay.stays_here(call, request.topic().name(), receipt->set)) return std::nullopt;
   const state::QueueKey of = receipt->queue(request.group().name(), request.topic().name());
-  return Held{*receipt, of, service.context.pops->standing(of, receipt->delivery)};
+  return Held{*receipt, of, service.context.messaging.pops.standing(of, receipt->delivery)};
 }
 
 // Node's push consumers take the seconds of a retry policy for milliseconds, and would use up all
@@ -79,7 +79,7 @@ std::int64_t meant_ms(const Service& service, const Call& call, const Held& held
 void make_visible(Service& service, const CallPtr& call, const std::vector<Held>& all) {
   const auto pending = std::make_shared<std::size_t>(all.size());
   for (const Held& held : all) {
-    service.context.pops->change_invisible_time(
+    service.context.messaging.pops.change_invisible_time(
         held.of, held.receipt.delivery, 0, true,
         service.guard([&service, call, pending](const auto& hidden) {
           if (*pending == 0) return;
@@ -137,7 +137,7 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
     all.push_back({receipt.queue(group, topic), {receipt.delivery}});
     if (receipt.expires_ms == 0) to_verify.emplace_back(index, all.back());
   }
-  PopService& pops = *service.context.pops;
+  PopService& pops = service.context.messaging.pops;
   pops.ack(std::move(all), service.guard([&service, &pops, call, to_verify = std::move(to_verify),
                                           response = std::move(response)](
                                              const std::optional<Refusal>& refusal) mutable {
@@ -162,7 +162,7 @@ void on_hide(Service& service, const CallPtr& call, wire::InvisibleTimeRequest& 
   Receipt next = held->receipt;
   if (next.expires_ms != 0)
     next.expires_ms = service.context.storage.store_time().passed_ms() + hidden_ms;
-  PopService& pops = *service.context.pops;
+  PopService& pops = service.context.messaging.pops;
   pops.change_invisible_time(held->of, held->receipt.delivery, hidden_ms, request.suspend(),
                              service.guard([&service, &pops, call, of = held->of,
                                             receipt = next](const auto& popped_ms) mutable {
@@ -184,8 +184,8 @@ void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterReque
   if (!held) return;
   // Clients repeat this call until it succeeds. Whoever has the message now decides about it.
   if (held->standing != Standing::kHeld) return call->succeed();
-  service.context.pops->dead_letter(held->of, held->receipt.delivery, held->receipt.position,
-                                    service.answer_later(call));
+  service.context.messaging.pops.dead_letter(held->of, held->receipt.delivery,
+                                             held->receipt.position, service.answer_later(call));
 }
 
 void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) {
@@ -193,7 +193,7 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
     return call->refuse(*problem);
   const std::string &group = request.group().name(), &topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, call->chosen_set)) return;
-  PopService& pops = *service.context.pops;
+  PopService& pops = service.context.messaging.pops;
   // If a renewal fails, the next one comes in time.
   const auto ignore = [](const auto&) {};
   wire::KeepResponse response;

@@ -24,7 +24,7 @@ Caller caller_of(const grpc_server::GrpcStream& stream) {
           as_utf8(stream.header("x-mq-date-time")), stream.peer()->address};
 }
 
-std::optional<AccessControl::Denial> deny(const BrokerContext& context, std::string_view method,
+std::optional<AccessControl::Denial> deny(AccessControl& control, std::string_view method,
                                           const Caller& caller, const Needs& needs) {
   if (caller.authorization.size() + caller.date.size() > kProofBytesMax) {
     return AccessControl::Denial{
@@ -36,8 +36,7 @@ std::optional<AccessControl::Denial> deny(const BrokerContext& context, std::str
   const auto is_signed_with = [&](const std::string& password) {
     return signature.is_made_with(password, caller.date);
   };
-  return context.access->refuses(method, {signature.user, caller.address.host, is_signed_with},
-                                 needs);
+  return control.refuses(method, {signature.user, caller.address.host, is_signed_with}, needs);
 }
 
 Call::Call(const Method& called, Caller who, std::string bytes, CallBytes all)

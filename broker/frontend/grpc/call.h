@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/grpc/values.h"
 #include "broker/frontend/remoting/connection_directory.h"
@@ -31,7 +31,7 @@ struct Caller {
 
 Caller caller_of(const grpc_server::GrpcStream& stream);
 // nullopt: the caller may do what `needs` says.
-std::optional<AccessControl::Denial> deny(const BrokerContext& context, std::string_view method,
+std::optional<AccessControl::Denial> deny(AccessControl& control, std::string_view method,
                                           const Caller& caller, const Needs& needs);
 
 // The bytes that all calls hold. Calls may outlive the service.

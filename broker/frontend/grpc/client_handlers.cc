@@ -7,7 +7,6 @@
 
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
-#include "broker/messaging/lite/lites.h"
 #include "logging/log.h"
 
 namespace gantry::broker::grpc {
@@ -196,8 +195,9 @@ void on_lites(Service& service, const CallPtr& call, wire::LiteRequest& request)
   if (!service.relay.stays_here(call, request.topic().name(), call->chosen_set)) return;
   const auto session = service.clients.find_or_add(*call);
   if (session == nullptr) return;
-  service.context.lites->subscribing.change({subscription_of(*call, request)}, session,
-                                            service.answer_later(call));
+  service.context.messaging.lite_subscribing.change({subscription_of(*call, request)}, session,
+                                                    service.quota_user(call->caller),
+                                                    service.answer_later(call));
 }
 
 }  // namespace gantry::broker::grpc

@@ -63,7 +63,7 @@ Clients::Clients(Service& service)
     : service_(service),
       bytes_max_(grpc_budget_bytes(runtime::process_limits().memory_bytes)),
       last_id_(kFirstId) {
-  const BrokerContext& context = service.context;
+  const HandlerContext& context = service.context;
   // Heartbeats may go to another broker for a while, behind a proxy. A stream keeps its session.
   sweep_timer_ = context.loop.every(kSweepPeriod, [this, &context] {
     const std::int64_t limit_ms =
@@ -87,7 +87,8 @@ std::shared_ptr<Session> Clients::find_or_add(Call& call) {
     call.refuse(no_capacity());
     return nullptr;
   }
-  auto session = std::make_shared<Session>(service_.context, ++last_id_, call.caller);
+  auto session =
+      std::make_shared<Session>(service_.context, service_.connections, ++last_id_, call.caller);
   session->heard_us = service_.context.clock.steady_us();
   session->memory = memory_of(call.caller, {});
   bytes_ += session->memory;
@@ -116,7 +117,7 @@ std::optional<Problem> Clients::set_settings(const std::shared_ptr<Session>& ses
   const bool stays_in_group =
       settings.has_consuming() &&
       settings.consuming().group().name() == session->settings.consuming().group().name();
-  if (!stays_in_group) service_.context.clients->on_session_ended(session->id);
+  if (!stays_in_group) service_.context.messaging.clients.on_session_ended(session->id);
   session->settings = std::move(settings);
   session->changed_ms = std::max(service_.context.clock.wall_ms(), session->changed_ms + 1);
   return note_alive(session);
@@ -136,8 +137,9 @@ std::optional<Problem> Clients::note_alive(const std::shared_ptr<Session>& sessi
     return std::ranges::count(session->settings.publishing().topics(), topic,
                               &wire::Resource::name) > 0;
   };
-  const auto refusal = service_.context.clients->take_heartbeat(
-      std::move(channel), heartbeat_of(*session), [](bool) {});
+  const auto refusal = service_.context.messaging.clients.take_heartbeat(
+      std::move(channel), service_.quota_user(session->caller), heartbeat_of(*session),
+      [](bool) {});
   if (refusal) return problem_of(*refusal);
   return std::nullopt;
 }
@@ -174,7 +176,7 @@ void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& reques
 }
 
 void Clients::remove(const std::shared_ptr<Session>& session) {
-  service_.context.clients->on_session_ended(session->id);
+  service_.context.messaging.clients.on_session_ended(session->id);
   session->stream = nullptr;
   session->via = 0;
   session->fail_questions();
@@ -200,7 +202,7 @@ bool Clients::has_left(const std::string& key, std::int64_t heard_us) const {
 }
 
 bool Clients::is_alive(const std::string& key, std::int64_t heard_us) const {
-  const BrokerContext& context = service_.context;
+  const HandlerContext& context = service_.context;
   const std::int64_t silent_ms = (context.clock.steady_us() - last_heard_us(key, heard_us)) / 1000;
   return silent_ms < std::min(kSilentMaxMs, context.config.channel_expired_timeout_ms) &&
          !has_left(key, heard_us);

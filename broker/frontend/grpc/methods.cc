@@ -56,14 +56,14 @@ bool is_too_large(std::string_view bytes) {
 // The topics and groups that a request names, and what it wants to do with them.
 class Names {
  public:
-  explicit Names(const BrokerContext& context) : context_(context) {}
+  explicit Names(const Service& service) : service_(service) {}
 
   void topic(const wire::Resource& topic, access::Actions actions) {
     const std::string& name = topic.name();
     if (const auto valid = state::validate_topic_name(name); !valid) {
       problem_ = {wire::ILLEGAL_TOPIC, valid.error().message};
     } else if (state::is_internal_topic(name) ||
-               context_.storage.system_topics().is_system_topic(name)) {
+               service_.context.storage.system_topics().is_system_topic(name)) {
       problem_ = {wire::ILLEGAL_TOPIC, fmt::format("{} is a system topic", name),
                   Cause::kReservedName};
     }
@@ -89,14 +89,14 @@ class Names {
                                  caller.client_id.empty() ? "client id cannot be empty: " : "",
                                  kClientIdBytesMax)};
     }
-    auto denial = deny(context_, call.method.name, caller, needs_);
+    auto denial = deny(service_.access, call.method.name, caller, needs_);
     return denial ? Problem{wire::UNAUTHORIZED, std::move(denial->why),
                             denial->is_proved ? Cause::kNotAllowed : Cause::kNotAuthenticated}
                   : problem_;
   }
 
  private:
-  const BrokerContext& context_;
+  const Service& service_;
   Needs needs_;
   std::optional<Problem> problem_;
 };
@@ -149,13 +149,13 @@ bool is_exempt_from_connection_quota(const Method& method) {
 }
 
 // The address of the peer stands for its connection, and differs from all ids of remoting.
-std::optional<Refusal> refuses_connection(Quotas& quotas, const Call& call) {
-  if (quotas.user().empty() || call.stream == nullptr ||
-      is_exempt_from_connection_quota(call.method))
+std::optional<Refusal> refuses_connection(Service& service, const Call& call) {
+  const std::string_view user = service.quota_user(call.caller);
+  if (user.empty() || call.stream == nullptr || is_exempt_from_connection_quota(call.method))
     return std::nullopt;
   const auto& peer = call.stream->peer();
-  return quotas.refuses_connection(
-      reinterpret_cast<std::uintptr_t>(peer.get()) | std::uint64_t{1} << 63U,
+  return service.context.messaging.quotas.refuses_connection(
+      user, reinterpret_cast<std::uintptr_t>(peer.get()) | std::uint64_t{1} << 63U,
       [&] { return [peer] { return peer->is_connected; }; });
 }
 
@@ -181,10 +181,10 @@ void serve(Service& service, const CallPtr& call) {
   // Java clients take the handle of the answer before they look at its status.
   if constexpr (std::is_same_v<Request, wire::InvisibleTimeRequest>)
     call->text_of_refusals = request.receipt();
-  Names names(service.context);
+  Names names(service);
   Name(request, names);
   if (const auto problem = names.refuses(*call)) return call->refuse(*problem);
-  if (const auto refusal = refuses_connection(*service.context.quotas, *call))
+  if (const auto refusal = refuses_connection(service, *call))
     return call->refuse(problem_of(*refusal));
   Handle(service, call, request);
 }

@@ -23,10 +23,13 @@ Port::Listener::Listener(runtime::Shard& shard, net::StreamServerOptions of_sock
         server.adopt(std::move(stream), std::move(peer));
       }) {}
 
-Port::Port(BrokerContext& context, runtime::Shard& shard, net::StreamServerOptions sockets,
-           net::BufferBudget& buffers, const LeaderRoute& leader_route)
-    : context_(context), service_(std::make_unique<Service>(context, shard, leader_route)) {
-  context.grpc = service_.get();
+Port::Port(HandlerContext& context, AccessControl& access_control,
+           const ConnectionDirectory& directory, runtime::Shard& shard,
+           net::StreamServerOptions sockets, net::BufferBudget& buffers,
+           const LeaderRoute& leader_route)
+    : LifecycleListener(context.lifecycle),
+      context_(context),
+      service_(std::make_unique<Service>(context, access_control, directory, shard, leader_route)) {
   grpc_server::GrpcServerOptions options{
       .message_bytes_max = kRequestBytesMax,
       .idle_max = std::chrono::seconds(context.config.server_channel_max_idle_time_seconds),
@@ -83,7 +86,7 @@ void Port::on_raft_changed() {
   }
 }
 
-void Port::on_remoting_closed(net::ConnectionId id) { service_->clients.on_connection_closed(id); }
+void Port::on_session_ended(net::ConnectionId id) { service_->clients.on_connection_closed(id); }
 
 std::string_view method_name(std::int32_t number) {
   return methods()[static_cast<std::size_t>(number)].name;
@@ -98,7 +101,9 @@ namespace gantry::broker {
 std::span<const Row> grpc_requests() {
   static constexpr auto kRows = std::to_array<Row>({
       {protocol::RequestCode::kGrpcCall,
-       [](BrokerContext& context, Exchange& exchange) { context.grpc->relay.on_call(exchange); },
+       [](RemotingContext& context, Exchange& exchange) {
+         context.grpc.service().relay.on_call(exchange);
+       },
        {.carries_messages = true, .frequent = true, .needs = needs::only_super_users},
        true},
   });

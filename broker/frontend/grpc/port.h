@@ -7,8 +7,10 @@
 #include <memory>
 #include <string>
 
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
+#include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/forwarding/leader_route.h"
+#include "broker/frontend/remoting/connection_directory.h"
 #include "grpc_server/grpc_server.h"
 #include "net/stream_server.h"
 
@@ -18,11 +20,14 @@ namespace admin {
 class AdminService;
 }
 
-class Port {
+class Service;
+
+class Port final : private LifecycleListener {
  public:
-  Port(BrokerContext& context, runtime::Shard& shard, net::StreamServerOptions sockets,
-       net::BufferBudget& buffers, const LeaderRoute& leader_route);
-  ~Port();
+  Port(HandlerContext& context, AccessControl& access_control, const ConnectionDirectory& directory,
+       runtime::Shard& shard, net::StreamServerOptions sockets, net::BufferBudget& buffers,
+       const LeaderRoute& leader_route);
+  ~Port() override;
 
   // Does nothing if the configuration has no port.
   Result<void> listen();
@@ -32,11 +37,11 @@ class Port {
   void drain(std::function<void()> done);
   // Ends all calls and connections.
   void close();
-
-  void on_raft_changed();
-  void on_remoting_closed(net::ConnectionId id);
+  Service& service() { return *service_; }
 
  private:
+  void on_raft_changed() override;
+  void on_session_ended(net::ConnectionId id) override;
   struct Listener {
     Listener(runtime::Shard& shard, net::StreamServerOptions of_sockets,
              grpc_server::GrpcServerOptions of_calls, grpc_server::GrpcServer::OnCall on_call);
@@ -44,7 +49,7 @@ class Port {
     net::StreamServer sockets;
   };
 
-  BrokerContext& context_;
+  HandlerContext& context_;
   const std::unique_ptr<Service> service_;
   std::unique_ptr<admin::AdminService> admin_;  // null: it is switched off
   std::optional<Listener> listener_, admin_listener_;

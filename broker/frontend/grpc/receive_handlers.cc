@@ -11,7 +11,6 @@
 #include "broker/frontend/grpc/settings.h"
 #include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/lite/lite_info.h"
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/pop/retry_policy.h"
 #include "broker/messaging/queue/lite_rules.h"
@@ -85,7 +84,7 @@ bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey
 // Returns how many messages it has appended.
 std::size_t append_messages(Service& service, const Caller& caller, const Asked& asked,
                             const PopBatch& batch, std::string& frames, LeftOut& left_out) {
-  BrokerContext& context = service.context;
+  HandlerContext& context = service.context;
   std::vector<std::string> surplus;  // receipts
   std::size_t count = 0;
   bool is_full = false;
@@ -104,7 +103,8 @@ std::size_t append_messages(Service& service, const Caller& caller, const Asked&
                             {popped.offset, batch.popped_ms},
                             record.position,
                             asked.receipts_expire ? queue.take.visible_ms : 0};
-      if (!is_for_consumer(*context.pops, asked, queue.of, receipt, record, left_out)) continue;
+      if (!is_for_consumer(context.messaging.pops, asked, queue.of, receipt, record, left_out))
+        continue;
       if (is_full) {
         surplus.push_back(receipt.text());
         continue;
@@ -166,14 +166,15 @@ std::int64_t poll_ms_of(const Call& call, const wire::ReceiveRequest& request,
 
 std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
                                  const wire::ReceiveRequest& request, std::int64_t invisible_ms) {
-  BrokerContext& context = service.context;
+  HandlerContext& context = service.context;
   const std::string& topic = request.queue().topic().name();
-  const auto* const group = preview_group(context, request.group().name());
+  const auto* const group =
+      context.messaging.groups.preview(request.group().name(), service.quota_user(call->caller));
   if (group == nullptr) {
-    return std::unexpected(
-        no_group(context, request.group().name(),
-                 fmt::format("there is no group {0}; `gantry group create {0}` creates it",
-                             request.group().name())));
+    return std::unexpected(context.messaging.groups.not_found(
+        request.group().name(), service.quota_user(call->caller),
+        fmt::format("there is no group {0}; `gantry group create {0}` creates it",
+                    request.group().name())));
   }
   const bool of_lites = !lite_topic_of(*group).empty();
   const bool in_order = of_lites || group->consume_message_orderly;
@@ -196,7 +197,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   if (of_lites) {
     if (const auto bound = find_lite_group(context, wanted.group, topic); !bound)
       return std::unexpected(bound.error());
-    context.lites->subscribing.note_alive({wanted.group, call->caller.client_id});
+    context.messaging.lite_subscribing.note_alive({wanted.group, call->caller.client_id});
     wanted.lite_consumer = has_all_lites(*group) ? kEveryLite : call->caller.client_id;
   }
   const wire::Filter& filter = of_lites ? wire::Filter::default_instance() : request.filter();
@@ -209,12 +210,12 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
     answer(service, call, asked, popped);
   });
   MessageCheck may_read;
-  if (context.access->checks_messages_of(topic)) {
+  if (service.access.checks_messages_of(topic)) {
     const std::string user(access::CallSignature::parse(call->caller.authorization).user);
-    may_read =
-        context.access->message_check({user, call->caller.address.host}, topic, access::kSub);
+    may_read = service.access.message_check({user, call->caller.address.host}, topic, access::kSub);
   }
-  return context.pops->pop(
+  wanted.user = service.quota_user(call->caller);
+  return context.messaging.pops.pop(
       std::move(wanted), type_of(filter), filter.expression(),
       [call, take = std::move(take),
        may_read = std::move(may_read)](const PopResponse& popped) mutable {

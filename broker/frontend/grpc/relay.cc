@@ -52,7 +52,7 @@ const Route* Relay::route_for(const CallPtr& call, const std::string& topic) {
 
 bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std::string& set,
                        std::int32_t queue_id) {
-  const BrokerContext& context = service_.context;
+  const HandlerContext& context = service_.context;
   if (call->number == 0) call->number = ++calls_;
   const bool is_own = set == context.config.broker_name;
   if (is_own && context.storage.accepting()) {
@@ -97,7 +97,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
 }
 
 Term Relay::term_of(const std::string& set) const {
-  const BrokerContext& context = service_.context;
+  const HandlerContext& context = service_.context;
   const bool is_own = set == context.config.broker_name;
   return tokens_.term_of(set, is_own ? context.storage.raft().term() : Term());
 }
@@ -221,7 +221,7 @@ void Relay::on_call(Exchange& exchange) {
                          std::string(exchange.request().body), header->left_ms);
   call->began_us -= std::int64_t{std::max(header->age_ms, 0)} * 1000;
   call->via = exchange.connection().id();
-  call->connections = &service_.context.connections;
+  call->connections = &service_.connections;
   call->hops = std::clamp(header->hops, 1, kHopsMax);
   call->chosen_set = header->set;
   call->chosen_queue = header->queue_id;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "broker/control/registration/namesrv_registrar.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "protocol/name_server_headers.h"
 #include "protocol/request_fields.h"
@@ -60,7 +59,8 @@ const Route::Set* Route::find(std::string_view name) const {
   return found == sets.end() ? nullptr : &*found;
 }
 
-Routes::Routes(BrokerContext& context) : context_(context) {
+Routes::Routes(BrokerContext& context, NamesrvRegistrar& registrar)
+    : context_(context), registrar_(registrar) {
   sweep_timer_ = context.loop.every(kUnusedMax, [this] {
     const std::int64_t limit_us =
         context_.clock.steady_us() - std::chrono::microseconds(kUnusedMax).count();
@@ -97,11 +97,11 @@ void Routes::doubt(const std::string& topic) {
 void Routes::ask(const std::string& topic, Entry& entry) {
   if (std::exchange(entry.is_asking, true)) return;
   context_.loop.post(lifetime_.guard([this, topic] {
-    context_.registrar->ask(make_request(protocol::RequestCode::kGetRouteInfoByTopic,
-                                         protocol::GetRouteHeader{.topic = topic}),
-                            lifetime_.guard([this, topic](const Result<protocol::Command>& answer) {
-                              take(topic, answer);
-                            }));
+    registrar_.ask(make_request(protocol::RequestCode::kGetRouteInfoByTopic,
+                                protocol::GetRouteHeader{.topic = topic}),
+                   lifetime_.guard([this, topic](const Result<protocol::Command>& answer) {
+                     take(topic, answer);
+                   }));
   }));
 }
 
@@ -109,7 +109,7 @@ void Routes::take(const std::string& topic, const Result<protocol::Command>& ans
   Entry& entry = topics_.at(topic);
   const std::int64_t now_us = context_.clock.steady_us();
   entry.good_until_us = now_us + (entry.route && answer ? kGoodForUs : kDoubtedForUs);
-  if (auto route = context_.registrar->is_standalone() ? Route() : route_of(answer)) {
+  if (auto route = registrar_.is_standalone() ? Route() : route_of(answer)) {
     if (entry.route) keep_missing_sets(*entry.route, *route, now_us);
     std::ranges::sort(route->sets, {}, &Route::Set::name);
     entry.route = *std::move(route);

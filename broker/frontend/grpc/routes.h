@@ -10,6 +10,7 @@
 #include "base/lifetime.h"
 #include "base/string_hash.h"
 #include "broker/control/context.h"
+#include "broker/control/registration/namesrv_registrar.h"
 #include "protocol/route_data.h"
 
 namespace gantry::broker::grpc {
@@ -31,7 +32,7 @@ struct Route {
 
 class Routes {
  public:
-  explicit Routes(BrokerContext& context);
+  Routes(BrokerContext& context, NamesrvRegistrar& registrar);
 
   // Null: not known yet. Valid until the next call of anything here.
   const Route* find(const std::string& topic);
@@ -52,6 +53,7 @@ class Routes {
   void put_own_set(const std::string& topic, Route& route) const;
 
   BrokerContext& context_;
+  NamesrvRegistrar& registrar_;
   StringMap<Entry> topics_;
   std::unique_ptr<runtime::Timer> sweep_timer_;
   Lifetime lifetime_;

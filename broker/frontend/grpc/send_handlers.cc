@@ -11,7 +11,7 @@
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "broker/messaging/quota/quotas.h"
-#include "broker/messaging/schedule/timer_recall.h"
+#include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/send/message_sender.h"
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/compression.h"
@@ -119,7 +119,7 @@ std::optional<Problem> check_all(const config::BrokerConfig& config,
 
 // What only the leader checks. Bodies are unpacked as far as maxMessageSize allows, because
 // remoting clients cannot read gzip.
-std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& request) {
+std::optional<Problem> prepare(const HandlerContext& context, wire::SendRequest& request) {
   const config::BrokerConfig& config = context.config;
   const std::string& name = request.messages(0).topic().name();
   const auto queue = resolve_queue(context, name);
@@ -159,7 +159,7 @@ std::optional<Problem> prepare(const BrokerContext& context, wire::SendRequest& 
   return std::nullopt;
 }
 
-SendRequest send_of(const BrokerContext& context, const wire::Message& message,
+SendRequest send_of(const HandlerContext& context, const wire::Message& message,
                     std::string_view properties, SendRequest send) {
   const wire::SystemProperties& system = message.system();
   send.producer_group = send.topic = message.topic().name();
@@ -171,7 +171,7 @@ SendRequest send_of(const BrokerContext& context, const wire::Message& message,
 }
 
 // Clients treat a request as failed if one of its messages is refused, so none may be stored then.
-std::optional<SendRefusal> refuses_any(BrokerContext& context, const wire::SendRequest& request,
+std::optional<SendRefusal> refuses_any(HandlerContext& context, const wire::SendRequest& request,
                                        const SendRequest& send) {
   if (request.messages_size() == 1) return std::nullopt;
   std::deque<std::string> properties;
@@ -180,14 +180,14 @@ std::optional<SendRefusal> refuses_any(BrokerContext& context, const wire::SendR
     all.push_back(
         send_of(context, message, properties.emplace_back(stored_properties(message)), send));
   }
-  return context.sender->refuses(all);
+  return context.messaging.sender.refuses(all);
 }
 
-std::expected<Sent, SendRefusal> store(BrokerContext& context, const wire::Message& message,
+std::expected<Sent, SendRefusal> store(HandlerContext& context, const wire::Message& message,
                                        const SendRequest& send, wire::SendResult& result) {
   const wire::SystemProperties& system = message.system();
   const std::string properties = stored_properties(message);
-  auto sent = context.sender->send(send_of(context, message, properties, send));
+  auto sent = context.messaging.sender.send(send_of(context, message, properties, send));
   if (!sent) return sent;
   if (sent->is_duplicate) result.set_message_id(as_utf8(sent->uniq_key));
   set_ok(*result.mutable_status());
@@ -205,13 +205,13 @@ std::expected<Sent, SendRefusal> store(BrokerContext& context, const wire::Messa
 void answer_when_committed(Service& service, const CallPtr& call, LogPosition end,
                            std::int64_t due_us, const wire::SendResponse& response) {
   using Outcome = MessageAppender::Outcome;
-  service.context.appender->when_committed(
+  service.context.messaging.appender.when_committed(
       end, service.guard([&service, call, due_us, status = response.status().code(),
                           frame = frame_of(response)](Outcome outcome) mutable {
         if (outcome == Outcome::kCommitted && due_us == 0)
           return call->answer(status, std::move(frame));
         if (outcome == Outcome::kCommitted) {
-          return service.context.quotas->sends.respond_at(
+          return service.context.messaging.quotas.sends.respond_at(
               due_us, service.guard([call, status, frame = std::move(frame)]() mutable {
                 call->answer(status, std::move(frame));
               }));
@@ -225,7 +225,7 @@ void answer_when_committed(Service& service, const CallPtr& call, LogPosition en
 }  // namespace
 
 void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) {
-  BrokerContext& context = service.context;
+  HandlerContext& context = service.context;
   if (const auto problem = check_all(context.config, request)) return call->refuse(*problem);
   const wire::Message& first = request.messages(0);
   if (!order_key(first).empty()) call->order = first.topic().name() + ' ' + order_key(first);
@@ -237,12 +237,13 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
   if (const auto problem = prepare(context, request)) return call->refuse(*problem);
 
   SendRequest send;
+  send.user = service.quota_user(call->caller);
   send.queue_id = place->queue_id;
   const auto& [host, port] = call->caller.address;
   send.born_host = protocol::RecordHost::parse(host, port).value_or(protocol::RecordHost{});
   if (context.config.enable_multi_dispatch) {
     const std::string user(access::CallSignature::parse(call->caller.authorization).user);
-    send.check = context.access->topic_check({user, host});
+    send.check = service.access.topic_check({user, host});
   }
   wire::SendResponse response;
   std::optional<LogPosition> end;
@@ -282,10 +283,10 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
     return call->succeed();  // it will be asked
   const std::string& topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, id->set)) return;
-  BrokerContext& context = service.context;
+  HandlerContext& context = service.context;
   // Calls are repeated when their answer was lost. The first outcome counts.
   if (id->position < context.storage.log().committed() &&
-      context.transactions->ender().find(id->position) == nullptr) {
+      context.messaging.transactions.ender().find(id->position) == nullptr) {
     if (context.storage.state().transactions().find(id->position) == nullptr)
       return call->succeed();
     return service.relay.again(
@@ -294,7 +295,7 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
          "it is unknown whether the outcome of the transaction was stored", Cause::kMaybeStored});
   }
   // Not all clients say whether they answer a check, so all outcomes count as such.
-  context.transactions->end(
+  context.messaging.transactions.end(
       {.producer_group = topic,
        .message_id = request.message_id(),
        .half = id->position,
@@ -311,10 +312,10 @@ void on_recall(Service& service, const CallPtr& call, wire::RecallRequest& reque
     return call->refuse({wire::BAD_REQUEST, handle.error().message, Cause::kNotRecalled});
   const std::string& topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, handle->broker_name)) return;
-  recall_timer(service.context, topic, request.handle(),
-               service.guard([&service, call](const auto& message_id) {
-                 message_id ? call->succeed(*message_id) : service.fail(call, message_id.error());
-               }));
+  service.context.messaging.timers.recall(
+      topic, request.handle(), service.guard([&service, call](const auto& message_id) {
+        message_id ? call->succeed(*message_id) : service.fail(call, message_id.error());
+      }));
 }
 
 }  // namespace gantry::broker::grpc

@@ -23,8 +23,12 @@ constexpr std::int64_t kTimeoutMaxMs = 30'000, kOwnTimeoutMs = 3000;
 
 }  // namespace
 
-Service::Service(BrokerContext& broker, runtime::Shard& shard, const LeaderRoute& leader_route)
+Service::Service(HandlerContext& broker, AccessControl& access_control,
+                 const ConnectionDirectory& directory, runtime::Shard& shard,
+                 const LeaderRoute& leader_route)
     : context(broker),
+      access(access_control),
+      connections(directory),
       relay(*this, shard, leader_route),
       call_bytes_max_(grpc_budget_bytes(runtime::process_limits().memory_bytes)) {}
 
@@ -116,11 +120,12 @@ void Service::start(const CallPtr& call) {
 
 void Service::serve(const CallPtr& call) {
   if (call->is_cancelled()) return;
-  const Quotas::Acting acting(*context.quotas, [&] {
-    return context.access->quota_user(
-        access::CallSignature::parse(call->caller.authorization).user);
-  });
   call->method.serve(*this, call);
+}
+
+std::string_view Service::quota_user(const Caller& caller) const {
+  if (!access.has_user_quotas()) return {};
+  return access.quota_user(access::CallSignature::parse(caller.authorization).user);
 }
 
 void Service::fail(const CallPtr& call, const Refusal& refusal) {

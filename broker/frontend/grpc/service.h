@@ -6,7 +6,7 @@
 #include <random>
 
 #include "broker/common/recent_table.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "broker/frontend/grpc/clients.h"
 #include "broker/frontend/grpc/leases.h"
 #include "broker/frontend/grpc/methods.h"
@@ -18,7 +18,9 @@ namespace gantry::broker::grpc {
 
 class Service {
  public:
-  Service(BrokerContext& broker, runtime::Shard& shard, const LeaderRoute& leader_route);
+  Service(HandlerContext& broker, AccessControl& access_control,
+          const ConnectionDirectory& directory, runtime::Shard& shard,
+          const LeaderRoute& leader_route);
   ~Service() { lifetime_.end(); }
 
   // A client has begun a call.
@@ -45,11 +47,15 @@ class Service {
   bool has_short_calls() const { return short_calls_.use_count() > 1; }
   // Ends the long polls without an error, after which clients would pause.
   void end_receives();
+  // The user whose quotas apply to the caller; empty if none do.
+  std::string_view quota_user(const Caller& caller) const;
 
   std::string any_set(const Route& route) { return route.sets[random() % route.sets.size()].name; }
 
-  BrokerContext& context;
-  Routes routes{context};
+  HandlerContext& context;
+  AccessControl& access;
+  const ConnectionDirectory& connections;
+  Routes routes{context, context.registrar};
   Clients clients{*this};
   Leases leases{*this};
   Relay relay;

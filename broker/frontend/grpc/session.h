@@ -16,8 +16,13 @@ namespace gantry::broker::grpc {
 
 class Session final : public ClientSession {
  public:
-  Session(BrokerContext& context, SessionId number, Caller who)
-      : id(number), caller(std::move(who)), context_(context), since_ms_(context.clock.wall_ms()) {}
+  Session(BrokerContext& context, const ConnectionDirectory& connections, SessionId number,
+          Caller who)
+      : id(number),
+        caller(std::move(who)),
+        context_(context),
+        connections_(connections),
+        since_ms_(context.clock.wall_ms()) {}
 
   // Clients keeps these up to date.
   const SessionId id;
@@ -56,12 +61,13 @@ class Session final : public ClientSession {
     std::unique_ptr<runtime::Timer> timeout;
   };
   bool has_stream() const { return stream != nullptr && stream->is_open(); }
-  net::Connection* relay() const { return via == 0 ? nullptr : context_.connections.find(via); }
+  net::Connection* relay() const { return via == 0 ? nullptr : connections_.find(via); }
   protocol::Command relayed(const wire::Telemetry& command, std::int32_t hops) const;
   void settle(const std::string& nonce, const Result<wire::Telemetry>& reply);
   void ask_to_consume(std::string_view record, WhenAnswered done);
 
   BrokerContext& context_;
+  const ConnectionDirectory& connections_;
   const std::int64_t since_ms_;
   std::uint64_t nonces_ = 0;
   std::map<std::string, Asked> asked_;  // by nonce

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "broker/control/registration/namesrv_registrar.h"
 #include "broker/control/replication/raft_status.h"
 #include "broker/control/security/security.h"
@@ -104,7 +104,7 @@ class BrokerHttp::Impl {
       auto why = std::make_shared<http::CheckResult>();
       shard_.call(
           [this, why] {
-            if (sources_) *why = sources_->context.registrar->obstacle();
+            if (sources_) *why = sources_->context.registrar.obstacle();
           },
           kShardTimeout);
       return *why;

@@ -67,7 +67,7 @@ void collect_requests(const ScrapeStep& step, const char* protocol, const RpcLat
 
 void collect_producers(const ScrapeStep& step) {
   std::map<Labels, double> producers;
-  for (const auto& [name, group] : step.sources.clients.all_producers()) {
+  for (const auto& [name, group] : step.sources.context.messaging.clients.all_producers()) {
     for (const auto& [id, c] : group.channels) {
       producers[{{"language", lower(protocol::language_name(c.language))},
                  {"version", lower(protocol::version_name(c.version))},
@@ -82,12 +82,12 @@ void collect_producers(const ScrapeStep& step) {
 Labels storage_labels() { return {{"storage_type", "local"}, {"storage_medium", "disk"}}; }
 
 void collect_storage(const ScrapeStep& step) {
-  BrokerContext& context = step.sources.context;
+  HandlerContext& context = step.sources.context;
   const replog::Log& log = context.storage.log();
   const Labels labels = storage_labels();
   step.sink.sample(m::kTimerEnqueueLag, labels, 0);  // indexed when they are committed
   step.sink.sample(m::kTimerEnqueueLatency, labels, 0);
-  step.sink.sample(m::kTimerDequeueLatency, labels, number(context.timers->behind_ms()));
+  step.sink.sample(m::kTimerDequeueLatency, labels, number(context.messaging.timers.behind_ms()));
   step.sink.sample(m::kStorageSize, labels, number(log.committed() - log.begin()));
   step.sink.sample(m::kStorageFlushBehind, labels, number(log.written() - log.durable()));
   step.sink.sample(m::kStorageDispatchBehind, labels, 0);
@@ -103,7 +103,7 @@ void collect_volume(const ScrapeStep& step) {
   static constexpr MetricSpec kAvailable{
       .name = "gantry_volume_available_bytes",
       .help = "Available space on the file system that holds the log"};
-  BrokerContext& context = step.sources.context;
+  HandlerContext& context = step.sources.context;
   const auto space = context.files.space(context.config.store_path_commit_log);
   if (!space) return;
   step.sink.sample(kSize, {}, number(space->total_bytes));
@@ -170,7 +170,7 @@ void collect_own(const ScrapeStep& step) {
   const BrokerStats& counted = step.sources.context.stats;
   step.sink.sample(kDropped, {{"reason", "topic_deleted"}}, number(counted.dropped_with_topic));
   step.sink.sample(kDropped, {{"reason", "group_deleted"}}, number(counted.dropped_with_group));
-  const AccessControl::Stats& access = step.sources.context.access->stats();
+  const AccessControl::Stats& access = step.sources.access.stats();
   const config::BrokerConfig& config = step.sources.context.config;
   step.sink.sample(kAnonymousAllowed, {},
                    !config.authentication_enabled || config.anonymous_allowed ? 1 : 0);
@@ -180,13 +180,13 @@ void collect_own(const ScrapeStep& step) {
 }
 
 void collect_broker(const ScrapeStep& step) {
-  BrokerContext& context = step.sources.context;
+  HandlerContext& context = step.sources.context;
   const state::StateMachine& state = context.storage.state();
   step.sink.sample(m::kBrokerPermission, {}, context.config.broker_permission);
   step.sink.sample(m::kTopicNumber, {}, number(state.topics().size()));
   step.sink.sample(m::kConsumerGroupNumber, {}, number(state.groups().size()));
   step.sink.sample(m::kProcessorWatermark, {{"processor", "pull_held"}},
-                   number(step.sources.pulls.held()));
+                   number(step.sources.context.messaging.pulls.held()));
   const BrokerStats& measured = step.sources.context.stats;
   collect_requests(step, "remoting", measured.rpc, protocol::request_code_name,
                    protocol::response_code_name);
@@ -200,7 +200,7 @@ void collect_broker(const ScrapeStep& step) {
 
 // Its connected consumers.
 void collect_group(const ScrapeStep& step, const std::string& name) {
-  const ConsumerGroup* group = step.sources.clients.consumers(name);
+  const ConsumerGroup* group = step.sources.context.messaging.clients.consumers(name);
   if (group == nullptr) return;
   const char* mode = group->consume_type == protocol::ConsumeType::kPassively ? "push"
                      : group->consume_type == protocol::ConsumeType::kPop     ? "pop"
@@ -233,7 +233,7 @@ void collect_deliveries(const ScrapeStep& step, const GroupTopicStats& stats,
 // Lag is of groups that exist.
 void collect_group_topic(const ScrapeStep& step, const std::string& group,
                          const std::string& topic) {
-  const BrokerContext& context = step.sources.context;
+  const HandlerContext& context = step.sources.context;
   Labels labels = {
       {"topic", topic},
       {"consumer_group", group},
@@ -241,8 +241,8 @@ void collect_group_topic(const ScrapeStep& step, const std::string& group,
   if (const GroupTopicStats* stats = context.stats.find_group_topic(topic, group)) {
     collect_deliveries(step, *stats, labels);
   }
-  if (!has_lag(step.sources, group) || context.lag->has_left(group, topic)) return;
-  const std::vector<QueueLag> queues = context.lag->lag(step.lookup, group, topic);
+  if (!has_lag(step.sources, group) || context.messaging.lag.has_left(group, topic)) return;
+  const std::vector<QueueLag> queues = context.messaging.lag.lag(step.lookup, group, topic);
   if (queues.empty()) return;
   const ConsumerLag lag = consumer_lag(step, topic, queues);
   labels.emplace_back("is_retry", flag(state::is_retry_topic(topic)));
@@ -270,7 +270,7 @@ void collect_arrivals(const ScrapeStep& step, const std::string& topic, const To
 }
 
 void collect_topic(const ScrapeStep& step, const std::string& topic) {
-  const BrokerContext& context = step.sources.context;
+  const HandlerContext& context = step.sources.context;
   const auto& traffic = context.stats.topics();
   if (const auto stats = traffic.find(topic); stats != traffic.end()) {
     collect_arrivals(step, topic, stats->second);
@@ -280,14 +280,14 @@ void collect_topic(const ScrapeStep& step, const std::string& topic) {
   if (const auto half = open.find(topic); half != open.end()) {
     step.sink.sample(m::kHalfMessages, labels, number(half->second));
   }
-  const auto& timers = context.timers->counts();
+  const auto& timers = context.messaging.timers.counts();
   if (const auto counts = timers.find(topic); counts != timers.end()) {
     Labels of_storage = storage_labels();
     of_storage.emplace_back("topic", topic);
     step.sink.sample(m::kTimerEnqueueTotal, of_storage, number(counts->second.stored));
     step.sink.sample(m::kTimerDequeueTotal, of_storage, number(counts->second.delivered));
   }
-  const auto& ended = step.sources.transactions.counts();
+  const auto& ended = step.sources.context.messaging.transactions.ender().counts();
   if (const auto counts = ended.find(topic); counts != ended.end()) {
     step.sink.sample(m::kCommitMessagesTotal, labels, number(counts->second.committed));
     step.sink.sample(m::kRollbackMessagesTotal, labels, number(counts->second.rolled_back));

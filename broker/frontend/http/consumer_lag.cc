@@ -10,7 +10,7 @@
 namespace gantry::broker {
 
 bool has_lag(const MetricSources& sources, const std::string& group) {
-  return !sources.context.lag->broadcasts(group) && group != protocol::kToolsGroup &&
+  return !sources.context.messaging.lag.broadcasts(group) && group != protocol::kToolsGroup &&
          sources.context.storage.state().groups().find(group) != nullptr;
 }
 
@@ -22,7 +22,7 @@ std::int64_t messages_behind(std::span<const QueueLag> queues) {
 
 ConsumerLag consumer_lag(const ScrapeStep& step, const std::string& topic,
                          std::span<const QueueLag> queues) {
-  BrokerContext& context = step.sources.context;
+  HandlerContext& context = step.sources.context;
   const std::int64_t now_ms = context.clock.wall_ms();
   const auto age_ms = [&](std::int32_t id, std::optional<QueueOffset> offset) -> std::int64_t {
     if (!offset) return 0;

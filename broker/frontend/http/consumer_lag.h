@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "broker/frontend/http/metric_set.h"
 #include "broker/messaging/lag/lag_service.h"
 

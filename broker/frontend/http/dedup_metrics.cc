@@ -6,7 +6,7 @@
 
 namespace gantry::broker {
 
-void collect_dedup_metrics(const MessagingContext& context, metrics::Sink& sink) {
+void collect_dedup_metrics(const HandlerContext& context, metrics::Sink& sink) {
   using metrics::MetricSpec;
   static constexpr MetricSpec kDuplicates{
       .name = "gantry_dedup_duplicates_total",
@@ -19,7 +19,7 @@ void collect_dedup_metrics(const MessagingContext& context, metrics::Sink& sink)
       .help = "How long messages are recognised; less than configured while the window is full"};
   static constexpr MetricSpec kConfigured{.name = "gantry_dedup_configured_window_seconds",
                                           .help = "The value of dedupWindow"};
-  const Deduplicator& deduplicator = context.sender->deduplicator();
+  const Deduplicator& deduplicator = context.messaging.sender.deduplicator();
   sink.sample(kDuplicates, {}, number(deduplicator.duplicates()));
   sink.sample(kMessages, {}, number(context.storage.dedup().window().size()));
   sink.sample(kWindow, {}, number(deduplicator.real_window_ms()) / 1000);

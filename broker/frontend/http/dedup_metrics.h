@@ -2,11 +2,11 @@
 // The metrics of deduplication. Shard only.
 #pragma once
 
-#include "broker/messaging/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "metrics/metrics.h"
 
 namespace gantry::broker {
 
-void collect_dedup_metrics(const MessagingContext& context, metrics::Sink& sink);
+void collect_dedup_metrics(const HandlerContext& context, metrics::Sink& sink);
 
 }  // namespace gantry::broker

@@ -54,7 +54,7 @@ void export_broker(const ScrapeStep& step) {
                                     .help = "Messages stored per second"};
   static constexpr MetricSpec kGets{.name = "rocketmq_broker_qps",
                                     .help = "Messages delivered per second"};
-  const BrokerContext& context = step.sources.context;
+  const HandlerContext& context = step.sources.context;
   if (!context.storage.leading()) return;
   step.sources.reports.refresh();  // for the next scrape
   const Labels labels = with_broker(step, {{"brokerIP", context.address}});
@@ -109,11 +109,11 @@ void export_group(const ScrapeStep& step, const std::string& name) {
                                          .help = "Connected consumers of a group"};
   const MetricSources& sources = step.sources;
   if (!sources.context.storage.leading()) return;
-  if (const ProducerGroup* group = sources.clients.producers(name)) {
+  if (const ProducerGroup* group = sources.context.messaging.clients.producers(name)) {
     step.sink.sample(kProducers, with_broker(step, {{"group", name}}),
                      number(group->channels.size()));
   }
-  const ConsumerGroup* group = sources.clients.consumers(name);
+  const ConsumerGroup* group = sources.context.messaging.clients.consumers(name);
   if (group == nullptr) return;
   std::string addresses, client_ids;
   for (const auto& [id, client] : group->channels) {
@@ -152,7 +152,7 @@ void export_deliveries(const ScrapeStep& step, const std::string& group, const s
 }
 
 Labels labels_of_diff(const ScrapeStep& step, const std::string& group, const std::string& topic) {
-  const ConsumerGroup* online = step.sources.clients.consumers(group);
+  const ConsumerGroup* online = step.sources.context.messaging.clients.consumers(group);
   Labels labels = with_broker(step, {{"topic", topic}, {"group", group}});
   labels.emplace_back("countOfOnlineConsumers",
                       std::to_string(online != nullptr ? online->channels.size() : 0));
@@ -183,7 +183,7 @@ void export_group_topic(const ScrapeStep& step, const std::string& group,
   const bool retry = state::is_retry_topic(topic);
   if (!retry) export_deliveries(step, group, topic, labels);
   if (!has_lag(sources, group)) return;
-  const std::vector<QueueLag> queues = sources.context.lag->unfiltered_lag(group, topic);
+  const std::vector<QueueLag> queues = sources.context.messaging.lag.unfiltered_lag(group, topic);
   if (queues.empty()) return;
   const ConsumerLag lag = consumer_lag(step, topic, queues);
   std::int64_t committed = 0;
@@ -215,7 +215,7 @@ void export_topic(const ScrapeStep& step, const std::string& topic) {
                                         .help = "Messages stored per second"};
   static constexpr MetricSpec kBytes{.name = "rocketmq_producer_message_size",
                                      .help = "Bytes stored per second"};
-  BrokerContext& context = step.sources.context;
+  HandlerContext& context = step.sources.context;
   const auto named = resolve_queue(context, topic);
   if (!context.storage.leading() || !named || named->is_linked()) return;
   std::int64_t end = 0;
@@ -223,7 +223,7 @@ void export_topic(const ScrapeStep& step, const std::string& topic) {
   if (state::is_dlq_topic(topic)) {
     const std::string group = topic.substr(state::kDlqTopicPrefix.size());
     step.sink.sample(kDlqDiff, labels_of_diff(step, group, topic),
-                     number(messages_behind(context.lag->unfiltered_lag(group, topic))));
+                     number(messages_behind(context.messaging.lag.unfiltered_lag(group, topic))));
     return step.sink.sample(kDlqOffset, with_broker(step, {{"group", group}}), number(end));
   }
   const Labels labels = with_broker(step, {{"topic", topic}});

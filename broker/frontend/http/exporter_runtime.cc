@@ -154,7 +154,7 @@ void export_log(const ScrapeStep& step, const Labels& labels) {
   static constexpr MetricSpec kAccepts{
       .name = "rocketmq_brokeruntime_start_accept_sendrequest_time",
       .help = "Time from which messages are accepted, in Unix time in milliseconds"};
-  const BrokerContext& context = step.sources.context;
+  const HandlerContext& context = step.sources.context;
   const replog::Log& log = context.storage.log();
   step.sink.sample(kMax, labels, number(log.committed().v));
   step.sink.sample(kMin, labels, number(log.begin().v));
@@ -178,7 +178,7 @@ void collect_disks(const ScrapeStep& step, const Labels& labels) {
   static constexpr MetricSpec kQueueRatio{
       .name = "rocketmq_brokeruntime_consumequeue_disk_ratio",
       .help = "Used fraction of the file system of the consume queues, 0 to 1"};
-  const BrokerContext& context = step.sources.context;
+  const HandlerContext& context = step.sources.context;
   const auto used = [](const io::DiskSpace& space) {
     return space.total_bytes <= 0 ? 0
                                   : 1 - number(space.available_bytes) / number(space.total_bytes);
@@ -196,7 +196,7 @@ void collect_disks(const ScrapeStep& step, const Labels& labels) {
 }  // namespace
 
 void collect_exporter_runtime(const ScrapeStep& step) {
-  const BrokerContext& context = step.sources.context;
+  const HandlerContext& context = step.sources.context;
   const BrokerStats& stats = context.stats;
   const Labels labels = {{"cluster", context.config.broker_cluster_name},
                          {"brokerIP", context.address},

@@ -17,7 +17,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-http::Response shown(const BrokerContext& context) {
+http::Response shown(const HandlerContext& context) {
   return {.body = json_text({{"address", context.config.leader_external_address}})};
 }
 
@@ -35,14 +35,14 @@ http::Response ExternalAddressHttp::put(const http::Request& request) {
       !json["address"].is_string()) {
     return http_error(400, Cause::kMalformedRequest, R"(body: expected {"address": "host:port"})");
   }
-  return ask([address = json["address"].get<std::string>()](BrokerContext& context) {
+  return ask([address = json["address"].get<std::string>()](HandlerContext& context) {
     const auto changed = set_external_address(context, address);
     return changed ? shown(context)
                    : http_error(400, Cause::kMalformedRequest, changed.error().message);
   });
 }
 
-http::Response ExternalAddressHttp::ask(std::function<http::Response(BrokerContext&)> question) {
+http::Response ExternalAddressHttp::ask(std::function<http::Response(HandlerContext&)> question) {
   auto answer = std::make_shared<std::optional<http::Response>>();
   const bool ran = shard_.call(
       [this, answer, question = std::move(question)] {

@@ -7,7 +7,7 @@
 
 #include <functional>
 
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "http/http_server.h"
 #include "runtime/shard.h"
 
@@ -18,16 +18,16 @@ class ExternalAddressHttp {
   ExternalAddressHttp(runtime::Shard& shard, http::HttpServer& server);
 
   // Shard only: from here on requests see the broker / no longer do.
-  void attach(BrokerContext& context) { context_ = &context; }
+  void attach(HandlerContext& context) { context_ = &context; }
   void detach() { context_ = nullptr; }
 
  private:
   http::Response put(const http::Request& request);
   // Runs on the shard.
-  http::Response ask(std::function<http::Response(BrokerContext&)> question);
+  http::Response ask(std::function<http::Response(HandlerContext&)> question);
 
   runtime::Shard& shard_;
-  BrokerContext* context_ = nullptr;  // shard only
+  HandlerContext* context_ = nullptr;  // shard only
 };
 
 }  // namespace gantry::broker

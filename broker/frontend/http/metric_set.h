@@ -8,7 +8,7 @@
 #include <string>
 
 #include "broker/common/log_lookup.h"
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 #include "metrics/metrics.h"
 
 namespace gantry::net {
@@ -17,24 +17,20 @@ class RemotingServer;
 
 namespace gantry::broker {
 
-class ClientManager;
+class AccessControl;
 class ConsumerReports;
 class RaftPeers;
 class LeaderForwarder;
-class PullService;
 class StateComparison;
-class TransactionEnder;
 
 struct MetricSources {
-  BrokerContext& context;
+  HandlerContext& context;
   const net::RemotingServer& server;
-  const PullService& pulls;
-  const ClientManager& clients;
+  const AccessControl& access;
   ConsumerReports& reports;
   const RaftPeers& peers;
   const LeaderForwarder& forwarder;
   const StateComparison& comparison;
-  const TransactionEnder& transactions;
 };
 
 // One turn of the shard for a scrape. A pass of look_up(): what `sink` got means nothing until

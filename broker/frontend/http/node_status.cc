@@ -8,7 +8,7 @@
 
 namespace gantry::broker {
 
-std::optional<std::uint64_t> NodeStatus::state_digest(BrokerContext& context) {
+std::optional<std::uint64_t> NodeStatus::state_digest(HandlerContext& context) {
   constexpr std::int64_t kTimeShare = 20;  // digests take at most one part in so many
   const state::StateMachine& state = context.storage.state();
   if (digest_ && digest_->position == state.applied()) return digest_->digest;
@@ -19,7 +19,7 @@ std::optional<std::uint64_t> NodeStatus::state_digest(BrokerContext& context) {
   return digest_->digest;
 }
 
-std::string NodeStatus::json(BrokerContext& context, std::string_view version) {
+std::string NodeStatus::json(HandlerContext& context, std::string_view version) {
   const replog::Log& log = context.storage.log();
   nlohmann::json node;
   node["version"] = version;
@@ -49,7 +49,7 @@ std::string NodeStatus::json(BrokerContext& context, std::string_view version) {
   node["stateDigest"] = nullptr;
   if (const auto digest = state_digest(context)) node["stateDigest"] = *digest;
   node["nameServers"] = nlohmann::json::array();
-  for (const auto& s : context.registrar->status()) {
+  for (const auto& s : context.registrar.status()) {
     node["nameServers"].push_back({{"address", s.address},
                                    {"registered", s.registered},
                                    {"lastSuccessMs", s.last_success_ms},

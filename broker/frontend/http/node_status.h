@@ -6,17 +6,17 @@
 #include <optional>
 #include <string>
 
-#include "broker/control/context.h"
+#include "broker/control/admin/handler_context.h"
 
 namespace gantry::broker {
 
 class NodeStatus {
  public:
-  std::string json(BrokerContext& context, std::string_view version);
+  std::string json(HandlerContext& context, std::string_view version);
 
  private:
   // Nothing: the state has changed, and it is too early to go through all of it again.
-  std::optional<std::uint64_t> state_digest(BrokerContext& context);
+  std::optional<std::uint64_t> state_digest(HandlerContext& context);
 
   std::optional<state::StateDigest> digest_;
   std::int64_t next_digest_us_ = 0;

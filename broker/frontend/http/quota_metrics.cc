@@ -6,7 +6,7 @@
 
 namespace gantry::broker {
 
-void collect_quota_metrics(const MessagingContext& context, metrics::Sink& sink) {
+void collect_quota_metrics(const HandlerContext& context, metrics::Sink& sink) {
   using metrics::MetricSpec;
   using enum protocol::QuotaKind;
   constexpr auto kCounter = metrics::MetricType::kCounter;
@@ -23,10 +23,10 @@ void collect_quota_metrics(const MessagingContext& context, metrics::Sink& sink)
   static constexpr MetricSpec kThrottled{
       .name = "gantry_quota_throttled_groups",
       .help = "Consumer groups that have lately waited for a quota"};
-  sink.sample(kThrottled, {}, number(context.quotas->reads.throttled().size()));
+  sink.sample(kThrottled, {}, number(context.messaging.quotas.reads.throttled().size()));
   for (const protocol::QuotaKind kind : {kUser, kTopic, kGroup}) {
     for (const auto& [name, quota] : context.storage.state().quotas().all(kind)) {
-      const QuotaUsage usage = context.quotas->accounts.usage(quota);
+      const QuotaUsage usage = context.messaging.quotas.accounts.usage(quota);
       const std::string subject = quota.subject();
       sink.sample(kDelayed, {{"subject", subject}}, number(usage.delayed));
       sink.sample(kRefused, {{"subject", subject}}, number(usage.refused));

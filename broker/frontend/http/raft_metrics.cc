@@ -160,7 +160,7 @@ void collect_raft_metrics(const MetricSources& sources, Sink& sink) {
   collect_raft(storage, sink);
   collect_peers(sources.peers, sources.forwarder, sink);
   collect_state(storage.state(), sources.comparison, sink);
-  collect_tier_metrics(*sources.context.tiering, sink);
+  collect_tier_metrics(sources.context.messaging.tiering, sink);
   collect_dedup_metrics(sources.context, sink);
   collect_quota_metrics(sources.context, sink);
 }

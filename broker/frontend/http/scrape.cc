@@ -26,7 +26,8 @@ std::vector<std::string> topics_of(const MetricSources& sources, const std::stri
   for (std::string& topic : sources.context.storage.offsets().topics_of(group)) {
     topics.insert(std::move(topic));
   }
-  for (std::string& topic : sources.context.lag->topics_of(group)) topics.insert(std::move(topic));
+  for (std::string& topic : sources.context.messaging.lag.topics_of(group))
+    topics.insert(std::move(topic));
   return {topics.begin(), topics.end()};
 }
 
@@ -110,8 +111,10 @@ std::optional<Scrape::Harvest> Scrape::ask(Pass pass) {
 void Scrape::list(const MetricSources& sources, Harvest& harvest) {
   const state::StateMachine& state = sources.context.storage.state();
   for (const auto* group : state.groups().all()) harvest.groups.push_back(group->group_name);
-  for (const auto& [name, group] : sources.clients.all_consumers()) harvest.groups.push_back(name);
-  for (const auto& [name, group] : sources.clients.all_producers()) harvest.groups.push_back(name);
+  for (const auto& [name, group] : sources.context.messaging.clients.all_consumers())
+    harvest.groups.push_back(name);
+  for (const auto& [name, group] : sources.context.messaging.clients.all_producers())
+    harvest.groups.push_back(name);
   for (const auto& [key, stats] : sources.context.stats.groups()) {
     harvest.group_topics.push_back(key);
   }

@@ -61,7 +61,7 @@ Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
   return queues;
 }
 
-protocol::SetMessageRequestMode mode_of(const BrokerContext& context,
+protocol::SetMessageRequestMode mode_of(const RemotingContext& context,
                                         const protocol::QueryAssignmentRequest& asked) {
   const auto& modes = context.storage.state().request_modes().modes;
   if (const auto topic = modes.find(asked.topic); topic != modes.end()) {
@@ -77,10 +77,10 @@ protocol::SetMessageRequestMode mode_of(const BrokerContext& context,
   return mode;
 }
 
-std::string assign(const BrokerContext& context, const protocol::QueryAssignmentRequest& asked,
+std::string assign(const RemotingContext& context, const protocol::QueryAssignmentRequest& asked,
                    const std::vector<protocol::MessageQueue>& queues) {
   const auto mode = mode_of(context, asked);
-  const ConsumerGroup* const group = context.clients->consumers(asked.consumer_group);
+  const ConsumerGroup* const group = context.messaging.clients.consumers(asked.consumer_group);
   const auto sharing = sharing_of(asked.strategy_name);
   std::vector<protocol::MessageQueue> part;
   if (asked.message_model == protocol::MessageModel::kBroadcasting ||
@@ -100,7 +100,7 @@ std::string assign(const BrokerContext& context, const protocol::QueryAssignment
   return response.to_json();
 }
 
-void answer_assignment(const BrokerContext& context, const LateReply& late,
+void answer_assignment(const RemotingContext& context, const LateReply& late,
                        const protocol::QueryAssignmentRequest& asked,
                        const Result<protocol::Command>& route) {
   if (!route)
@@ -113,7 +113,7 @@ void answer_assignment(const BrokerContext& context, const LateReply& late,
   late.reply(body_response(assign(context, asked, *queues)));
 }
 
-void on_query_assignment(BrokerContext& context, Exchange& exchange) {
+void on_query_assignment(RemotingContext& context, Exchange& exchange) {
   auto asked = protocol::QueryAssignmentRequest::from_json(exchange.request().body);
   if (!asked)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
@@ -126,13 +126,13 @@ void on_query_assignment(BrokerContext& context, Exchange& exchange) {
   }
   protocol::Command route = make_request(RequestCode::kGetRouteInfoByTopic,
                                          protocol::GetRouteHeader{.topic = asked->topic});
-  context.registrar->ask(std::move(route), [&context, late = exchange.late(),
-                                            asked = *std::move(asked)](const auto& answer) {
+  context.registrar.ask(std::move(route), [&context, late = exchange.late(),
+                                           asked = *std::move(asked)](const auto& answer) {
     answer_assignment(context, late, asked, answer);
   });
 }
 
-void on_set_mode(BrokerContext& context, Exchange& exchange) {
+void on_set_mode(RemotingContext& context, Exchange& exchange) {
   const auto mode = protocol::SetMessageRequestMode::from_json(exchange.request().body);
   if (!mode)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
@@ -158,15 +158,17 @@ void on_set_mode(BrokerContext& context, Exchange& exchange) {
     const auto admitted = context.storage.proposals().admit_request_mode();
     if (!admitted) return reply(exchange, refusal_of(admitted.error()));
   }
-  if (find_or_create_group(context, mode->consumer_group) == nullptr) {
-    return reply(exchange, no_group(context, mode->consumer_group,
-                                    fmt::format("subscription group [{}] does not exist",
-                                                mode->consumer_group)));
+  if (context.messaging.groups.find_or_create(mode->consumer_group,
+                                              context.access.quota_user(exchange)) == nullptr) {
+    return reply(exchange,
+                 context.messaging.groups.not_found(
+                     mode->consumer_group, context.access.quota_user(exchange),
+                     fmt::format("subscription group [{}] does not exist", mode->consumer_group)));
   }
   context.storage.proposals().put_request_mode(*mode, when_applied(reply_later(exchange)));
 }
 
-void on_all_modes(BrokerContext& context, Exchange& exchange) {
+void on_all_modes(RemotingContext& context, Exchange& exchange) {
   exchange.reply(body_response(context.storage.state().request_modes().to_json()));
 }
 

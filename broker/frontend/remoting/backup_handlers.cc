@@ -12,27 +12,27 @@ namespace {
 using protocol::Command;
 using protocol::RequestCode;
 
-void on_read_log(BrokerContext& context, Exchange& exchange,
+void on_read_log(RemotingContext& context, Exchange& exchange,
                  const protocol::ReadLogHeader& header) {
   const auto answer = [&context, late = exchange.late()](Result<std::string> bytes) {
     if (!bytes) return late.reply(remoting::error_response(bytes.error()));
     const replog::Log& log = context.storage.log();
     late.reply(body_response(*std::move(bytes))
-                   .with("begin", context.backups->begin().v)
+                   .with("begin", context.backups.begin().v)
                    .with("end", log.committed().v)
                    .with("fileBytes", log.file_bytes())
-                   .with("ownFrom", context.backups->own_from().v)
+                   .with("ownFrom", context.backups.own_from().v)
                    .with("brokerName", context.config.broker_name)
                    .with("membership", context.storage.raft().membership().encode()));
   };
   if (header.bytes == 0) return answer(std::string());
-  context.backups->read_log(LogPosition(header.position), header.bytes, answer);
+  context.backups.read_log(LogPosition(header.position), header.bytes, answer);
 }
 
-Result<Command> on_read_state(BrokerContext& context, Exchange& /*exchange*/,
+Result<Command> on_read_state(RemotingContext& context, Exchange& /*exchange*/,
                               const protocol::ReadStateHeader& header) {
-  const auto found = header.end < 0 ? context.backups->take_snapshot()
-                                    : context.backups->find_snapshot(LogPosition(header.end));
+  const auto found = header.end < 0 ? context.backups.take_snapshot()
+                                    : context.backups.find_snapshot(LogPosition(header.end));
   if (!found) return std::unexpected(found.error());
   const auto& [begin, end, term, membership, body, segments] = **found;
   if (header.offset < 0 || header.offset > body.size())
@@ -49,13 +49,13 @@ Result<Command> on_read_state(BrokerContext& context, Exchange& /*exchange*/,
       .with("membership", membership);
 }
 
-void on_read_segment(BrokerContext& context, Exchange& exchange,
+void on_read_segment(RemotingContext& context, Exchange& exchange,
                      const protocol::ReadSegmentHeader& header) {
-  context.backups->read_segment(std::string(header.object), header.at, header.bytes,
-                                [late = exchange.late()](Result<std::string> bytes) {
-                                  late.reply(bytes ? body_response(*std::move(bytes))
-                                                   : remoting::error_response(bytes.error()));
-                                });
+  context.backups.read_segment(std::string(header.object), header.at, header.bytes,
+                               [late = exchange.late()](Result<std::string> bytes) {
+                                 late.reply(bytes ? body_response(*std::move(bytes))
+                                                  : remoting::error_response(bytes.error()));
+                               });
 }
 
 // The log and the state contain passwords. The audit log has the snapshot, but not each piece of

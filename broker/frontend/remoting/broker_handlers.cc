@@ -22,7 +22,7 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-void on_update_config(BrokerContext& context, Exchange& exchange) {
+void on_update_config(RemotingContext& context, Exchange& exchange) {
   auto entries = config::parse_properties(exchange.request().body);
   if (!entries)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
@@ -33,13 +33,13 @@ void on_update_config(BrokerContext& context, Exchange& exchange) {
   });
 }
 
-void on_get_config(BrokerContext& context, Exchange& exchange) {
+void on_get_config(RemotingContext& context, Exchange& exchange) {
   protocol::Command answer = body_response(config::to_properties_text(config_with_role(context)));
   answer.with("version", context.storage.state().topics().data_version().to_json());
   exchange.reply(std::move(answer));
 }
 
-void on_stats(BrokerContext& context, Exchange& exchange, const protocol::StatsHeader& header) {
+void on_stats(RemotingContext& context, Exchange& exchange, const protocol::StatsHeader& header) {
   const auto& [name_text, key] = header;
   const auto name = stat_name(name_text);
   if (!name || !context.stats.has_item(*name, key)) {
@@ -55,19 +55,19 @@ void on_stats(BrokerContext& context, Exchange& exchange, const protocol::StatsH
   exchange.reply(body_response(body.to_json()));
 }
 
-void on_ha_status(BrokerContext& context, Exchange& exchange) {
+void on_ha_status(RemotingContext& context, Exchange& exchange) {
   exchange.reply(body_response(ha_status(context).to_json()));
 }
 
-void on_runtime_info(BrokerContext& context, Exchange& exchange) {
+void on_runtime_info(RemotingContext& context, Exchange& exchange) {
   answer_from_log(context, exchange, [&context](LogLookup& lookup) {
     return body_response(runtime_info(context, lookup).to_json());
   });
 }
 
-void on_delete_expired(BrokerContext& context, Exchange& exchange) {
-  context.retention->run(true);
-  context.expiry->run();
+void on_delete_expired(RemotingContext& context, Exchange& exchange) {
+  context.messaging.retention.run(true);
+  context.messaging.expiry.run();
   exchange.reply(ResponseCode::kSuccess);
 }
 

@@ -35,7 +35,7 @@ void suspend_consumers(ClientManager& clients, SessionId session, protocol::Hear
   data.heartbeat_fingerprint = 0;  // makes the client send its subscriptions again
 }
 
-void on_heartbeat(BrokerContext& context, Exchange& exchange) {
+void on_heartbeat(RemotingContext& context, Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
   auto data = protocol::HeartbeatData::from_json(request.body);
   if (!data)
@@ -43,18 +43,19 @@ void on_heartbeat(BrokerContext& context, Exchange& exchange) {
                           data.error().message);
   const net::Connection& connection = exchange.connection();
   if (connection_quota_refusal(context, exchange)) {
-    suspend_consumers(*context.clients, connection.id(), *data);
+    suspend_consumers(context.messaging.clients, connection.id(), *data);
   }
-  ClientChannel client{
-      .session = std::make_shared<RemotingSession>(context, connection.id(), request.language),
-      .id = connection.id(),
-      .client_id = data->client_id,
-      .language = request.language,
-      .version = request.version,
-      .address = connection.peer().text(),
-      .may = context.access->topic_check(exchange)};
-  auto refusal = context.clients->take_heartbeat(
-      std::move(client), *std::move(data), [late = exchange.late()](bool subscription_changed) {
+  ClientChannel client{.session = std::make_shared<RemotingSession>(
+                           context, context.connections, connection.id(), request.language),
+                       .id = connection.id(),
+                       .client_id = data->client_id,
+                       .language = request.language,
+                       .version = request.version,
+                       .address = connection.peer().text(),
+                       .may = context.access.topic_check(exchange)};
+  auto refusal = context.messaging.clients.take_heartbeat(
+      std::move(client), context.access.quota_user(exchange), *std::move(data),
+      [late = exchange.late()](bool subscription_changed) {
         late.reply(protocol::Command::response(0)
                        .with("IS_SUPPORT_HEART_BEAT_V2", "true")
                        .with("IS_SUB_CHANGE", subscription_changed ? "true" : "false"));
@@ -62,16 +63,17 @@ void on_heartbeat(BrokerContext& context, Exchange& exchange) {
   if (refusal) reply(exchange, *std::move(refusal));
 }
 
-void on_unregister(BrokerContext& context, Exchange& exchange,
+void on_unregister(RemotingContext& context, Exchange& exchange,
                    const protocol::UnregisterClientHeader& header) {
-  context.clients->unregister(exchange.connection().id(), std::string(header.producer_group),
-                              std::string(header.consumer_group));
+  context.messaging.clients.unregister(exchange.connection().id(),
+                                       std::string(header.producer_group),
+                                       std::string(header.consumer_group));
   exchange.reply(ResponseCode::kSuccess);
 }
 
-void on_consumer_list(BrokerContext& context, Exchange& exchange,
+void on_consumer_list(RemotingContext& context, Exchange& exchange,
                       const protocol::ConsumerGroupHeader& header) {
-  const ConsumerGroup* group = context.clients->consumers(header.group);
+  const ConsumerGroup* group = context.messaging.clients.consumers(header.group);
   if (group == nullptr || group->channels.empty()) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kClientOffline,
                           fmt::format("no consumer for this group, {}", header.group));
@@ -81,7 +83,7 @@ void on_consumer_list(BrokerContext& context, Exchange& exchange,
   exchange.reply(body_response(list.to_json()));
 }
 
-void on_check_config(BrokerContext& context, Exchange& exchange) {
+void on_check_config(RemotingContext& context, Exchange& exchange) {
   const auto body = protocol::CheckClientRequest::from_json(exchange.request().body);
   if (!body)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,

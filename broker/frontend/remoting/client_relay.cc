@@ -31,10 +31,10 @@ constexpr std::int32_t kVersionStatus = 28;  // V3_0_7: answers 221
 constexpr std::chrono::seconds kStatusTimeout{5};
 
 // To the client that the request's consumerGroup and clientId name.
-void relay(BrokerContext& context, const LateReply& late, Command forward) {
+void relay(RemotingContext& context, const LateReply& late, Command forward) {
   const std::string group_name(forward.find("consumerGroup").value_or(""));
   const std::string client_id(forward.find("clientId").value_or(""));
-  const ConsumerGroup* group = context.clients->consumers(group_name);
+  const ConsumerGroup* group = context.messaging.clients.consumers(group_name);
   const ClientChannel* channel = group != nullptr ? group->channel_of(client_id) : nullptr;
   if (channel == nullptr) {
     return late.reply(ResponseCode::kSystemError, Cause::kClientOffline,
@@ -69,11 +69,11 @@ Command forwarded(const CommandView& request) {
   return forward;
 }
 
-void on_running_info(BrokerContext& context, Exchange& exchange) {
+void on_running_info(RemotingContext& context, Exchange& exchange) {
   relay(context, exchange.late(), forwarded(exchange.request()));
 }
 
-void on_consume_directly(BrokerContext& context, Exchange& exchange,
+void on_consume_directly(RemotingContext& context, Exchange& exchange,
                          const protocol::ConsumeDirectlyHeader& header) {
   Command forward = forwarded(exchange.request());
   if (header.broker_name.empty()) forward.with("brokerName", context.config.broker_name);
@@ -85,7 +85,7 @@ void on_consume_directly(BrokerContext& context, Exchange& exchange,
   if (!id)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, id.error().message);
   look_up_messages(context, [&context, position = id->position, forward = std::move(forward),
-                             may_read = context.access->message_check(exchange, {}),
+                             may_read = context.access.message_check(exchange, {}),
                              late = exchange.late()](LogLookup& lookup) {
     if (lookup.failure()) return late.reply(response_of(history_failure(*lookup.failure())));
     const auto stored = lookup.record(position);
@@ -112,12 +112,12 @@ struct StatusRound {
   std::size_t waiting = 0;
 };
 
-void on_consumer_status(BrokerContext& context, Exchange& exchange,
+void on_consumer_status(RemotingContext& context, Exchange& exchange,
                         const protocol::ConsumerStatusHeader& header) {
   const std::string topic(header.topic);
   const std::string group_name(header.group);
   const std::string_view wanted = header.client_id;
-  const ConsumerGroup* group = context.clients->consumers(group_name);
+  const ConsumerGroup* group = context.messaging.clients.consumers(group_name);
   if (group == nullptr) {
     return exchange.reply(
         ResponseCode::kSystemError, Cause::kClientOffline,

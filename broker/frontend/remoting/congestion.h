@@ -16,7 +16,7 @@ inline constexpr std::size_t kOutputForPulls = 128U << 10;
 inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;
 
 template <std::size_t kOutputMax>
-Congested congestion_of(BrokerContext& context, const Exchange& exchange) {
+Congested congestion_of(RemotingContext& context, const Exchange& exchange) {
   return [&context, id = exchange.connection().id()] {
     const net::Connection* const connection = context.connections.find(id);
     return connection != nullptr && connection->output_pending() > kOutputMax;

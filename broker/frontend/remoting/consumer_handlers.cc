@@ -33,9 +33,9 @@ std::vector<protocol::ClientConnection> connections_of(const auto& group) {
   return connections;
 }
 
-void on_consumer_connections(BrokerContext& context, Exchange& exchange,
+void on_consumer_connections(RemotingContext& context, Exchange& exchange,
                              const protocol::ConsumerGroupHeader& header) {
-  const ConsumerGroup* group = context.clients->consumers(header.group);
+  const ConsumerGroup* group = context.messaging.clients.consumers(header.group);
   if (group == nullptr) {
     return exchange.reply(ResponseCode::kConsumerNotOnline, Cause::kClientOffline,
                           fmt::format("the consumer group[{}] not online", header.group));
@@ -51,9 +51,9 @@ void on_consumer_connections(BrokerContext& context, Exchange& exchange,
   exchange.reply(body_response(body.to_json()));
 }
 
-void on_producer_connections(BrokerContext& context, Exchange& exchange,
+void on_producer_connections(RemotingContext& context, Exchange& exchange,
                              const protocol::ProducerGroupHeader& header) {
-  const ProducerGroup* group = context.clients->producers(header.group);
+  const ProducerGroup* group = context.messaging.clients.producers(header.group);
   if (group == nullptr) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kClientOffline,
                           fmt::format("the producer group[{}] not exist", header.group));
@@ -63,9 +63,9 @@ void on_producer_connections(BrokerContext& context, Exchange& exchange,
   exchange.reply(body_response(body.to_json()));
 }
 
-void on_all_producers(BrokerContext& context, Exchange& exchange) {
+void on_all_producers(RemotingContext& context, Exchange& exchange) {
   protocol::ProducerTableInfo body;
-  for (const auto& [name, group] : context.clients->all_producers()) {
+  for (const auto& [name, group] : context.messaging.clients.all_producers()) {
     for (const auto& [id, c] : group.channels) {
       body.data[name].push_back(
           {c.client_id, "/" + c.address, c.language, c.version, c.last_heartbeat_ms});
@@ -74,14 +74,14 @@ void on_all_producers(BrokerContext& context, Exchange& exchange) {
   exchange.reply(body_response(body.to_json()));
 }
 
-void on_consume_stats(BrokerContext& context, Exchange& exchange,
+void on_consume_stats(RemotingContext& context, Exchange& exchange,
                       const protocol::ConsumeStatsHeader& header) {
   const std::string group(header.group);
   std::vector<std::string> topics;
   if (!header.topic.empty()) {
     topics.emplace_back(header.topic);
   } else if (header.with_lag && header.topics.empty()) {
-    topics = context.lag->topics_of(group);
+    topics = context.messaging.lag.topics_of(group);
   } else {
     topics =
         header.topics.empty() ? topics_consumed(context, group) : config::split_list(header.topics);
@@ -96,14 +96,14 @@ void on_consume_stats(BrokerContext& context, Exchange& exchange,
                   });
 }
 
-void on_broker_consume_stats(BrokerContext& context, Exchange& exchange,
+void on_broker_consume_stats(RemotingContext& context, Exchange& exchange,
                              const protocol::BrokerConsumeStatsHeader& header) {
   answer_from_log(context, exchange, [&context, ordered = header.ordered](LogLookup& lookup) {
     return body_response(progress_of_all(context, lookup, ordered).to_json());
   });
 }
 
-void on_summaries(BrokerContext& context, Exchange& exchange,
+void on_summaries(RemotingContext& context, Exchange& exchange,
                   const protocol::SummariesHeader& header) {
   // Split as for the permission check.
   const auto topics = needs::names_in(header.topics, ';');
@@ -123,7 +123,7 @@ void on_summaries(BrokerContext& context, Exchange& exchange,
       });
 }
 
-void on_time_span(BrokerContext& context, Exchange& exchange,
+void on_time_span(RemotingContext& context, Exchange& exchange,
                   const protocol::GroupTopicHeader& header) {
   answer_from_log(context, exchange,
                   [&context, group = std::string(header.group),
@@ -132,7 +132,7 @@ void on_time_span(BrokerContext& context, Exchange& exchange,
                   });
 }
 
-void on_reset_offset(BrokerContext& context, Exchange& exchange,
+void on_reset_offset(RemotingContext& context, Exchange& exchange,
                      const protocol::ResetOffsetHeader& header) {
   move_offsets(context,
                {.topic = std::string(header.topic),
@@ -140,13 +140,14 @@ void on_reset_offset(BrokerContext& context, Exchange& exchange,
                 .queue_id = header.queue_id,
                 .timestamp_ms = header.timestamp_ms,
                 .offset = header.offset,
-                .force = header.force},
+                .force = header.force,
+                .user = std::string(context.access.quota_user(exchange))},
                [late = exchange.late()](const auto& moved) { late.reply(json_or_refusal(moved)); });
 }
 
-void on_clone_offsets(BrokerContext& context, Exchange& exchange,
+void on_clone_offsets(RemotingContext& context, Exchange& exchange,
                       const protocol::CloneOffsetsHeader& header) {
-  if (const TopicCheck may = context.access->topic_check(exchange); may && header.topic.empty()) {
+  if (const TopicCheck may = context.access.topic_check(exchange); may && header.topic.empty()) {
     for (const std::string& topic : context.storage.offsets().topics_of(header.from)) {
       // The source's retry topics belong to the source, which does not change.
       if (protocol::is_retry_topic(topic) || may(topic, access::kUpdate)) continue;
@@ -158,18 +159,18 @@ void on_clone_offsets(BrokerContext& context, Exchange& exchange,
   clone_offsets(context, header.from, header.to, header.topic, reply_later(exchange));
 }
 
-void on_correction_offset(BrokerContext& context, Exchange& exchange,
+void on_correction_offset(RemotingContext& context, Exchange& exchange,
                           const protocol::CorrectionOffsetHeader& header) {
   const protocol::QueryCorrectionOffsetBody body{
       lowest_offsets(context, header.topic, header.compare_group, header.filter_groups)};
   exchange.reply(body_response(body.to_json()));
 }
 
-void on_all_consumer_offsets(BrokerContext& context, Exchange& exchange) {
+void on_all_consumer_offsets(RemotingContext& context, Exchange& exchange) {
   exchange.reply(body_response(state::consumer_offset_json(context.storage.state())));
 }
 
-void on_all_delay_offsets(BrokerContext& context, Exchange& exchange) {
+void on_all_delay_offsets(RemotingContext& context, Exchange& exchange) {
   exchange.reply(body_response(state::delay_offset_json(context.storage.state())));
 }
 
@@ -178,14 +179,14 @@ constexpr auto kRows = std::to_array<Row>({
      anybody_serves(needs::group<"consumerGroup", access::kGet>)},
     {RequestCode::kGetProducerConnectionList, typed<on_producer_connections>,
      anybody_serves(needs::cluster<access::kGet>)},
-    a_list({RequestCode::kGetAllProducerInfo, on_all_producers,
-            anybody_serves(needs::cluster<access::kGet>)}),
-    a_list({RequestCode::kGetConsumeStats, typed<on_consume_stats>,
-            anybody_serves(needs::all_of<needs::topic<"topic", access::kGet>,
-                                         needs::each_topic<"topicList", ';', access::kGet>,
-                                         needs::group<"consumerGroup", access::kGet>>)}),
-    a_list({RequestCode::kGetBrokerConsumeStats, typed<on_broker_consume_stats>,
-            anybody_serves(needs::cluster<access::kGet>)}),
+    as_list_request({RequestCode::kGetAllProducerInfo, on_all_producers,
+                     anybody_serves(needs::cluster<access::kGet>)}),
+    as_list_request({RequestCode::kGetConsumeStats, typed<on_consume_stats>,
+                     anybody_serves(needs::all_of<needs::topic<"topic", access::kGet>,
+                                                  needs::each_topic<"topicList", ';', access::kGet>,
+                                                  needs::group<"consumerGroup", access::kGet>>)}),
+    as_list_request({RequestCode::kGetBrokerConsumeStats, typed<on_broker_consume_stats>,
+                     anybody_serves(needs::cluster<access::kGet>)}),
     {RequestCode::kGetSummaries, typed<on_summaries>,
      anybody_serves(needs::all_of<needs::each_topic<"topics", ';', access::kGet>,
                                   needs::each_group<"groups", ';', access::kGet>>)},
@@ -199,12 +200,13 @@ constexpr auto kRows = std::to_array<Row>({
      administration(needs::all_of<needs::group<"destGroup", access::kUpdate>,
                                   needs::group<"srcGroup", access::kSub | access::kGet>,
                                   needs::topic<"topic", access::kUpdate>>)},
-    a_list({RequestCode::kQueryCorrectionOffset, typed<on_correction_offset>,
-            anybody_serves(needs::all_of<needs::topic<"topic", access::kGet>,
-                                         needs::group<"compareGroup", access::kGet>,
-                                         needs::each_group<"filterGroups", ',', access::kGet>>)}),
-    a_list({RequestCode::kGetAllConsumerOffset, on_all_consumer_offsets,
-            anybody_serves(needs::cluster<access::kGet>)}),
+    as_list_request(
+        {RequestCode::kQueryCorrectionOffset, typed<on_correction_offset>,
+         anybody_serves(needs::all_of<needs::topic<"topic", access::kGet>,
+                                      needs::group<"compareGroup", access::kGet>,
+                                      needs::each_group<"filterGroups", ',', access::kGet>>)}),
+    as_list_request({RequestCode::kGetAllConsumerOffset, on_all_consumer_offsets,
+                     anybody_serves(needs::cluster<access::kGet>)}),
     {RequestCode::kGetAllDelayOffset, on_all_delay_offsets,
      anybody_serves(needs::cluster<access::kGet>)},
 });

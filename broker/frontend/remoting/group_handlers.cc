@@ -25,30 +25,32 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-void on_put_group(BrokerContext& context, Exchange& exchange) {
+void on_put_group(RemotingContext& context, Exchange& exchange) {
   auto group = protocol::SubscriptionGroupConfig::from_json(exchange.request().body);
   if (!group)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           group.error().message);
-  put_groups(context, {*std::move(group)}, arrival_of(exchange), reply_later(exchange));
+  put_groups(context, context.access.quota_user(exchange), {*std::move(group)},
+             arrival_of(exchange), reply_later(exchange));
 }
 
-void on_put_group_list(BrokerContext& context, Exchange& exchange) {
+void on_put_group_list(RemotingContext& context, Exchange& exchange) {
   auto list = protocol::SubscriptionGroupList::from_json(exchange.request().body);
   if (!list)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           list.error().message);
-  put_groups(context, std::move(list->configs), arrival_of(exchange), reply_later(exchange));
+  put_groups(context, context.access.quota_user(exchange), std::move(list->configs),
+             arrival_of(exchange), reply_later(exchange));
 }
 
-void on_delete_group(BrokerContext& context, Exchange& exchange,
+void on_delete_group(RemotingContext& context, Exchange& exchange,
                      const protocol::DeleteGroupHeader& header) {
   delete_group(context, header.group,
                header.clean_offsets ? state::CleanOffsets::kYes : state::CleanOffsets::kNo,
                reply_later(exchange));
 }
 
-void on_delete_group_list(BrokerContext& context, Exchange& exchange) {
+void on_delete_group_list(RemotingContext& context, Exchange& exchange) {
   const auto list = protocol::GroupDeletionList::from_json(exchange.request().body);
   if (auto refusal = refuses_deletion_list("group name", list ? list->groups.size() : 0)) {
     return reply(exchange, *std::move(refusal));
@@ -75,7 +77,7 @@ std::size_t bans_json_bytes(const state::GroupTable& table, std::string_view gro
   return bytes;
 }
 
-void on_all_groups(BrokerContext& context, Exchange& exchange,
+void on_all_groups(RemotingContext& context, Exchange& exchange,
                    const protocol::GroupPageHeader& header) {
   const state::GroupTable& table = context.storage.state().groups();
   const auto page = table_page(table.all(), header.first, [&](const auto& group) {
@@ -94,18 +96,19 @@ void on_all_groups(BrokerContext& context, Exchange& exchange,
   exchange.reply(std::move(answer));
 }
 
-void on_group_config(BrokerContext& context, Exchange& exchange,
+void on_group_config(RemotingContext& context, Exchange& exchange,
                      const protocol::GroupHeader& header) {
-  const auto* group = find_or_create_group(context, header.group);
+  const auto* group =
+      context.messaging.groups.find_or_create(header.group, context.access.quota_user(exchange));
   if (group == nullptr) {
-    return reply(exchange,
-                 no_group(context, header.group,
-                          fmt::format("No group in this broker. group: {}", header.group)));
+    return reply(exchange, context.messaging.groups.not_found(
+                               header.group, context.access.quota_user(exchange),
+                               fmt::format("No group in this broker. group: {}", header.group)));
   }
   exchange.reply(body_response(group->to_json()));
 }
 
-void on_forbidden(BrokerContext& context, Exchange& exchange,
+void on_forbidden(RemotingContext& context, Exchange& exchange,
                   const protocol::ForbiddenHeader& header) {
   protocol::GroupForbidden body;
   body.group = header.group;
@@ -116,7 +119,7 @@ void on_forbidden(BrokerContext& context, Exchange& exchange,
                 reply_later(exchange, body.to_json()));
 }
 
-void on_topics_of_group(BrokerContext& context, Exchange& exchange,
+void on_topics_of_group(RemotingContext& context, Exchange& exchange,
                         const protocol::GroupHeader& header) {
   protocol::TopicList list;
   list.topics = context.storage.offsets().topics_of(header.group);
@@ -124,12 +127,12 @@ void on_topics_of_group(BrokerContext& context, Exchange& exchange,
   exchange.reply(body_response(list.to_json()));
 }
 
-void on_subscription_of_group(BrokerContext& context, Exchange& exchange,
+void on_subscription_of_group(RemotingContext& context, Exchange& exchange,
                               const protocol::GroupTopicHeader& header) {
   protocol::QuerySubscriptionResponse body;
   body.group = header.group;
   body.topic = header.topic;
-  if (const ConsumerGroup* group = context.clients->consumers(body.group)) {
+  if (const ConsumerGroup* group = context.messaging.clients.consumers(body.group)) {
     if (const auto* data = group->subscription(body.topic)) body.subscription_data = *data;
   }
   exchange.reply(body_response(body.to_json()));
@@ -144,8 +147,8 @@ constexpr auto kRows = std::to_array<Row>({
      administration(needs::group<"groupName", access::kDelete>)},
     {RequestCode::kDeleteSubscriptionGroupList, on_delete_group_list,
      administration(needs::delete_groups)},
-    a_list({RequestCode::kGetAllSubscriptionGroupConfig, typed<on_all_groups>,
-            anybody_serves(needs::every_group<access::kList>)}),
+    as_list_request({RequestCode::kGetAllSubscriptionGroupConfig, typed<on_all_groups>,
+                     anybody_serves(needs::every_group<access::kList>)}),
     {RequestCode::kGetSubscriptionGroupConfig, typed<on_group_config>,
      anybody_serves(needs::group<"group", access::kGet>)},
     {RequestCode::kUpdateAndGetGroupForbidden, typed<on_forbidden>,

@@ -98,7 +98,8 @@ protocol::Command to_pass_on(const Exchange& exchange, const access::LiveCredent
 LeaderForwarder::LeaderForwarder(BrokerContext& context, runtime::Shard& shard,
                                  const LeaderRoute& route, Serve serve,
                                  std::function<void()> send_consumers_away)
-    : context_(context),
+    : LifecycleListener(context.lifecycle, Stage::kFrontend),
+      context_(context),
       route_(route),
       serve_(std::move(serve)),
       send_consumers_away_(std::move(send_consumers_away)),

@@ -27,16 +27,11 @@
 
 namespace gantry::broker {
 
-// The born host of a forwarded request, "ip:port".
-inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
-// How often it has been forwarded: leadership may have gone on meanwhile, but not for ever.
-inline constexpr std::string_view kForwardHops = "gantryForwardHops";
-
 inline Arrival arrival_of(const Exchange& exchange) {
   return exchange.request().ext.find(kForwardHops) ? Arrival::kForwarded : Arrival::kDirect;
 }
 
-class LeaderForwarder {
+class LeaderForwarder final : private LifecycleListener {
  public:
   using Serve = std::function<void(net::Connection&, const protocol::CommandView& request)>;
 
@@ -46,18 +41,15 @@ class LeaderForwarder {
   // again.
   LeaderForwarder(BrokerContext& context, runtime::Shard& shard, const LeaderRoute& route,
                   Serve serve, std::function<void()> send_consumers_away);
-  ~LeaderForwarder();
+  ~LeaderForwarder() override;
 
   // True: serve the request here. False: it has been forwarded or answered.
   bool admit(const Row& row, Exchange& exchange);
   // For a request that was admitted, and has waited elsewhere: leadership may have changed since.
   // False: this member cannot serve it any more.
   bool serve_again(protocol::Command request, const LateReply& late);
-  // The role, the leader or the readiness to take appends is another one.
-  void on_raft_changed();
   // The store is closed: from now on the leader also serves pulls and other reads.
   void forward_everything() { forwards_everything_ = true; }
-  void on_connection_closed(net::ConnectionId id) { forwarded_connections_.forget(id); }
 
   struct Stats {
     std::uint64_t forwarded = 0, refused = 0;
@@ -66,6 +58,10 @@ class LeaderForwarder {
   std::size_t waiting() const { return waiting_.size(); }
 
  private:
+  // The role, the leader or the readiness to take appends is another one.
+  void on_raft_changed() override;
+  void on_session_ended(net::ConnectionId id) override { forwarded_connections_.forget(id); }
+  void on_leading(Term /*term*/) override { on_raft_changed(); }
   struct Waiting {
     protocol::Command request;
     LateReply late;

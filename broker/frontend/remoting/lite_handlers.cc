@@ -17,7 +17,6 @@
 #include "broker/frontend/remoting/remoting_session.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/lite/lite_info.h"
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
@@ -62,7 +61,7 @@ bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopR
   return true;
 }
 
-std::optional<Refusal> refuses_pop(const BrokerContext& context,
+std::optional<Refusal> refuses_pop(const RemotingContext& context,
                                    const protocol::PopLiteHeader& header) {
   if (has_client_given_up(context.clock.wall_ms(), header.born_ms, header.poll_ms)) {
     return Refusal{ResponseCode::kPollingTimeout, Cause::kBusy,
@@ -84,11 +83,12 @@ std::optional<Refusal> refuses_pop(const BrokerContext& context,
   return std::nullopt;
 }
 
-void on_lite_pop(BrokerContext& context, Exchange& exchange,
+void on_lite_pop(RemotingContext& context, Exchange& exchange,
                  const protocol::PopLiteHeader& header) {
   if (auto refusal = refuses_pop(context, header)) return reply(exchange, *std::move(refusal));
   const auto* const group = context.storage.proposals().find_group(header.group);
-  context.lites->subscribing.note_alive({std::string(header.group), std::string(header.client_id)});
+  context.messaging.lite_subscribing.note_alive(
+      {std::string(header.group), std::string(header.client_id)});
   PopRequest request{
       .group = std::string(header.group),
       .topic = std::string(header.topic),
@@ -99,7 +99,8 @@ void on_lite_pop(BrokerContext& context, Exchange& exchange,
       .attempt = std::string(header.attempt),
       .session = exchange.connection().id(),
       .lite_consumer = std::string(has_all_lites(*group) ? kEveryLite : header.client_id),
-      .congested = congestion_of<kOutputForPops>(context, exchange)};
+      .congested = congestion_of<kOutputForPops>(context, exchange),
+      .user = std::string(context.access.quota_user(exchange))};
   const auto popped = [&context, late = exchange.late(), invisible_ms = header.invisible_ms,
                        began_us = context.clock.steady_us()](const PopResponse& answer) {
     context.stats.rpc.record(
@@ -108,11 +109,11 @@ void on_lite_pop(BrokerContext& context, Exchange& exchange,
         context.clock.steady_us() - began_us);
     return write_lite_pop(late, invisible_ms, answer);
   };
-  const auto accepted = context.pops->pop(std::move(request), {}, {}, popped);
+  const auto accepted = context.messaging.pops.pop(std::move(request), {}, {}, popped);
   if (!accepted) reply(exchange, accepted.error());
 }
 
-void on_subscribe(BrokerContext& context, Exchange& exchange) {
+void on_subscribe(RemotingContext& context, Exchange& exchange) {
   if (exchange.request().body.empty()) {
     return exchange.reply(ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
                           "Request body is null.");
@@ -121,54 +122,55 @@ void on_subscribe(BrokerContext& context, Exchange& exchange) {
   if (!body)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           body.error().message);
-  const auto session = std::make_shared<RemotingSession>(context, exchange.connection().id(),
-                                                         exchange.request().language);
-  context.lites->subscribing.change(body->subscriptions, session, reply_later(exchange));
+  const auto session = std::make_shared<RemotingSession>(
+      context, context.connections, exchange.connection().id(), exchange.request().language);
+  context.messaging.lite_subscribing.change(
+      body->subscriptions, session, context.access.quota_user(exchange), reply_later(exchange));
 }
 
 // --- for tools -----------------------------------------------------------------------------------
 
-void on_broker_info(BrokerContext& context, Exchange& exchange) {
-  exchange.reply(body_response(broker_lite_info(context).to_json()));
+void on_broker_info(RemotingContext& context, Exchange& exchange) {
+  exchange.reply(body_response(broker_lite_info(context, context.messaging.lite_events).to_json()));
 }
 
-protocol::Command on_parent_info(BrokerContext& context, Exchange& /*exchange*/,
+protocol::Command on_parent_info(RemotingContext& context, Exchange& /*exchange*/,
                                  const protocol::TopicHeader& header) {
   return json_or_refusal(parent_topic_info(context, header.topic));
 }
 
-protocol::Command on_lite_info(BrokerContext& context, Exchange& /*exchange*/,
+protocol::Command on_lite_info(RemotingContext& context, Exchange& /*exchange*/,
                                const protocol::LiteTopicHeader& header) {
   return json_or_refusal(lite_topic_info(context, header.topic, header.lite));
 }
 
-protocol::Command on_client_info(BrokerContext& context, Exchange& /*exchange*/,
+protocol::Command on_client_info(RemotingContext& context, Exchange& /*exchange*/,
                                  const protocol::LiteClientHeader& header) {
   const auto max = static_cast<std::size_t>(std::clamp(header.count_max, 1, kListedMax));
-  return json_or_refusal(
-      lite_client_info(context, header.topic, header.group, header.client_id, max));
+  return json_or_refusal(lite_client_info(context, context.messaging.lite_subscribing, header.topic,
+                                          header.group, header.client_id, max));
 }
 
-void on_group_info(BrokerContext& context, Exchange& exchange,
+void on_group_info(RemotingContext& context, Exchange& exchange,
                    const protocol::LiteGroupHeader& header) {
   if (!header.lite.empty()) {
     return exchange.reply(json_or_refusal(lite_group_info(context, header.group, header.lite)));
   }
   const auto max = static_cast<std::size_t>(std::clamp(header.count_max, 0, kListedMax));
-  context.lites->lags.count(header.group, max, [late = exchange.late()](const auto& info) {
+  context.messaging.lite_lags.count(header.group, max, [late = exchange.late()](const auto& info) {
     late.reply(json_or_refusal(info));
   });
 }
 
 // Clients look at all of their lite topics once more.
-void on_dispatch(BrokerContext& context, Exchange& exchange,
+void on_dispatch(RemotingContext& context, Exchange& exchange,
                  const protocol::LiteDispatchHeader& header) {
   const auto group = find_lite_group(context, header.group, {});
   if (!group) return reply(exchange, group.error());
   const auto look = [&](const std::string& client) {
     const LiteConsumer consumer{std::string(header.group), client};
-    context.lites->news.look_everywhere(consumer);
-    context.pops->wake(consumer);
+    context.messaging.lite_events.look_everywhere(consumer);
+    context.messaging.pops.wake(consumer);
   };
   if (has_all_lites(**group)) {
     look(std::string(kEveryLite));
@@ -186,17 +188,17 @@ constexpr RequestTraits kTakesLite{
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kPopLiteMessage, typed<on_lite_pop>, kTakesLite, true},
     {RequestCode::kLiteSubscriptionCtl, on_subscribe, leader_serves(needs::subscribe_lites)},
-    a_list({RequestCode::kGetBrokerLiteInfo, on_broker_info,
-            administration(needs::cluster<access::kGet>)}),
-    a_list({RequestCode::kGetParentTopicInfo, typed<on_parent_info>,
-            anybody_serves(needs::topic<"topic", access::kGet>)}),
+    as_list_request({RequestCode::kGetBrokerLiteInfo, on_broker_info,
+                     administration(needs::cluster<access::kGet>)}),
+    as_list_request({RequestCode::kGetParentTopicInfo, typed<on_parent_info>,
+                     anybody_serves(needs::topic<"topic", access::kGet>)}),
     {RequestCode::kGetLiteTopicInfo, typed<on_lite_info>,
      anybody_serves(needs::topic<"parentTopic", access::kGet>)},
     {RequestCode::kGetLiteClientInfo, typed<on_client_info>,
      administration(needs::all_of<needs::topic<"parentTopic", access::kGet>,
                                   needs::group<"group", access::kGet>>)},
-    a_list({RequestCode::kGetLiteGroupInfo, typed<on_group_info>,
-            anybody_serves(needs::group<"group", access::kGet>)}),
+    as_list_request({RequestCode::kGetLiteGroupInfo, typed<on_group_info>,
+                     anybody_serves(needs::group<"group", access::kGet>)}),
     {RequestCode::kTriggerLiteDispatch, typed<on_dispatch>,
      administration(needs::group<"group", access::kUpdate>)},
 });

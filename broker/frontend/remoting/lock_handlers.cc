@@ -23,24 +23,24 @@ Result<QueuesOfClient> read_queues(const Exchange& exchange) {
                         std::move(body->mq_set)};
 }
 
-void on_lock(BrokerContext& context, Exchange& exchange) {
+void on_lock(RemotingContext& context, Exchange& exchange) {
   const auto wanted = read_queues(exchange);
   if (!wanted)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           wanted.error().message);
-  lock_queues(context, *wanted, [late = exchange.late()](const auto& held) {
+  context.messaging.locks.lock(*wanted, [late = exchange.late()](const auto& held) {
     if (!held) return late.reply(response_of(held.error()));
     const protocol::LockBatchResponse body{.lock_ok_mq_set = *held};
     late.reply(body_response(body.to_json()));
   });
 }
 
-void on_unlock(BrokerContext& context, Exchange& exchange) {
+void on_unlock(RemotingContext& context, Exchange& exchange) {
   const auto held = read_queues(exchange);
   if (!held)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           held.error().message);
-  unlock_queues(context, *held, reply_later(exchange));
+  context.messaging.locks.unlock(*held, reply_later(exchange));
 }
 
 constexpr auto kRows = std::to_array<Row>({

@@ -13,7 +13,7 @@ namespace {
 
 constexpr Logger kAudit("audit");
 
-void on_ask_member(BrokerContext& context, Exchange& exchange,
+void on_ask_member(RemotingContext& context, Exchange& exchange,
                    const protocol::AskMemberHeader& header) {
   // The member itself sees only this broker's address.
   std::string change;
@@ -26,7 +26,7 @@ void on_ask_member(BrokerContext& context, Exchange& exchange,
     if (!change.empty()) kAudit.info("{} status={}", change, answer->status);
     late.reply(body_response(std::move(answer->body)).with("status", std::int64_t{answer->status}));
   };
-  context.member_relay->ask(header, exchange.request().body, std::move(done));
+  context.member_relay.ask(header, exchange.request().body, std::move(done));
 }
 
 constexpr auto kRows = std::to_array<Row>({

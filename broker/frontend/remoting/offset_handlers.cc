@@ -30,8 +30,8 @@ protocol::QueueHeader& queue_in(protocol::QueryOffsetHeader& header) { return he
 protocol::QueueHeader& queue_in(protocol::UpdateOffsetHeader& header) { return header.of.queue; }
 
 // Gives the handler this broker's id of the queue.
-template <class Header, void (*Handler)(BrokerContext&, Exchange&, const Header&)>
-void on_own_queue(BrokerContext& context, Exchange& exchange, const Header& header) {
+template <class Header, void (*Handler)(RemotingContext&, Exchange&, const Header&)>
+void on_own_queue(RemotingContext& context, Exchange& exchange, const Header& header) {
   Header own = header;
   protocol::QueueHeader& queue = queue_in(own);
   const auto queue_id = own_queue_id(context, exchange, queue.topic, queue.queue_id);
@@ -40,43 +40,45 @@ void on_own_queue(BrokerContext& context, Exchange& exchange, const Header& head
   Handler(context, exchange, own);
 }
 
-void on_query_offset(BrokerContext& context, Exchange& exchange,
+void on_query_offset(RemotingContext& context, Exchange& exchange,
                      const protocol::QueryOffsetHeader& header) {
   const auto answer = [&context, group = std::string(header.of.group),
                        topic = std::string(header.of.queue.topic), id = header.of.queue.queue_id,
                        may_begin = header.zero_if_not_found](LogLookup& lookup) {
-    auto offset = find_offset(context, lookup, {group, topic, id}, may_begin);
+    auto offset = context.messaging.offsets.find(lookup, {group, topic, id}, may_begin);
     if (!offset) return response_of(std::move(offset).error());
     return Command::response(0).with("offset", offset->v);
   };
   answer_from_log(context, exchange, answer, HistoryUse::kRequired);
 }
 
-void on_update_offset(BrokerContext& context, Exchange& exchange,
+void on_update_offset(RemotingContext& context, Exchange& exchange,
                       const protocol::UpdateOffsetHeader& header) {
-  auto committed = commit_offset(context, group_queue(header.of), QueueOffset(header.offset),
-                                 exchange.request().is_oneway(), exchange.connection().id(),
-                                 exchange.request().ext.get_bool("gantryReset", false));
+  auto committed = context.messaging.offsets.commit(
+      group_queue(header.of), QueueOffset(header.offset), context.access.quota_user(exchange),
+      exchange.request().is_oneway(), exchange.connection().id(),
+      exchange.request().ext.get_bool("gantryReset", false));
   if (!committed) return reply(exchange, std::move(committed).error());
   const bool reset = *committed == Committed::kResetMeanwhile;
   exchange.reply(remoting::success_with_remark(reset ? "Offset has been previously reset" : ""));
 }
 
-void on_max_offset(BrokerContext& context, Exchange& exchange,
+void on_max_offset(RemotingContext& context, Exchange& exchange,
                    const protocol::QueueHeader& header) {
   const auto queue = queue_bounds(context, header.topic, header.queue_id).value_or(QueueBounds{});
-  context.stale_offsets->note_told(exchange.connection().id(), header.topic, header.queue_id,
-                                   queue.max, StaleOffsets::Told::kQueueEnd);
+  context.messaging.stale_offsets.note_told(exchange.connection().id(), header.topic,
+                                            header.queue_id, queue.max,
+                                            StaleOffsets::Told::kQueueEnd);
   exchange.reply(Command::response(0).with("offset", queue.max.v));
 }
 
-void on_min_offset(BrokerContext& context, Exchange& exchange,
+void on_min_offset(RemotingContext& context, Exchange& exchange,
                    const protocol::QueueHeader& header) {
   const auto queue = queue_bounds(context, header.topic, header.queue_id).value_or(QueueBounds{});
   exchange.reply(Command::response(0).with("offset", queue.min.v));
 }
 
-void on_earliest_time(BrokerContext& context, Exchange& exchange,
+void on_earliest_time(RemotingContext& context, Exchange& exchange,
                       const protocol::QueueHeader& header) {
   answer_from_log(
       context, exchange,
@@ -90,7 +92,7 @@ void on_earliest_time(BrokerContext& context, Exchange& exchange,
       HistoryUse::kRequired);
 }
 
-void on_search_by_time(BrokerContext& context, Exchange& exchange,
+void on_search_by_time(RemotingContext& context, Exchange& exchange,
                        const protocol::SearchOffsetHeader& header) {
   const Boundary boundary = header.boundary == "upper" || header.boundary == "UPPER"
                                 ? Boundary::kUpper
@@ -102,7 +104,8 @@ void on_search_by_time(BrokerContext& context, Exchange& exchange,
        session = exchange.connection().id()](LogLookup& lookup) {
         const QueueOffset offset = offset_by_time(context, lookup, topic, id, time_ms, boundary);
         if (lookup.complete())
-          context.stale_offsets->note_told(session, topic, id, offset, StaleOffsets::Told::kTarget);
+          context.messaging.stale_offsets.note_told(session, topic, id, offset,
+                                                    StaleOffsets::Told::kTarget);
         return Command::response(0).with("offset", offset.v);
       },
       HistoryUse::kRequired);

@@ -15,7 +15,6 @@
 #include "broker/frontend/remoting/pop_records.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/lite/lite_info.h"
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
@@ -129,9 +128,9 @@ bool write_pop(const LateReply& late, const Asked& asked, const PopResponse& ans
 }
 
 // A batch with a message that the user may not read is rejected, and stays for other consumers.
-OnPopped if_readable(const BrokerContext& context, Exchange& exchange, std::string_view topic,
+OnPopped if_readable(const RemotingContext& context, Exchange& exchange, std::string_view topic,
                      OnPopped popped) {
-  MessageCheck may_read = context.access->message_check(exchange, topic);
+  MessageCheck may_read = context.access.message_check(exchange, topic);
   if (!may_read) return popped;
   return [popped = std::move(popped), late = exchange.late(),
           may_read = std::move(may_read)](const PopResponse& answer) mutable {
@@ -143,11 +142,11 @@ OnPopped if_readable(const BrokerContext& context, Exchange& exchange, std::stri
   };
 }
 
-bool too_late(const BrokerContext& context, const protocol::NotificationHeader& wanted) {
+bool too_late(const RemotingContext& context, const protocol::NotificationHeader& wanted) {
   return has_client_given_up(context.clock.wall_ms(), wanted.born_ms, wanted.poll_ms);
 }
 
-void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeader& header) {
+void on_pop(RemotingContext& context, Exchange& exchange, const protocol::PopHeader& header) {
   const std::string& address = context.config.broker_ip1;
   const protocol::NotificationHeader& wanted = header.wanted;
   if (too_late(context, wanted)) {
@@ -163,6 +162,7 @@ void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeade
                           kPopMessagesMax));
   }
   PopRequest request = pop_request(wanted, exchange);
+  request.user = context.access.quota_user(exchange);
   request.messages_max = static_cast<std::uint32_t>(header.messages_max);
   request.invisible_ms = std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs);
   request.begins_at_end = header.init_mode == 1;
@@ -176,14 +176,15 @@ void on_pop(BrokerContext& context, Exchange& exchange, const protocol::PopHeade
     return write_pop(late, asked, answer);
   };
   const auto accepted =
-      context.pops->pop(std::move(request), wanted.expression_type, wanted.expression,
-                        if_readable(context, exchange, wanted.of.queue.topic, popped));
+      context.messaging.pops.pop(std::move(request), wanted.expression_type, wanted.expression,
+                                 if_readable(context, exchange, wanted.of.queue.topic, popped));
   if (!accepted) reply(exchange, accepted.error());
 }
 
-void on_notification(BrokerContext& context, Exchange& exchange,
+void on_notification(RemotingContext& context, Exchange& exchange,
                      const protocol::NotificationHeader& header) {
   PopRequest request = pop_request(header, exchange);
+  request.user = context.access.quota_user(exchange);
   if (too_late(context, header)) request.poll_ms = 0;
   request.only_asks = true;
   if (header.is_lite_consumer.value_or(false)) {
@@ -194,11 +195,11 @@ void on_notification(BrokerContext& context, Exchange& exchange,
       return exchange.reply(ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
                             "a lite consumer must give its clientId");
     }
-    context.lites->subscribing.note_alive({request.group, client});
+    context.messaging.lite_subscribing.note_alive({request.group, client});
     request.in_order = true;
     request.lite_consumer = has_all_lites(**group) ? kEveryLite : client;
   }
-  const auto accepted = context.pops->pop(
+  const auto accepted = context.messaging.pops.pop(
       std::move(request), header.expression_type, header.expression,
       [late = exchange.late()](const PopResponse& answer) {
         late.reply(
@@ -210,8 +211,9 @@ void on_notification(BrokerContext& context, Exchange& exchange,
   if (!accepted) reply(exchange, accepted.error());
 }
 
-void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHeader& header) {
+void on_peek(RemotingContext& context, Exchange& exchange, const protocol::PeekHeader& header) {
   PopRequest request = pop_request(header.of, exchange);
+  request.user = context.access.quota_user(exchange);
   request.messages_max =
       static_cast<std::uint32_t>(std::clamp(header.messages_max, 1, kPopMessagesMax));
   request.only_asks = true;
@@ -221,12 +223,12 @@ void on_peek(BrokerContext& context, Exchange& exchange, const protocol::PeekHea
     late.reply(ResponseCode::kPullNotFound, Cause::kNoMessage, "there is no message to peek");
     return true;
   };
-  const auto accepted = context.pops->pop(
+  const auto accepted = context.messaging.pops.pop(
       std::move(request), {}, {}, if_readable(context, exchange, header.of.queue.topic, peeked));
   if (!accepted) reply(exchange, accepted.error());
 }
 
-void on_polling_info(BrokerContext& context, Exchange& exchange,
+void on_polling_info(RemotingContext& context, Exchange& exchange,
                      const protocol::GroupQueueHeader& header) {
   if (!resolve_queue(context, header.queue.topic)) {
     return exchange.reply(
@@ -234,13 +236,13 @@ void on_polling_info(BrokerContext& context, Exchange& exchange,
         fmt::format("topic[{}] not exist, apply first please!", header.queue.topic));
   }
   const std::size_t held =
-      context.pops->held(header.group, header.queue.topic, header.queue.queue_id);
+      context.messaging.pops.held(header.group, header.queue.topic, header.queue.queue_id);
   exchange.reply(body_response({}).with("pollingNum", static_cast<std::int64_t>(held)));
 }
 
 // --- acknowledging -------------------------------------------------------------------------------
 
-std::optional<Refusal> check_queue(const BrokerContext& context, const state::QueueKey& of,
+std::optional<Refusal> check_queue(const RemotingContext& context, const state::QueueKey& of,
                                    QueueOffset offset) {
   const auto topic = resolve_queue(context, of.topic);
   if (!topic) {
@@ -271,7 +273,7 @@ state::QueueKey queue_of(const protocol::AckHeader& header) {
           queue_id};
 }
 
-void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeader& header) {
+void on_ack(RemotingContext& context, Exchange& exchange, const protocol::AckHeader& header) {
   const auto receipt = protocol::PopReceipt::parse(header.receipt);
   if (!receipt)
     return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadReceipt,
@@ -281,10 +283,10 @@ void on_ack(BrokerContext& context, Exchange& exchange, const protocol::AckHeade
   if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
   std::vector<PopService::Acks> one;  // a list in braces would be copied
   one.push_back({std::move(of), {{offset, receipt->popped_ms}}});
-  context.pops->ack(std::move(one), reply_later(exchange));
+  context.messaging.pops.ack(std::move(one), reply_later(exchange));
 }
 
-void on_batch_ack(BrokerContext& context, Exchange& exchange) {
+void on_batch_ack(RemotingContext& context, Exchange& exchange) {
   if (exchange.request().body.empty()) {
     return exchange.reply(ResponseCode::kNoMessage, Cause::kMalformedRequest,
                           "the request contains no messages");
@@ -316,10 +318,10 @@ void on_batch_ack(BrokerContext& context, Exchange& exchange) {
     }
     all.push_back(std::move(finished));
   }
-  context.pops->ack(std::move(all), reply_later(exchange));
+  context.messaging.pops.ack(std::move(all), reply_later(exchange));
 }
 
-void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
+void on_change_invisible_time(RemotingContext& context, Exchange& exchange,
                               const protocol::ChangeInvisibleTimeHeader& header) {
   const auto receipt = protocol::PopReceipt::parse(header.ack.receipt);
   if (!receipt)
@@ -330,7 +332,7 @@ void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
   if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
   const std::int64_t invisible_ms =
       std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs);
-  context.pops->change_invisible_time(
+  context.messaging.pops.change_invisible_time(
       of, {offset, receipt->popped_ms}, invisible_ms, header.suspend,
       [late = exchange.late(), invisible_ms,
        revive_queue = receipt->revive_queue_id](std::expected<std::int64_t, Refusal> popped_ms) {
@@ -343,7 +345,7 @@ void on_change_invisible_time(BrokerContext& context, Exchange& exchange,
 }
 
 // Apache RocketMQ moves its state from one of its stores to the other.
-void on_rollback(BrokerContext& /*context*/, Exchange& exchange) {
+void on_rollback(RemotingContext& /*context*/, Exchange& exchange) {
   exchange.reply(ResponseCode::kSuccess);
 }
 

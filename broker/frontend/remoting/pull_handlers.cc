@@ -82,7 +82,7 @@ OnPulled with_message_check(OnPulled pulled, const LateReply& late, MessageCheck
   };
 }
 
-void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHeader& header) {
+void on_pull(RemotingContext& context, Exchange& exchange, const protocol::PullHeader& header) {
   OnPulled pulled = [&context, late = exchange.late(), code = exchange.request().code,
                      began_us = context.clock.steady_us()](const PullResponse& answer) {
     context.stats.rpc.record(
@@ -104,15 +104,16 @@ void on_pull(BrokerContext& context, Exchange& exchange, const protocol::PullHea
     write_pull(late, answer);
   };
   PullRequest request = pull_request(header, exchange);
+  request.user = context.access.quota_user(exchange);
   const auto queue_id = own_queue_id(context, exchange, request.topic, request.queue_id);
   if (!queue_id) return;
   request.queue_id = *queue_id;
-  if (auto may_read = context.access->message_check(exchange, request.topic)) {
+  if (auto may_read = context.access.message_check(exchange, request.topic)) {
     pulled = with_message_check(std::move(pulled), exchange.late(), std::move(may_read),
                                 request.group == protocol::kToolsGroup);
   }
-  const auto accepted = context.pulls->pull(std::move(request), std::move(pulled),
-                                            congestion_of<kOutputForPulls>(context, exchange));
+  const auto accepted = context.messaging.pulls.pull(
+      std::move(request), std::move(pulled), congestion_of<kOutputForPulls>(context, exchange));
   if (accepted) return;
   const PullRefusal& refusal = accepted.error();
   protocol::Command response = response_of(refusal);

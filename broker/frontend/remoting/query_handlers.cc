@@ -42,7 +42,7 @@ void answer(const remoting::LateReply& late, const FoundMessages& found) {
 
 // RocketMQ's default index gives the first page whatever lastKey says; its other one, which knows
 // pages, refuses as this does.
-void on_query(BrokerContext& context, Exchange& exchange,
+void on_query(RemotingContext& context, Exchange& exchange,
               const protocol::QueryMessageHeader& header) {
   if (const auto queue = resolve_queue(context, header.topic); queue && queue->is_linked()) {
     return exchange.reply(
@@ -66,16 +66,16 @@ void on_query(BrokerContext& context, Exchange& exchange,
       static_cast<std::size_t>(std::clamp(wanted, 0, context.config.max_msgs_num_batch));
   const auto done = [late = exchange.late()](const FoundMessages& found) { answer(late, found); };
   const MessageCheck may_read =
-      context.access->message_check(exchange, header.topic, access::kSub | access::kGet);
+      context.access.message_check(exchange, header.topic, access::kSub | access::kGet);
   auto refusal = type == protocol::kIndexTag
-                     ? context.tags->find({.topic = std::string(header.topic),
-                                           .tag = std::string(header.key),
-                                           .max = max,
-                                           .begin_ms = header.begin_ms,
-                                           .end_ms = header.end_ms,
-                                           .below = below,
-                                           .may_read = may_read},
-                                          done)
+                     ? context.messaging.tags.find({.topic = std::string(header.topic),
+                                                    .tag = std::string(header.key),
+                                                    .max = max,
+                                                    .begin_ms = header.begin_ms,
+                                                    .end_ms = header.end_ms,
+                                                    .below = below,
+                                                    .may_read = may_read},
+                                                   done)
                      : find_by_key(context,
                                    {.topic = header.topic,
                                     .key = header.key,
@@ -87,14 +87,14 @@ void on_query(BrokerContext& context, Exchange& exchange,
   if (refusal) reply(exchange, *std::move(refusal));
 }
 
-void on_view(BrokerContext& context, Exchange& exchange,
+void on_view(RemotingContext& context, Exchange& exchange,
              const protocol::ViewMessageHeader& header) {
   const LogPosition position(header.position);
   // Whoever may read one topic must not read another by naming the first.
   const bool only_topic = context.config.authorization_enabled && !header.topic.empty();
   find_at(context, position,
           [&context, late = exchange.late(), position,
-           may_read = context.access->message_check(exchange, {}, access::kGet),
+           may_read = context.access.message_check(exchange, {}, access::kGet),
            topic = std::string(only_topic ? header.topic : std::string_view())](
               const FoundMessages& found) {
             if (found.failure) return late.reply(response_of(history_failure(*found.failure)));
@@ -108,7 +108,7 @@ void on_view(BrokerContext& context, Exchange& exchange,
           });
 }
 
-void on_query_queue(BrokerContext& context, Exchange& exchange,
+void on_query_queue(RemotingContext& context, Exchange& exchange,
                     const protocol::QueryQueueHeader& header) {
   const auto& [topic, queue_id, index, count, group] = header;
   auto contents = queue_contents(context, topic, queue_id, QueueOffset(index), count, group);

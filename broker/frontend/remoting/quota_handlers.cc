@@ -13,7 +13,7 @@ namespace {
 using protocol::QuotaKind;
 constexpr std::size_t kQuotasMax = 1000;  // each has metrics of its own
 
-Result<protocol::Quota> checked_quota(const BrokerContext& context, std::string_view body) {
+Result<protocol::Quota> checked_quota(const RemotingContext& context, std::string_view body) {
   const auto spec = protocol::QuotaSpec::from_json(body);
   if (!spec) return std::unexpected(spec.error());
   auto quota = protocol::Quota::of(*spec);
@@ -39,7 +39,7 @@ Result<protocol::Quota> checked_quota(const BrokerContext& context, std::string_
                   kQuotasMax));
 }
 
-void on_set_quota(BrokerContext& context, Exchange& exchange) {
+void on_set_quota(RemotingContext& context, Exchange& exchange) {
   const auto quota = checked_quota(context, exchange.request().body);
   if (!quota)
     return exchange.reply(protocol::ResponseCode::kInvalidParameter, Cause::kBadSettings,
@@ -47,9 +47,9 @@ void on_set_quota(BrokerContext& context, Exchange& exchange) {
   context.storage.proposals().put_quota(*quota, when_applied(reply_later(exchange)));
 }
 
-void on_get_quotas(BrokerContext& context, Exchange& exchange,
+void on_get_quotas(RemotingContext& context, Exchange& exchange,
                    const protocol::GetQuotasHeader& header) {
-  protocol::QuotaList list{{}, context.quotas->reads.throttled()};
+  protocol::QuotaList list{{}, context.messaging.quotas.reads.throttled()};
   if (header.group.empty()) {
     for (const QuotaKind kind : {QuotaKind::kUser, QuotaKind::kTopic, QuotaKind::kGroup}) {
       for (const auto& [name, quota] : context.storage.state().quotas().all(kind))

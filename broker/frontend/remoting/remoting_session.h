@@ -11,8 +11,9 @@ namespace gantry::broker {
 
 class RemotingSession final : public ClientSession {
  public:
-  RemotingSession(const BrokerContext& context, SessionId id, protocol::Language language)
-      : context_(context), id_(id), language_(language) {}
+  RemotingSession(const BrokerContext& context, const ConnectionDirectory& connections,
+                  SessionId id, protocol::Language language)
+      : context_(context), connections_(connections), id_(id), language_(language) {}
 
   bool is_open() const override { return connection() != nullptr; }
   void close(std::string_view why) override;
@@ -28,10 +29,11 @@ class RemotingSession final : public ClientSession {
   void ask_for_tool(protocol::Command question, WhenAnswered done) override;
 
  private:
-  net::Connection* connection() const { return context_.connections.find(id_); }
+  net::Connection* connection() const { return connections_.find(id_); }
   void tell(protocol::Command command) const;
 
   const BrokerContext& context_;
+  const ConnectionDirectory& connections_;
   const SessionId id_;
   const protocol::Language language_;
 };

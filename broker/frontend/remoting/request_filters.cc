@@ -18,19 +18,19 @@ namespace {
 
 using protocol::ResponseCode;
 
-bool served_at_this_port(BrokerContext& /*context*/, const Row& row, Exchange& exchange) {
+bool served_at_this_port(RemotingContext& /*context*/, const Row& row, Exchange& exchange) {
   if (!exchange.side_port() || row.traits.at_fast_port) return true;
   exchange.reply(ResponseCode::kRequestCodeNotSupported, Cause::kUnsupportedRequest,
                  fmt::format(" request type {} not supported", exchange.request().code));
   return false;
 }
 
-bool small_enough(BrokerContext& /*context*/, const Row& row, Exchange& exchange) {
+bool small_enough(RemotingContext& /*context*/, const Row& row, Exchange& exchange) {
   return remoting::admit_size(exchange, row.traits.carries_messages);
 }
 
-bool may_access(BrokerContext& context, const Row& row, Exchange& exchange) {
-  return context.access->admit(row, exchange);
+bool may_access(RemotingContext& context, const Row& row, Exchange& exchange) {
+  return context.access.admit(row.traits, exchange);
 }
 
 // Heartbeats, requests that complete earlier work, and the one that raises the limit (ADR 0044).
@@ -50,16 +50,16 @@ bool is_exempt_from_connection_quota(protocol::RequestCode code) {
   return std::ranges::find(kExempt, code) != kExempt.end();
 }
 
-bool within_connection_quota(BrokerContext& context, const Row& row, Exchange& exchange) {
-  if (context.quotas->user().empty() || is_exempt_from_connection_quota(row.code)) return true;
+bool within_connection_quota(RemotingContext& context, const Row& row, Exchange& exchange) {
+  if (!context.access.has_user_quotas() || is_exempt_from_connection_quota(row.code)) return true;
   auto refusal = connection_quota_refusal(context, exchange);
   if (!refusal) return true;
   reply(exchange, *std::move(refusal));
   return false;
 }
 
-bool may_decide(BrokerContext& context, const Row& row, Exchange& exchange) {
-  return context.forwarder->admit(row, exchange);
+bool may_decide(RemotingContext& context, const Row& row, Exchange& exchange) {
+  return context.forwarder.admit(row, exchange);
 }
 
 constexpr std::array<RequestTable::Filter, 5> kFilters = {
@@ -70,12 +70,13 @@ constexpr std::array<RequestTable::Filter, 5> kFilters = {
 std::span<const RequestTable::Filter> request_filters() { return kFilters; }
 
 // A forwarded request has been counted where its client is connected.
-std::optional<Refusal> connection_quota_refusal(BrokerContext& context, Exchange& exchange) {
-  if (context.quotas->user().empty() || exchange.request().ext.find(kForwardedUser)) {
+std::optional<Refusal> connection_quota_refusal(RemotingContext& context, Exchange& exchange) {
+  const std::string_view user = context.access.quota_user(exchange);
+  if (user.empty() || exchange.request().ext.find(kForwardedUser)) {
     return std::nullopt;
   }
   const net::ConnectionId id = exchange.connection().id();
-  return context.quotas->refuses_connection(id, [&] {
+  return context.messaging.quotas.refuses_connection(user, id, [&] {
     return [&connections = context.connections, id] { return connections.find(id) != nullptr; };
   });
 }

@@ -8,55 +8,44 @@
 #include <string>
 #include <string_view>
 
-#include "broker/control/context.h"
-#include "broker/frontend/auth/request_needs.h"
+#include "broker/control/admin/handler_context.h"
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/auth/request_traits.h"
+#include "broker/frontend/remoting/connection_directory.h"
 #include "protocol/request_headers.h"
 #include "remoting/exchange.h"
 #include "remoting/request_table.h"
 
 namespace gantry::broker {
 
-// Which members of a broker set may serve a request.
-enum class Decides : std::uint8_t {
-  kAnyMember,
-  // It changes state or must see every earlier change: sends, commits, locks, administration.
-  kLeader,
-  // It only asks for what the leader knows best. Without a leader, any member answers as far as it
-  // knows. A follower may know an older offset, or none where there is one: a consumer would begin
-  // at the end of its queue then.
-  kLeaderIfThereIsOne,
+namespace grpc {
+class Port;
+}
+class BackupSource;
+class LeaderForwarder;
+class MemberRelay;
+class SendHandlers;
+
+// Adds the services that only the handlers of the remoting protocol call.
+struct RemotingContext : HandlerContext {
+  const ConnectionDirectory& connections;
+  AccessControl& access;
+  LeaderForwarder& forwarder;
+  SendHandlers& sends;
+  BackupSource& backups;
+  MemberRelay& member_relay;
+  grpc::Port& grpc;
 };
 
-struct RequestTraits {
-  Decides decides = Decides::kAnyMember;
-  bool at_fast_port = true;       // RocketMQ's "VIP" port answers it as well
-  bool carries_messages = false;  // which have a limit of their own (maxMessageSize)
-  // Clients send and consume with it: a connection proves its user only now and then.
-  bool frequent = false;
-  // Tools repeat it at every member, so followers always forward it.
-  bool is_administration = false;
-  NeedsOf needs = needs::only_super_users;
-};
-// Of consumers, which answer for each message.
-inline constexpr RequestTraits kAcknowledges{
-    .decides = Decides::kLeader, .frequent = true, .needs = needs::consumes};
-constexpr RequestTraits anybody_serves(NeedsOf needs) { return {.needs = needs}; }
-constexpr RequestTraits leader_serves(NeedsOf needs) {
-  return {.decides = Decides::kLeader, .needs = needs};
-}
-constexpr RequestTraits administration(NeedsOf needs) {
-  return {.decides = Decides::kLeader, .is_administration = true, .needs = needs};
-}
 using remoting::body_response;
-using remoting::Exchange;
 using remoting::LateReply;
-using Row = remoting::Row<BrokerContext, RequestTraits>;
-constexpr Row a_list(Row row) {
+using Row = remoting::Row<RemotingContext, RequestTraits>;
+constexpr Row as_list_request(Row row) {
   row.is_list = true;
   return row;
 }
 using remoting::typed;
-using RequestTable = remoting::RequestTable<BrokerContext, RequestTraits>;
+using RequestTable = remoting::RequestTable<RemotingContext, RequestTraits>;
 
 std::span<const Row> send_requests();         // 10, 36, 310, 320, 324, 325
 std::span<const Row> pull_requests();         // 11, 361
@@ -82,11 +71,5 @@ std::span<const Row> backup_requests();   // 290003, 290004, 290018
 std::span<const Row> member_requests();   // 290005
 std::span<const Row> tier_requests();     // 290009, 290010, 290013
 std::span<const Row> quota_requests();    // 290011, 290012
-
-// For a handler that is a method of a part of the broker.
-template <auto Part, auto Method>
-void by(BrokerContext& context, Exchange& exchange) {
-  ((context.*Part)->*Method)(exchange);
-}
 
 }  // namespace gantry::broker

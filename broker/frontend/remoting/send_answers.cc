@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/common/stats.h"
-#include "broker/frontend/remoting/connection_directory.h"
 #include "broker/messaging/quota/quotas.h"
 
 namespace gantry::broker {
@@ -18,7 +17,12 @@ constexpr std::size_t kWrittenBytesMax = 1U << 20;  // before what waits
 
 }  // namespace
 
-SendAnswers::SendAnswers(BrokerContext& context) : context_(context) {
+SendAnswers::SendAnswers(BrokerContext& context, const ConnectionDirectory& connections,
+                         SendQuota& send_quota)
+    : LifecycleListener(context.lifecycle, Stage::kFrontend),
+      context_(context),
+      connections_(connections),
+      send_quota_(send_quota) {
   context_.storage.add_observer(*this);
   timer_ = context_.loop.every(kSweepPeriod, [this] { sweep_timeouts(); });
 }
@@ -72,7 +76,7 @@ void SendAnswers::on_committed(LogPosition position) {
       bytes += answer.staged_bytes;
     } while (waiting_.ready(position) && waiting_.front().connection == id &&
              waiting_.front().flush_timeout_sent != wanted && waiting_.front().due_us <= now_us);
-    net::Connection* const connection = wanted ? context_.connections.find(id) : nullptr;
+    net::Connection* const connection = wanted ? connections_.find(id) : nullptr;
     if (connection != nullptr) {
       connection->output().append(staged_, staged_begin_, bytes);
       connection->touch();
@@ -89,13 +93,13 @@ void SendAnswers::delay_first(std::int64_t now_us) {
   std::string frame(staged_, staged_begin_, answer.staged_bytes);
   staged_begin_ += answer.staged_bytes;
   if (answer.flush_timeout_sent) return;
-  context_.quotas->sends.respond_at(
-      answer.due_us, lifetime_.guard([this, id = answer.connection, frame = std::move(frame)] {
-        net::Connection* const connection = context_.connections.find(id);
-        if (connection == nullptr) return;
-        connection->output().append(frame);
-        connection->touch();
-      }));
+  send_quota_.respond_at(answer.due_us,
+                         lifetime_.guard([this, id = answer.connection, frame = std::move(frame)] {
+                           net::Connection* const connection = connections_.find(id);
+                           if (connection == nullptr) return;
+                           connection->output().append(frame);
+                           connection->touch();
+                         }));
 }
 
 void SendAnswers::count(const Waiting& answer, std::int64_t now_us) {
@@ -125,7 +129,7 @@ void SendAnswers::sweep_timeouts() {
       // The same full header with FLUSH_DISK_TIMEOUT: stored, not known to be on disk.
       std::string frame(staged_, at + kLengthBytes, answer.staged_bytes - kLengthBytes);
       protocol::CommandView view;
-      net::Connection* connection = context_.connections.find(answer.connection);
+      net::Connection* connection = connections_.find(answer.connection);
       if (connection != nullptr && protocol::decode(frame, view)) {
         protocol::Command late = protocol::to_command(view);
         late.code = protocol::to_int(ResponseCode::kFlushDiskTimeout);
@@ -140,7 +144,7 @@ void SendAnswers::sweep_timeouts() {
 void SendAnswers::refuse_waiting(std::string_view why) {
   while (!waiting_.empty()) {
     const Waiting answer = waiting_.take();
-    net::Connection* connection = context_.connections.find(answer.connection);
+    net::Connection* connection = connections_.find(answer.connection);
     if (connection == nullptr || answer.flush_timeout_sent) continue;
     protocol::Command response = remoting::response(ResponseCode::kServiceNotAvailable,
                                                     Cause::kMaybeStored, std::string(why));

@@ -9,16 +9,19 @@
 #include <string_view>
 
 #include "base/lifetime.h"
+#include "broker/frontend/remoting/connection_directory.h"
 #include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/quota/send_quota.h"
 #include "broker/messaging/send/message_sender.h"
 #include "protocol/send_answer.h"
 #include "replog/commit_queue.h"
 
 namespace gantry::broker {
 
-class SendAnswers final : private storage::CommitObserver {
+class SendAnswers final : private LifecycleListener, private storage::CommitObserver {
  public:
-  explicit SendAnswers(BrokerContext& context);
+  SendAnswers(BrokerContext& context, const ConnectionDirectory& connections,
+              SendQuota& send_quota);
   ~SendAnswers() override;
 
   void add(Exchange& exchange, const Sent& sent);
@@ -26,6 +29,10 @@ class SendAnswers final : private storage::CommitObserver {
   void refuse_waiting(std::string_view why);
 
  private:
+  void on_following() override {
+    refuse_waiting("service not available now: this broker is not the master any more");
+  }
+  void on_stopped() override { refuse_waiting("the broker is stopping"); }
   // Its frame is the next one in staged_.
   struct Waiting {
     std::int64_t since_us = 0;
@@ -44,6 +51,8 @@ class SendAnswers final : private storage::CommitObserver {
   void forget_written();
 
   BrokerContext& context_;
+  const ConnectionDirectory& connections_;
+  SendQuota& send_quota_;
   protocol::SendAnswerWriter writer_;
   replog::CommitQueue<Waiting> waiting_;
   std::string staged_;  // their frames, from staged_begin_ on

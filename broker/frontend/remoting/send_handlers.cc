@@ -5,15 +5,10 @@
 #include <utility>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
-#include "broker/frontend/remoting/leader_forwarder.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/send_fields.h"
 #include "broker/frontend/remoting/static_queues.h"
-#include "broker/messaging/send/message_sender.h"
-#include "broker/messaging/send/reply_service.h"
-#include "broker/messaging/send/retry_service.h"
 #include "protocol/request_headers.h"
 #include "runtime/process_limits.h"
 
@@ -27,9 +22,14 @@ protocol::RecordHost host_of(const net::HostPort& client) {
   return protocol::RecordHost::parse(client.host, client.port).value_or(protocol::RecordHost{});
 }
 
-constexpr auto on_send = by<&BrokerContext::sends, &SendHandlers::on_send>;
-constexpr auto on_reply = by<&BrokerContext::sends, &SendHandlers::on_reply>;
-constexpr auto on_send_back = by<&BrokerContext::sends, &SendHandlers::on_send_back>;
+template <auto Method>
+void by_send_handlers(RemotingContext& context, Exchange& exchange) {
+  (context.sends.*Method)(exchange);
+}
+
+constexpr auto on_send = by_send_handlers<&SendHandlers::on_send>;
+constexpr auto on_reply = by_send_handlers<&SendHandlers::on_reply>;
+constexpr auto on_send_back = by_send_handlers<&SendHandlers::on_send_back>;
 constexpr RequestTraits sends(NeedsOf needs) {
   return {.decides = Decides::kLeader, .carries_messages = true, .frequent = true, .needs = needs};
 }
@@ -47,9 +47,17 @@ constexpr auto kRows = std::to_array<Row>({
 
 std::span<const Row> send_requests() { return kRows; }
 
-SendHandlers::SendHandlers(BrokerContext& context)
+SendHandlers::SendHandlers(BrokerContext& context, AccessControl& access,
+                           LeaderForwarder& forwarder, MessageSender& sender, ReplyService& replies,
+                           RetryService& retries, const ConnectionDirectory& connections,
+                           SendQuota& send_quota)
     : context_(context),
-      answers_(context),
+      access_(access),
+      forwarder_(forwarder),
+      sender_(sender),
+      replies_(replies),
+      retries_(retries),
+      answers_(context, connections, send_quota),
       stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)) {}
 
 bool SendHandlers::send_again_after(const replog::Log::Missing& missing, const Exchange& exchange) {
@@ -62,7 +70,7 @@ bool SendHandlers::send_again_after(const replog::Log::Missing& missing, const E
       missing.position, missing.size,
       lifetime_.guard([this, request = std::move(request), late = exchange.late(),
                        claim = std::move(claim)]() mutable {
-        if (context_.forwarder->serve_again(std::move(request), late)) return;
+        if (forwarder_.serve_again(std::move(request), late)) return;
         late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
                    "service not available now: the leader has changed");
       }));
@@ -95,7 +103,8 @@ void SendHandlers::on_send(Exchange& exchange) {
     return refuse(exchange,
                   {ResponseCode::kSystemError, Cause::kMalformedRequest, send.error().message});
   send->born_host = born_host(exchange);
-  if (context_.config.enable_multi_dispatch) send->check = context_.access->topic_check(exchange);
+  send->user = access_.quota_user(exchange);
+  if (context_.config.enable_multi_dispatch) send->check = access_.topic_check(exchange);
   std::optional<std::int32_t> logical_id;
   const auto* const mapping = mapping_for(context_, exchange, send->topic);
   if (mapping != nullptr) {
@@ -105,7 +114,7 @@ void SendHandlers::on_send(Exchange& exchange) {
     if (!own_id) return;
     send->queue_id = *own_id;
   }
-  auto sent = context_.sender->send(*send);
+  auto sent = sender_.send(*send);
   if (!sent) {
     if (sent.error().missing && send_again_after(*sent.error().missing, exchange)) return;
     return refuse(exchange, std::move(sent).error());
@@ -125,18 +134,19 @@ void SendHandlers::on_reply(Exchange& exchange) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           reply.error().message);
   reply->born_host = born_host(exchange);
-  if (context_.config.enable_multi_dispatch) reply->check = context_.access->topic_check(exchange);
-  send_reply(context_, *reply,
-             [&config = context_.config, late = exchange.late()](ReplySent sent) mutable {
-               protocol::Command answer =
-                   sent.undelivered ? response_of(*sent.undelivered) : body_response({});
-               late.reply(std::move(answer)
-                              .with("MSG_REGION", config.region_id)
-                              .with("TRACE_ON", config.trace_on ? "true" : "false")
-                              .with("msgId", sent.message_id)
-                              .with("queueId", sent.queue_id)
-                              .with("queueOffset", sent.queue_offset.v));
-             });
+  reply->user = access_.quota_user(exchange);
+  if (context_.config.enable_multi_dispatch) reply->check = access_.topic_check(exchange);
+  replies_.send(*reply,
+                [&config = context_.config, late = exchange.late()](ReplySent sent) mutable {
+                  protocol::Command answer =
+                      sent.undelivered ? response_of(*sent.undelivered) : body_response({});
+                  late.reply(std::move(answer)
+                                 .with("MSG_REGION", config.region_id)
+                                 .with("TRACE_ON", config.trace_on ? "true" : "false")
+                                 .with("msgId", sent.message_id)
+                                 .with("queueId", sent.queue_id)
+                                 .with("queueOffset", sent.queue_offset.v));
+                });
 }
 
 void SendHandlers::on_send_back(Exchange& exchange) {
@@ -148,12 +158,13 @@ void SendHandlers::on_send_back(Exchange& exchange) {
                           .position = LogPosition(header->position),
                           .delay_level = header->delay_level,
                           .unit_mode = header->unit_mode,
-                          .check = context_.access->topic_check(exchange)};
-  message.may_read = context_.access->message_check(exchange, {});
+                          .check = access_.topic_check(exchange)};
+  message.user = access_.quota_user(exchange);
+  message.may_read = access_.message_check(exchange, {});
   if (exchange.request().version >= kVersionMaxReconsume) {
     message.max_reconsume_times = header->max_reconsume_times;
   }
-  context_.returns->take(std::move(message), reply_later(exchange));
+  retries_.take(std::move(message), reply_later(exchange));
 }
 
 }  // namespace gantry::broker

@@ -7,21 +7,29 @@
 
 #include "base/lifetime.h"
 #include "broker/common/refusal.h"
+#include "broker/frontend/auth/access_control.h"
+#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/frontend/remoting/leader_forwarder.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/send_answers.h"
+#include "broker/messaging/quota/send_quota.h"
+#include "broker/messaging/send/message_sender.h"
+#include "broker/messaging/send/reply_service.h"
+#include "broker/messaging/send/retry_service.h"
 #include "memory/pool.h"
 
 namespace gantry::broker {
 
 class SendHandlers {
  public:
-  explicit SendHandlers(BrokerContext& context);
+  SendHandlers(BrokerContext& context, AccessControl& access, LeaderForwarder& forwarder,
+               MessageSender& sender, ReplyService& replies, RetryService& retries,
+               const ConnectionDirectory& connections, SendQuota& send_quota);
   ~SendHandlers() { lifetime_.end(); }
 
   void on_send(Exchange& exchange);
   void on_reply(Exchange& exchange);
   void on_send_back(Exchange& exchange);
-  void refuse_waiting(std::string_view why) { answers_.refuse_waiting(why); }
 
  private:
   void refuse(Exchange& exchange, Refusal refusal) const;
@@ -30,6 +38,11 @@ class SendHandlers {
   const protocol::RecordHost& born_host(const Exchange& exchange);
 
   BrokerContext& context_;
+  AccessControl& access_;
+  LeaderForwarder& forwarder_;
+  MessageSender& sender_;
+  ReplyService& replies_;
+  RetryService& retries_;
   SendAnswers answers_;
   net::ConnectionId born_host_of_ = 0;
   protocol::RecordHost born_host_;

@@ -9,19 +9,20 @@
 namespace gantry::broker {
 namespace {
 
-void on_tier_status(BrokerContext& context, Exchange& exchange,
+void on_tier_status(RemotingContext& context, Exchange& exchange,
                     const protocol::TierStatusHeader& header) {
-  protocol::TierStatus status = context.tiering->status();
-  if (header.segments_from >= 0) context.tiering->list(LogPosition(header.segments_from), status);
+  protocol::TierStatus status = context.messaging.tiering.status();
+  if (header.segments_from >= 0)
+    context.messaging.tiering.list(LogPosition(header.segments_from), status);
   exchange.reply(body_response(status.to_json()));
 }
 
-void on_drop_segment(BrokerContext& context, Exchange& exchange,
+void on_drop_segment(RemotingContext& context, Exchange& exchange,
                      const protocol::DropSegmentHeader& header) {
-  context.tiering->drop_segment(std::string(header.upload), reply_later(exchange));
+  context.messaging.tiering.drop_segment(std::string(header.upload), reply_later(exchange));
 }
 
-void on_skip_corrupt(BrokerContext& context, Exchange& exchange) {
+void on_skip_corrupt(RemotingContext& context, Exchange& exchange) {
   replog::LogRepair& repair = context.storage.log_repair();
   WhenDone done = reply_later(exchange);
   if (repair.accept_loss() > 0) return done({});

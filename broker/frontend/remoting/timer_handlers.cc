@@ -7,27 +7,26 @@
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/schedule/timer_delivery.h"
-#include "broker/messaging/schedule/timer_recall.h"
 
 namespace gantry::broker {
 namespace {
 
 using protocol::RequestCode;
 
-void on_checkpoint(BrokerContext& context, Exchange& exchange) {
-  exchange.reply(body_response(context.timers->checkpoint().encode()));
+void on_checkpoint(RemotingContext& context, Exchange& exchange) {
+  exchange.reply(body_response(context.messaging.timers.checkpoint().encode()));
 }
 
-void on_metrics(BrokerContext& context, Exchange& exchange) {
-  context.timers->census().ask([late = exchange.late()](const auto& metrics) {
+void on_metrics(RemotingContext& context, Exchange& exchange) {
+  context.messaging.timers.census().ask([late = exchange.late()](const auto& metrics) {
     if (metrics) return late.reply(body_response(metrics->to_json()));
     late.reply(response_of(metrics.error()));
   });
 }
 
-void on_recall(BrokerContext& context, Exchange& exchange, const protocol::RecallHeader& header) {
-  recall_timer(
-      context, header.topic, header.handle,
+void on_recall(RemotingContext& context, Exchange& exchange, const protocol::RecallHeader& header) {
+  context.messaging.timers.recall(
+      header.topic, header.handle,
       [&context, late = exchange.late()](std::expected<std::string, Refusal> recalled) mutable {
         protocol::Command response =
             recalled ? body_response({}) : response_of(std::move(recalled.error()));

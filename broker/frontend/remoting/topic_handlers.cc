@@ -45,15 +45,16 @@ std::optional<protocol::TopicConfig> read_topic(Exchange& exchange,
   return config;
 }
 
-void on_create_topic(BrokerContext& context, Exchange& exchange,
+void on_create_topic(RemotingContext& context, Exchange& exchange,
                      const protocol::CreateTopicHeader& header) {
   auto config = read_topic(exchange, header);
   if (!config) return;
-  put_topics(context, {{*std::move(config), std::string(header.attributes)}}, arrival_of(exchange),
+  put_topics(context, context.access.quota_user(exchange),
+             {{*std::move(config), std::string(header.attributes)}}, arrival_of(exchange),
              reply_later(exchange));
 }
 
-void on_create_static_topic(BrokerContext& context, Exchange& exchange,
+void on_create_static_topic(RemotingContext& context, Exchange& exchange,
                             const protocol::CreateTopicHeader& header) {
   auto config = read_topic(exchange, header);
   if (!config) return;
@@ -61,10 +62,11 @@ void on_create_static_topic(BrokerContext& context, Exchange& exchange,
   if (!detail)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           detail.error().message);
-  put_static_topic(context, *std::move(config), *detail, reply_later(exchange));
+  put_static_topic(context, context.access.quota_user(exchange), *std::move(config), *detail,
+                   reply_later(exchange));
 }
 
-void on_create_topic_list(BrokerContext& context, Exchange& exchange) {
+void on_create_topic_list(RemotingContext& context, Exchange& exchange) {
   auto list = protocol::TopicConfigList::from_json(exchange.request().body);
   if (!list)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
@@ -74,20 +76,21 @@ void on_create_topic_list(BrokerContext& context, Exchange& exchange) {
     std::string attributes = state::attribute_text(config.attributes);
     changes.push_back({std::move(config), std::move(attributes)});
   }
-  put_topics(context, std::move(changes), arrival_of(exchange), reply_later(exchange));
+  put_topics(context, context.access.quota_user(exchange), std::move(changes), arrival_of(exchange),
+             reply_later(exchange));
 }
 
-void on_delete_topic(BrokerContext& context, Exchange& exchange,
+void on_delete_topic(RemotingContext& context, Exchange& exchange,
                      const protocol::TopicHeader& header) {
   delete_topics(context, {std::string(header.topic)}, reply_later(exchange));
 }
 
-void on_purge_topic(BrokerContext& context, Exchange& exchange,
+void on_purge_topic(RemotingContext& context, Exchange& exchange,
                     const protocol::TopicHeader& header) {
   purge_topic(context, std::string(header.topic), reply_later(exchange));
 }
 
-void on_delete_topic_list(BrokerContext& context, Exchange& exchange) {
+void on_delete_topic_list(RemotingContext& context, Exchange& exchange) {
   auto list = protocol::TopicDeletionList::from_json(exchange.request().body);
   if (auto refusal = refuses_deletion_list("topic", list ? list->topics.size() : 0)) {
     return reply(exchange, *std::move(refusal));
@@ -95,7 +98,7 @@ void on_delete_topic_list(BrokerContext& context, Exchange& exchange) {
   delete_topics(context, std::move(list->topics), reply_later(exchange));
 }
 
-void on_all_topics(BrokerContext& context, Exchange& exchange,
+void on_all_topics(RemotingContext& context, Exchange& exchange,
                    const protocol::TopicPageHeader& header) {
   const state::TopicTable& table = context.storage.state().topics();
   const auto page = table_page(table.all(), header.first, json_bytes);
@@ -108,7 +111,7 @@ void on_all_topics(BrokerContext& context, Exchange& exchange,
   exchange.reply(std::move(answer));
 }
 
-void on_topic_config(BrokerContext& context, Exchange& exchange,
+void on_topic_config(RemotingContext& context, Exchange& exchange,
                      const protocol::TopicHeader& header) {
   const auto queue = resolve_queue(context, header.topic);
   if (!queue) {
@@ -122,7 +125,7 @@ void on_topic_config(BrokerContext& context, Exchange& exchange,
       body_response(with_mapping ? protocol::to_json_with_mapping(shown) : shown.to_json()));
 }
 
-void on_topic_stats(BrokerContext& context, Exchange& exchange,
+void on_topic_stats(RemotingContext& context, Exchange& exchange,
                     const protocol::TopicHeader& header) {
   answer_from_log(context, exchange,
                   [&context, topic = std::string(header.topic)](LogLookup& lookup) {
@@ -130,20 +133,20 @@ void on_topic_stats(BrokerContext& context, Exchange& exchange,
                   });
 }
 
-void on_system_topics(BrokerContext& context, Exchange& exchange) {
+void on_system_topics(RemotingContext& context, Exchange& exchange) {
   protocol::TopicList list;
   list.topics = context.storage.system_topics().names();
   exchange.reply(body_response(list.to_json()));
 }
 
-void on_consumed_by_who(BrokerContext& context, Exchange& exchange,
+void on_consumed_by_who(RemotingContext& context, Exchange& exchange,
                         const protocol::TopicHeader& header) {
   protocol::GroupList list;
   list.groups = groups_of_topic(context, header.topic);
   exchange.reply(body_response(list.to_json()));
 }
 
-void on_success(BrokerContext& /*context*/, Exchange& exchange) {
+void on_success(RemotingContext& /*context*/, Exchange& exchange) {
   exchange.reply(ResponseCode::kSuccess);
 }
 
@@ -160,16 +163,16 @@ constexpr auto kRows = std::to_array<Row>({
      administration(needs::delete_topics)},
     {RequestCode::kUpdateAndCreateStaticTopic, typed<on_create_static_topic>,
      administration(needs::topic<"topic", access::kCreate>)},
-    a_list({RequestCode::kGetAllTopicConfig, typed<on_all_topics>,
-            anybody_serves(needs::every_topic<access::kList>)}),
+    as_list_request({RequestCode::kGetAllTopicConfig, typed<on_all_topics>,
+                     anybody_serves(needs::every_topic<access::kList>)}),
     {RequestCode::kGetTopicConfig, typed<on_topic_config>,
      anybody_serves(needs::topic<"topic", access::kGet>)},
     {RequestCode::kGetTopicStatsInfo, typed<on_topic_stats>,
      anybody_serves(needs::topic<"topic", access::kGet>)},
     {RequestCode::kGetSystemTopicListFromBroker, on_system_topics,
      anybody_serves(needs::every_topic<access::kList>)},
-    a_list({RequestCode::kQueryTopicConsumeByWho, typed<on_consumed_by_who>,
-            anybody_serves(needs::topic<"topic", access::kGet>)}),
+    as_list_request({RequestCode::kQueryTopicConsumeByWho, typed<on_consumed_by_who>,
+                     anybody_serves(needs::topic<"topic", access::kGet>)}),
     // Queues hold nothing below the log's begin: trimming removes it at once, there is nothing to
     // clean.
     {RequestCode::kCleanExpiredConsumeQueue, on_success,

@@ -18,14 +18,14 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-void on_end(BrokerContext& context, Exchange& exchange,
+void on_end(RemotingContext& context, Exchange& exchange,
             const protocol::EndTransactionHeader& header) {
   EndRequest request{.producer_group = std::string(header.producer_group),
                      .message_id = std::string(header.message_id),
                      .half = LogPosition(header.half_position),
                      .half_offset = QueueOffset(header.half_offset),
                      .from_check = header.from_check,
-                     .check = context.access->topic_check(exchange)};
+                     .check = context.access.topic_check(exchange)};
   switch (header.how) {
     case 0:
       return;  // it does not know yet, and will be asked; RocketMQ does not answer either
@@ -39,18 +39,18 @@ void on_end(BrokerContext& context, Exchange& exchange,
       return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                             fmt::format("commitOrRollback field wrong: {}", header.how));
   }
-  context.transactions->end(std::move(request), reply_later(exchange));
+  context.messaging.transactions.end(std::move(request), reply_later(exchange));
 }
 
-void on_resume(BrokerContext& context, Exchange& exchange,
+void on_resume(RemotingContext& context, Exchange& exchange,
                const protocol::ResumeTransactionHeader& header) {
   const auto id = protocol::decode_message_id(header.message_id);
   if (!id) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           fmt::format("msgId {} is not an offset message id", header.message_id));
   }
-  context.transactions->resume(id->position, context.access->topic_check(exchange),
-                               reply_later(exchange));
+  context.messaging.transactions.resume(id->position, context.access.topic_check(exchange),
+                                        reply_later(exchange));
 }
 
 constexpr auto kRows = std::to_array<Row>({

@@ -16,8 +16,8 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-bool by_super(const BrokerContext& context, const Exchange& exchange) {
-  return context.access->is_super(exchange.request());
+bool by_super(const RemotingContext& context, const Exchange& exchange) {
+  return context.access.is_super(exchange.request());
 }
 
 // nullopt: the request has been refused.
@@ -32,7 +32,7 @@ std::optional<protocol::UserInfo> read_user(Exchange& exchange,
   return *std::move(user);
 }
 
-void on_create_user(BrokerContext& context, Exchange& exchange,
+void on_create_user(RemotingContext& context, Exchange& exchange,
                     const protocol::UserHeader& header) {
   if (const auto user = read_user(exchange, header)) {
     create_user(context, *user, by_super(context, exchange), arrival_of(exchange),
@@ -40,19 +40,19 @@ void on_create_user(BrokerContext& context, Exchange& exchange,
   }
 }
 
-void on_update_user(BrokerContext& context, Exchange& exchange,
+void on_update_user(RemotingContext& context, Exchange& exchange,
                     const protocol::UserHeader& header) {
   if (const auto user = read_user(exchange, header)) {
     update_user(context, *user, by_super(context, exchange), reply_later(exchange));
   }
 }
 
-void on_delete_user(BrokerContext& context, Exchange& exchange,
+void on_delete_user(RemotingContext& context, Exchange& exchange,
                     const protocol::UserHeader& header) {
   delete_user(context, header.name, by_super(context, exchange), reply_later(exchange));
 }
 
-void on_get_user(BrokerContext& context, Exchange& exchange, const protocol::UserHeader& header) {
+void on_get_user(RemotingContext& context, Exchange& exchange, const protocol::UserHeader& header) {
   if (header.name.empty()) {
     return exchange.reply(ResponseCode::kInvalidParameter, Cause::kBadUserChange,
                           "The username is blank");
@@ -63,13 +63,13 @@ void on_get_user(BrokerContext& context, Exchange& exchange, const protocol::Use
   exchange.reply(ResponseCode::kSuccess);  // without a body: there is none
 }
 
-void on_list_users(BrokerContext& context, Exchange& exchange,
+void on_list_users(RemotingContext& context, Exchange& exchange,
                    const protocol::FilterHeader& header) {
   const auto found = users(context, header.filter, by_super(context, exchange));
   exchange.reply(body_response(found.empty() ? std::string() : protocol::to_json(found)));
 }
 
-void on_put_rules(BrokerContext& context, Exchange& exchange,
+void on_put_rules(RemotingContext& context, Exchange& exchange,
                   const protocol::SubjectHeader& header) {
   auto acl = protocol::AclInfo::from_json(exchange.request().body);
   if (!acl)
@@ -79,20 +79,20 @@ void on_put_rules(BrokerContext& context, Exchange& exchange,
   put_rules(context, *acl, reply_later(exchange));
 }
 
-void on_delete_rules(BrokerContext& context, Exchange& exchange,
+void on_delete_rules(RemotingContext& context, Exchange& exchange,
                      const protocol::DeleteAclHeader& header) {
   delete_rules(context, header.subject, header.policy, header.resource, arrival_of(exchange),
                reply_later(exchange));
 }
 
-void on_get_rules(BrokerContext& context, Exchange& exchange,
+void on_get_rules(RemotingContext& context, Exchange& exchange,
                   const protocol::SubjectHeader& header) {
   const auto acl = rules_of(context, header.subject);
   if (!acl) return reply(exchange, acl.error());
   exchange.reply(body_response(acl->policies.empty() ? std::string() : acl->to_json()));
 }
 
-void on_list_rules(BrokerContext& context, Exchange& exchange,
+void on_list_rules(RemotingContext& context, Exchange& exchange,
                    const protocol::ListAclHeader& header) {
   const auto found = rules(context, header.subject_filter, header.resource_filter);
   exchange.reply(body_response(found.empty() ? std::string() : protocol::to_json(found)));
@@ -110,12 +110,12 @@ constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kAuthUpdateUser, typed<on_update_user>, kChanges},
     {RequestCode::kAuthDeleteUser, typed<on_delete_user>, kChanges},
     {RequestCode::kAuthGetUser, typed<on_get_user>, kAsks},
-    a_list({RequestCode::kAuthListUser, typed<on_list_users>, kAsks}),
+    as_list_request({RequestCode::kAuthListUser, typed<on_list_users>, kAsks}),
     {RequestCode::kAuthCreateAcl, typed<on_put_rules>, kChanges},
     {RequestCode::kAuthUpdateAcl, typed<on_put_rules>, kChanges},
     {RequestCode::kAuthDeleteAcl, typed<on_delete_rules>, kChanges},
     {RequestCode::kAuthGetAcl, typed<on_get_rules>, kAsks},
-    a_list({RequestCode::kAuthListAcl, typed<on_list_rules>, kAsks}),
+    as_list_request({RequestCode::kAuthListAcl, typed<on_list_rules>, kAsks}),
 });
 
 }  // namespace

@@ -19,7 +19,8 @@ std::string_view lite_of(const MessagingContext& context, std::string_view topic
   return protocol::is_valid_lite_name(lite) ? lite : std::string_view();
 }
 
-LitePlaces::LitePlaces(MessagingContext& context) : context_(context) {
+LitePlaces::LitePlaces(MessagingContext& context)
+    : LifecycleListener(context.lifecycle), context_(context) {
   context_.storage.add_observer(*this);
 }
 
@@ -54,7 +55,7 @@ void LitePlaces::on_committed(LogPosition committed) {
   }
 }
 
-void LitePlaces::begin_term() {
+void LitePlaces::on_following() {
   newest_.clear();
   on_their_way_.clear();
 }

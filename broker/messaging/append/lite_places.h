@@ -17,7 +17,7 @@ namespace gantry::broker {
 std::string_view lite_of(const MessagingContext& context, std::string_view topic,
                          std::string_view properties);
 
-class LitePlaces final : private storage::CommitObserver {
+class LitePlaces final : private LifecycleListener, private storage::CommitObserver {
  public:
   explicit LitePlaces(MessagingContext& context);
   ~LitePlaces() override;
@@ -29,10 +29,11 @@ class LitePlaces final : private storage::CommitObserver {
   Place next(std::string_view queue) const;
   // It has been given to the record at [position, end).
   void take(std::string_view queue, QueueOffset offset, LogPosition position, LogPosition end);
-  // What was on its way has been committed, or never will be.
-  void begin_term();
 
  private:
+  // What was on its way has been committed, or never will be.
+  void on_following() override;
+  void on_leading(Term /*term*/) override { on_following(); }
   struct Newest {
     QueueOffset offset;
     LogPosition position;

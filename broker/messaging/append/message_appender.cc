@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/append/message_appender.h"
 
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/queue/light_queues.h"
 #include "protocol/lite.h"
 #include "protocol/properties.h"
@@ -62,8 +61,12 @@ Refusal put_failure(const Error& error) {
   }
 }
 
-MessageAppender::MessageAppender(MessagingContext& context, replog::LogAppender log)
-    : context_(context), log_(log) {
+MessageAppender::MessageAppender(MessagingContext& context, LitePlaces& places,
+                                 replog::LogAppender log)
+    : LifecycleListener(context.lifecycle, Stage::kAppender),
+      context_(context),
+      places_(places),
+      log_(log) {
   context_.storage.add_observer(*this);
   timer_ = context_.loop.every(kSweepPeriod, [this] { sweep_timeouts(); });
 }
@@ -72,9 +75,8 @@ MessageAppender::~MessageAppender() { context_.storage.remove_observer(*this); }
 
 // The record says where the message stands in its lite topic, and leads to the one before it.
 Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
-  LitePlaces& places = context_.lites->places;
   const std::string queue = protocol::lite_queue(message.topic, std::exchange(message.lite, {}));
-  const LitePlaces::Place place = places.next(queue);
+  const LitePlaces::Place place = places_.next(queue);
   lite_properties_.assign(message.properties);
   protocol::append_property(lite_properties_, protocol::property::kLiteQueue, queue);
   protocol::append_property(lite_properties_, protocol::property::kLiteOffset,
@@ -87,17 +89,16 @@ Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
     message.step = storage::LiteLink{place.previous};
   }
   auto appended = append(message);
-  if (appended) places.take(queue, place.offset, appended->position, appended->end);
+  if (appended) places_.take(queue, place.offset, appended->position, appended->end);
   return appended;
 }
 
 Result<Appended> MessageAppender::append_light(OutgoingMessage message) {
-  LitePlaces& places = context_.lites->places;
   std::vector<protocol::LightQueueEntry> entries;
   for (const auto queue : protocol::light_queue_names(std::exchange(message.light_queues, {}))) {
     // Apache RocketMQ may have stored the message before it waited.
     if (!protocol::is_valid_light_queue_name(queue)) continue;
-    const LitePlaces::Place place = places.next(queue);
+    const LitePlaces::Place place = places_.next(queue);
     entries.push_back({queue, place.offset, place.previous});
   }
   if (entries.empty()) return append(message);
@@ -113,7 +114,7 @@ Result<Appended> MessageAppender::append_light(OutgoingMessage message) {
   auto appended = append(message);
   if (!appended) return appended;
   for (const protocol::LightQueueEntry& entry : entries) {
-    places.take(entry.queue, entry.offset, appended->position, appended->end);
+    places_.take(entry.queue, entry.offset, appended->position, appended->end);
   }
   return appended;
 }
@@ -207,7 +208,7 @@ void MessageAppender::sweep_timeouts() {
   }
 }
 
-void MessageAppender::stop() {
+void MessageAppender::on_following() {
   while (!waiters_.empty()) waiters_.take().done(Outcome::kStopped);
 }
 

@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "broker/common/refusal.h"
 #include "broker/common/stats.h"
+#include "broker/messaging/append/lite_places.h"
 #include "broker/messaging/context.h"
 #include "replog/commit_queue.h"
 #include "storage/record_step.h"
@@ -57,14 +58,14 @@ struct Appended {
 // RocketMQ's answer to an append that has failed.
 Refusal put_failure(const Error& error);
 
-class MessageAppender final : private storage::CommitObserver {
+class MessageAppender final : private LifecycleListener, private storage::CommitObserver {
  public:
   enum class Outcome : std::uint8_t { kCommitted, kFlushTimeout, kStopped };
   // Runs once: when everything below `end` is committed, when syncFlushTimeout has passed (the
   // message stays and will commit later), or when the broker stops before that.
   using OnCommit = std::move_only_function<void(Outcome)>;
 
-  MessageAppender(MessagingContext& context, replog::LogAppender log);
+  MessageAppender(MessagingContext& context, LitePlaces& places, replog::LogAppender log);
   ~MessageAppender() override;
 
   Result<Appended> append(const OutgoingMessage& message);
@@ -77,10 +78,11 @@ class MessageAppender final : private storage::CommitObserver {
   // `end` must not be below that of the call before. If it is committed, `done` runs at once.
   void when_committed(LogPosition end, OnCommit done);
   std::size_t waiting() const { return waiters_.size(); }
-  // Answers what still waits with kStopped.
-  void stop();
 
  private:
+  // Answers what still waits with kStopped.
+  void on_following() override;
+  void on_stopped() override { on_following(); }
   struct Waiter {
     std::int64_t since_us;
     OnCommit done;
@@ -92,6 +94,7 @@ class MessageAppender final : private storage::CommitObserver {
   Result<Appended> append_light(OutgoingMessage message);
 
   MessagingContext& context_;
+  LitePlaces& places_;
   replog::LogAppender log_;
   std::string lite_properties_;  // of one append
   replog::CommitQueue<Waiter> waiters_;

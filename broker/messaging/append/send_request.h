@@ -33,7 +33,8 @@ struct SendRequest {
 
   std::string_view body;
   protocol::RecordHost born_host;
-  TopicCheck check{};  // for the light message queues that it names; empty: all are allowed
+  TopicCheck check{};       // for the light message queues that it names; empty: all are allowed
+  std::string_view user{};  // whose quotas apply; empty if none do
 };
 
 struct SendRefusal : Refusal {

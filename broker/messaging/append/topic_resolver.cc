@@ -5,7 +5,6 @@
 
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/queue/light_queues.h"
-#include "broker/messaging/quota/quotas.h"
 #include "logging/log.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
@@ -27,7 +26,7 @@ std::unexpected<Refusal> no_topic(std::string_view topic) {
 
 }  // namespace
 
-TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config) {
+TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config, std::string_view user) {
   const std::string name = config.topic_name;
   std::vector<protocol::TopicConfig> all(drafts_.begin(), drafts_.end());
   all.push_back(config);
@@ -40,9 +39,7 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kBadName,
                   fmt::format("topic[{}] not exist: its name has a '/' or over 255 bytes", name));
   }
-  Quotas& quotas = *context_.quotas;
-  if (auto refusal =
-          quotas.creations.refuses(quotas.user(), protocol::QuotaKind::kTopic, {&name, 1})) {
+  if (auto refusal = creations_.refuses(user, protocol::QuotaKind::kTopic, {&name, 1})) {
     return std::unexpected(*std::move(refusal));
   }
   if (is_preview_) return &drafts_.emplace_back(std::move(config));
@@ -54,15 +51,13 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config) {
         if (!done) kLog.warn("creating topic {} failed: {}", name, done.error().message);
       },
       whom_);
-  quotas.creations.note(quotas.user(), protocol::QuotaKind::kTopic, {&name, 1});
+  creations_.note(user, protocol::QuotaKind::kTopic, {&name, 1});
   if (const auto* created = context_.storage.proposals().find_topic(name)) return created;
   return no_topic(name);
 }
 
-TopicResolver::Resolved TopicResolver::for_send(std::string_view topic,
-                                                std::string_view default_topic,
-                                                std::int32_t default_topic_queue_nums,
-                                                bool unit_mode) {
+TopicResolver::Resolved TopicResolver::for_send(const SendRequest& send) {
+  const std::string_view topic = send.topic;
   const state::Proposals& proposals = context_.storage.proposals();
   if (const protocol::TopicConfig* found = proposals.find_topic(topic)) {
     if (state::is_forbidden_send_target(topic)) {
@@ -85,14 +80,14 @@ TopicResolver::Resolved TopicResolver::for_send(std::string_view topic,
     return std::unexpected(Refusal{ResponseCode::kNoPermission, Cause::kReservedName,
                                    state::send_forbidden_remark(topic)});
   }
-  const std::int32_t sys_flag = !unit_mode                     ? 0
+  const std::int32_t sys_flag = !send.unit_mode                ? 0
                                 : state::is_retry_topic(topic) ? protocol::kTopicSysFlagUnitSub
                                                                : protocol::kTopicSysFlagUnit;
-  if (const protocol::TopicConfig* pattern = proposals.find_topic(default_topic)) {
+  if (const protocol::TopicConfig* pattern = proposals.find_topic(send.default_topic)) {
     auto inherited = state::inherit_topic(
         *pattern, topic,
-        {default_topic_queue_nums, sys_flag, context_.config.auto_create_topic_enable});
-    if (inherited) return create(std::move(*inherited));
+        {send.default_topic_queue_nums, sys_flag, context_.config.auto_create_topic_enable});
+    if (inherited) return create(std::move(*inherited), send.user);
   }
   if (!state::is_retry_topic(topic)) return no_topic(topic);
   return create(

@@ -9,7 +9,9 @@
 #include <string_view>
 
 #include "broker/common/refusal.h"
+#include "broker/messaging/append/send_request.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/quota/creation_quota.h"
 #include "protocol/topic_config.h"
 
 namespace gantry::broker {
@@ -19,21 +21,20 @@ class TopicResolver {
   using Resolved = std::expected<const protocol::TopicConfig*, Refusal>;  // never null
   using For = state::Proposals::For;
 
-  explicit TopicResolver(MessagingContext& context, For whom = For::kClient)
-      : context_(context), whom_(whom) {}
+  TopicResolver(MessagingContext& context, CreationQuota& creations, For whom = For::kClient)
+      : context_(context), creations_(creations), whom_(whom) {}
 
   // A resolver that creates nothing. It returns drafts of the missing topics, or the refusal that
   // creating all of them would meet. The drafts last as long as the resolver.
   TopicResolver preview() const {
-    TopicResolver resolver(context_, whom_);
+    TopicResolver resolver(context_, creations_, whom_);
     resolver.is_preview_ = true;
     return resolver;
   }
   bool has_drafts() const { return !drafts_.empty(); }
 
   // The checks of every send: name, forbidden targets, existence or creation.
-  Resolved for_send(std::string_view topic, std::string_view default_topic,
-                    std::int32_t default_topic_queue_nums, bool unit_mode);
+  Resolved for_send(const SendRequest& send);
   // %RETRY%group and %DLQ%group, created when missing.
   Resolved retry_topic(std::string_view group, std::int32_t queue_nums, bool unit_mode = false);
   // Where consumers of POP find what `topic` does not keep for the group any more.
@@ -41,8 +42,10 @@ class TopicResolver {
   Resolved dlq_topic(std::string_view group);
 
  private:
-  Resolved create(protocol::TopicConfig config);
+  // Retry and dead-letter topics count against no quota, so they need no user.
+  Resolved create(protocol::TopicConfig config, std::string_view user = {});
   MessagingContext& context_;
+  CreationQuota& creations_;
   const For whom_;
   bool is_preview_ = false;
   std::list<protocol::TopicConfig> drafts_;

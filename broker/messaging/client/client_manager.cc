@@ -10,7 +10,6 @@
 #include "broker/common/memory_budgets.h"
 #include "broker/messaging/append/topic_resolver.h"
 #include "broker/messaging/client/client_footprint.h"
-#include "broker/messaging/client/group_resolver.h"
 #include "logging/log.h"
 #include "runtime/process_limits.h"
 #include "state/footprint.h"
@@ -86,8 +85,12 @@ std::vector<std::string> ConsumerGroup::client_ids() const {
   return {ids.begin(), ids.end()};
 }
 
-ClientManager::ClientManager(MessagingContext& context)
-    : context_(context),
+ClientManager::ClientManager(MessagingContext& context, GroupResolver& groups,
+                             CreationQuota& creations)
+    : LifecycleListener(context.lifecycle, Stage::kTables),
+      context_(context),
+      groups_(groups),
+      creations_(creations),
       start_ms_(context.clock.wall_ms() - context.clock.steady_us() / 1000),
       may_wake_us_(context.clock.steady_us() + kWakeIntervalUs),
       memory_budget_("clients and their subscriptions",
@@ -95,7 +98,6 @@ ClientManager::ClientManager(MessagingContext& context)
                      memory::Holds::kOfConnections),
       waiting_budget_("heartbeats waiting to be processed", memory_budget_.bytes_max(),
                       memory::Holds::kOfConnections) {
-  context_.storage.add_role_observer(*this);
   expiry_timer_ = context_.loop.every(kExpiryPeriod, [this] { expire(); });
   keeper_timer_ = context_.loop.every(kKeeperPeriod, [this] {
     keeper().write_due([this](const std::string& name) { return consumers(name); });
@@ -103,8 +105,6 @@ ClientManager::ClientManager(MessagingContext& context)
   silence_timer_ =
       context_.loop.every(kSilenceCheckPeriod, [this] { wake_consumers_of_silent_leader(); });
 }
-
-ClientManager::~ClientManager() { context_.storage.remove_role_observer(*this); }
 
 SubscriptionReplicator& ClientManager::keeper() {
   if (!keeper_) {
@@ -180,15 +180,17 @@ std::vector<std::string> ClientManager::groups_subscribing(std::string_view topi
   return result;
 }
 
-std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client,
+std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client, std::string_view user,
                                                      protocol::HeartbeatData data, WhenTaken done) {
   if (std::string why = too_much(data); !why.empty()) {
     return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge, std::move(why)};
   }
   drop_repeated_groups(data.consumers);
   client.last_heartbeat_ms = now_ms();
-  Heartbeat heartbeat{
-      .done = std::move(done), .channel = std::move(client), .data = std::move(data)};
+  Heartbeat heartbeat{.done = std::move(done),
+                      .channel = std::move(client),
+                      .user = std::string(user),
+                      .data = std::move(data)};
   heartbeat.subscription_changed = heartbeat.data.heartbeat_fingerprint == 0;
   if (const auto admitted = admit(heartbeat); !admitted) {
     keep_alive(heartbeat);
@@ -308,13 +310,13 @@ bool ClientManager::erase_subscriptions(ConsumerGroup& group, Gone&& gone) {
 }
 
 void ClientManager::take_consumer(Heartbeat& heartbeat, const protocol::ConsumerData& data) {
-  const auto* config = find_or_create_group(context_, data.group_name);
+  const auto* config = groups_.find_or_create(data.group_name, heartbeat.user);
   if (config == nullptr) return;
   const bool notify = config->notify_consumer_ids_changed_enable;
   if (context_.storage.leading()) {
     // Without room for it, the client hears why when it sends a message back.
-    std::ignore = TopicResolver(context_).retry_topic(data.group_name, config->retry_queue_nums,
-                                                      data.unit_mode);
+    std::ignore = TopicResolver(context_, creations_)
+                      .retry_topic(data.group_name, config->retry_queue_nums, data.unit_mode);
   }
   const std::int32_t fingerprint = heartbeat.data.heartbeat_fingerprint;
   if (fingerprint != 0) {

@@ -19,8 +19,10 @@
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
 #include "broker/messaging/client/client_session.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/client/subscription_replicator.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/quota/creation_quota.h"
 #include "memory/memory_budget.h"
 #include "protocol/client_connection.h"
 #include "protocol/heartbeat.h"
@@ -73,20 +75,19 @@ struct ProducerGroup {
 inline constexpr std::size_t kHeartbeatGroupsMax = 2000;
 inline constexpr std::size_t kHeartbeatSubscriptionsMax = 10000;
 
-class ClientManager final : private storage::RoleObserver {
+class ClientManager final : private LifecycleListener {
  public:
-  explicit ClientManager(MessagingContext& context);
-  ~ClientManager() override;
+  ClientManager(MessagingContext& context, GroupResolver& groups, CreationQuota& creations);
 
   // `done`: whether the broker knew other subscriptions of the client. Runs at once or later,
   // unless this returns why the heartbeat is not taken.
   using WhenTaken = std::move_only_function<void(bool subscription_changed)>;
-  std::optional<Refusal> take_heartbeat(ClientChannel client, protocol::HeartbeatData data,
-                                        WhenTaken done);
+  std::optional<Refusal> take_heartbeat(ClientChannel client, std::string_view user,
+                                        protocol::HeartbeatData data, WhenTaken done);
   // The client leaves the groups. An empty name is none.
   void unregister(SessionId session, const std::string& producer_group,
                   const std::string& consumer_group);
-  void on_session_ended(SessionId session);
+  void on_session_ended(SessionId session) override;
 
   // Null: no such group is online. Valid until the next heartbeat or close.
   const ConsumerGroup* consumers(std::string_view group) const;
@@ -116,6 +117,7 @@ class ClientManager final : private storage::RoleObserver {
   struct Heartbeat {
     WhenTaken done;
     ClientChannel channel;
+    std::string user;
     protocol::HeartbeatData data;
     std::size_t next = 0;  // of its consumer groups
     bool subscription_changed = false;
@@ -152,6 +154,8 @@ class ClientManager final : private storage::RoleObserver {
   std::int64_t now_ms() const { return start_ms_ + context_.clock.steady_us() / 1000; }
 
   MessagingContext& context_;
+  GroupResolver& groups_;
+  CreationQuota& creations_;
   const std::int64_t start_ms_;  // of the monotonic clock
   std::int64_t may_wake_us_;
   std::map<std::string, ConsumerGroup, std::less<>> consumers_;

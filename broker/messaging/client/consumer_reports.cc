@@ -5,14 +5,14 @@
 #include <utility>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/client/client_manager.h"
 #include "memory/estimates.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
 
-ConsumerReports::ConsumerReports(MessagingContext& context)
+ConsumerReports::ConsumerReports(MessagingContext& context, const ClientManager& clients)
     : context_(context),
+      clients_(clients),
       memory_budget_("reports of consumers", report_bytes(runtime::process_limits().memory_bytes)) {
 }
 
@@ -21,7 +21,7 @@ void ConsumerReports::refresh() {
   if (round_ || (begun_us_ && now_us - *begun_us_ < kIntervalUs)) return;
   begun_us_ = now_us;
   round_ = Round{};
-  for (const auto& [name, group] : context_.clients->all_consumers()) {
+  for (const auto& [name, group] : clients_.all_consumers()) {
     for (const auto& [id, channel] : group.channels) {
       round_->questions.push_back({{name, id}, channel.client_id, channel.session});
     }

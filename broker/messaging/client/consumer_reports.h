@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "base/lifetime.h"
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/context.h"
 #include "memory/memory_budget.h"
@@ -28,7 +29,7 @@ class ConsumerReports {
   static constexpr std::int64_t kIntervalUs = 10'000'000;
   static constexpr std::size_t kAtOnce = 16;
 
-  explicit ConsumerReports(MessagingContext& context);
+  ConsumerReports(MessagingContext& context, const ClientManager& clients);
 
   // Does nothing while a round is under way, or if the last one began less than kIntervalUs ago.
   void refresh();
@@ -62,6 +63,7 @@ class ConsumerReports {
   Topics own_topics(protocol::ConsumerRunningInfo info) const;
 
   MessagingContext& context_;
+  const ClientManager& clients_;
   memory::MemoryBudget memory_budget_;  // for each round
   std::optional<Round> round_;
   std::map<Key, Topics> reports_;

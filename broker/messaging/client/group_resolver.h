@@ -9,23 +9,31 @@
 
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/quota/creation_quota.h"
 #include "protocol/subscription_group_config.h"
 
 namespace gantry::broker {
 
-// Null: unknown and not to be created (disabled, no room, or the name is not allowed). The pointer
-// is valid until the next change of the state.
-const protocol::SubscriptionGroupConfig* find_or_create_group(MessagingContext& context,
-                                                              std::string_view group);
+class GroupResolver {
+ public:
+  GroupResolver(MessagingContext& context, CreationQuota& creations)
+      : context_(context), creations_(creations) {}
 
-// The same result, but nothing is created. A request uses this until it has passed all its checks.
-// The pointer is also invalid after the next call.
-const protocol::SubscriptionGroupConfig* preview_group(MessagingContext& context,
-                                                       std::string_view group);
-// Creates all of these groups, which have been previewed and do not exist, or none of them.
-std::optional<Refusal> create_groups(MessagingContext& context, std::span<const std::string> names);
+  // Null: unknown and not to be created (disabled, no room, or the name is not allowed). The
+  // pointer is valid until the next change of the state.
+  const protocol::SubscriptionGroupConfig* find_or_create(std::string_view group,
+                                                          std::string_view user);
+  // The same result, but nothing is created. A request uses this until it has passed all its
+  // checks. The pointer is also invalid after the next call.
+  const protocol::SubscriptionGroupConfig* preview(std::string_view group, std::string_view user);
+  // Creates all of these groups, which have been previewed and do not exist, or none of them.
+  std::optional<Refusal> create(std::span<const std::string> names, std::string_view user);
+  // What the client hears when that has returned null: `remark`, and why if there was no room.
+  Refusal not_found(std::string_view group, std::string_view user, std::string remark);
 
-// What the client hears when that has returned null: `remark`, and why if there was no room.
-Refusal no_group(MessagingContext& context, std::string_view group, std::string remark);
+ private:
+  MessagingContext& context_;
+  CreationQuota& creations_;
+};
 
 }  // namespace gantry::broker

@@ -5,8 +5,6 @@
 
 #include <utility>
 
-#include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/queue/named_queue.h"
 
 namespace gantry::broker {
@@ -38,8 +36,8 @@ std::expected<MessageFilter, PullRefusal> filter_of(const MessagingContext& cont
 // one (Go), gets everything of the topic, of which the client picks what it wants, as it always
 // does. RocketMQ refuses the newer one until the next heartbeat, which may be half a minute away.
 std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& context,
+                                                       const ConsumerGroup* group,
                                                        const PullRequest& pull) {
-  const ConsumerGroup* group = context.clients->consumers(pull.group);
   const state::GroupSubscriptions* known = context.storage.state().subscriptions().find(pull.group);
   if (group == nullptr && known == nullptr) {
     return refuse(ResponseCode::kSubscriptionNotExist, Cause::kNoSubscription,
@@ -99,9 +97,8 @@ bool may_read(const MessagingContext& context, std::string_view group, std::stri
   return (context.storage.state().groups().forbidden(group, topic) & protocol::kPermRead) == 0;
 }
 
-std::expected<PullPermit, PullRefusal> may_pull(MessagingContext& context,
-                                                const PullRequest& pull) {
-  const config::BrokerConfig& c = context.config;
+std::expected<PullPermit, PullRefusal> PullRules::may_pull(const PullRequest& pull) {
+  const config::BrokerConfig& c = context_.config;
   if ((c.broker_permission & protocol::kPermRead) == 0) {
     return forbid(Forbidden::kBroker,
                   fmt::format("the broker[{}] pulling message is forbidden", c.broker_ip1));
@@ -110,17 +107,17 @@ std::expected<PullPermit, PullRefusal> may_pull(MessagingContext& context,
     return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
                   fmt::format("the broker[{}] for lite pull consumer is forbidden", c.broker_ip1));
   }
-  const auto* group = context.storage.proposals().find_group(pull.group);
+  const auto* group = context_.storage.proposals().find_group(pull.group);
   const PullPermit permit{.is_new_group = group == nullptr};
-  if (permit.is_new_group) group = preview_group(context, pull.group);
+  if (permit.is_new_group) group = groups_.preview(pull.group, pull.user);
   if (group == nullptr) {
-    return std::unexpected(no_group(
-        context, pull.group, fmt::format("subscription group [{}] does not exist", pull.group)));
+    return std::unexpected(groups_.not_found(
+        pull.group, pull.user, fmt::format("subscription group [{}] does not exist", pull.group)));
   }
   if (!group->consume_enable) {
     return forbid(Forbidden::kGroup, "subscription group no permission, " + pull.group);
   }
-  const auto queue = resolve_queue(context, pull.topic);
+  const auto queue = resolve_queue(context_, pull.topic);
   if (!queue) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("topic[{}] not exist, apply first please!", pull.topic));
@@ -140,8 +137,7 @@ std::expected<PullPermit, PullRefusal> may_pull(MessagingContext& context,
   return permit;
 }
 
-std::expected<MessageFilter, PullRefusal> filter_for(const MessagingContext& context,
-                                                     const PullRequest& pull) {
+std::expected<MessageFilter, PullRefusal> PullRules::filter_for(const PullRequest& pull) const {
   if (pull.has(PullRequest::kFlagSubscription)) {
     if (pull.expression_type.empty() || pull.expression_type == protocol::kExpressionTypeTag) {
       if (pull.subscription == protocol::kSubscribeAll) return MessageFilter();
@@ -154,9 +150,9 @@ std::expected<MessageFilter, PullRefusal> filter_for(const MessagingContext& con
       return refuse(ResponseCode::kSubscriptionParseFailed, Cause::kBadFilter,
                     "parse the consumer's subscription failed");
     }
-    return filter_of(context, *data);
+    return filter_of(context_, *data);
   }
-  return group_filter(context, pull);
+  return group_filter(context_, clients_.consumers(pull.group), pull);
 }
 
 }  // namespace gantry::broker

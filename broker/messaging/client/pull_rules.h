@@ -7,6 +7,8 @@
 #include <expected>
 
 #include "broker/common/refusal.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/read/message_filter.h"
 #include "broker/messaging/read/pull_request.h"
@@ -39,9 +41,20 @@ bool may_read(const MessagingContext& context, std::string_view group, std::stri
 struct PullPermit {
   bool is_new_group = false;  // the caller creates it once nothing else can refuse the request
 };
-std::expected<PullPermit, PullRefusal> may_pull(MessagingContext& context, const PullRequest& pull);
-// By the subscription that the pull names, or by its group's.
-std::expected<MessageFilter, PullRefusal> filter_for(const MessagingContext& context,
-                                                     const PullRequest& pull);
+
+class PullRules {
+ public:
+  PullRules(MessagingContext& context, GroupResolver& groups, const ClientManager& clients)
+      : context_(context), groups_(groups), clients_(clients) {}
+
+  std::expected<PullPermit, PullRefusal> may_pull(const PullRequest& pull);
+  // By the subscription that the pull names, or by its group's.
+  std::expected<MessageFilter, PullRefusal> filter_for(const PullRequest& pull) const;
+
+ private:
+  MessagingContext& context_;
+  GroupResolver& groups_;
+  const ClientManager& clients_;
+};
 
 }  // namespace gantry::broker

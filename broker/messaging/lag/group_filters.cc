@@ -4,7 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "protocol/group_topics.h"
 #include "protocol/light_queue.h"
@@ -44,7 +43,7 @@ void GroupFilters::remember(const PullRequest& request) {
 
 FilterText GroupFilters::find(std::string_view group, std::string_view topic) const {
   if (protocol::is_retry_topic(topic)) return {};  // these messages have matched before
-  const ConsumerGroup* const online = context_.clients->consumers(group);
+  const ConsumerGroup* const online = clients_.consumers(group);
   const auto* const replicated = context_.storage.state().subscriptions().find(group);
   const auto* data = online == nullptr ? nullptr : online->subscription(topic);
   if (data == nullptr) {
@@ -73,7 +72,7 @@ void GroupFilters::forget_deleted() {
   }
 }
 
-void GroupFilters::clear() {
+void GroupFilters::on_following() {
   requested_.clear();
   bytes_ = 0;
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/string_hash.h"
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/read/pull_request.h"
 #include "protocol/subscription_data.h"
@@ -25,10 +26,13 @@ inline bool matches_everything(std::string_view expression) {
   return expression.empty() || expression == protocol::kSubscribeAll;
 }
 
-class GroupFilters {
+class GroupFilters final : private LifecycleListener {
  public:
-  GroupFilters(const MessagingContext& context, std::size_t bytes_max)
-      : context_(context), bytes_max_(bytes_max) {}
+  GroupFilters(const MessagingContext& context, const ClientManager& clients, std::size_t bytes_max)
+      : LifecycleListener(context.lifecycle),
+        context_(context),
+        clients_(clients),
+        bytes_max_(bytes_max) {}
 
   // For each accepted pull and pop.
   void note(const PullRequest& request) {
@@ -38,12 +42,13 @@ class GroupFilters {
   FilterText find(std::string_view group, std::string_view topic) const;
   // Drops the filters of deleted groups and topics.
   void forget_deleted();
-  void clear();
 
  private:
+  void on_following() override;  // requests go to the leader, so the filters would become stale
   void remember(const PullRequest& request);
 
   const MessagingContext& context_;
+  const ClientManager& clients_;
   const std::size_t bytes_max_;
   std::size_t bytes_ = 0;
   StringMap<StringMap<FilterText>> requested_;  // by group and topic

@@ -8,9 +8,6 @@
 
 #include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
-#include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/lite/lites.h"
-#include "broker/messaging/offset/consumer_offsets.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "broker/messaging/queue/queue_bounds.h"
@@ -57,14 +54,18 @@ bool has_stored_messages(const MessagingContext& context, std::string_view topic
 
 }  // namespace
 
-LagService::LagService(MessagingContext& context)
+LagService::LagService(MessagingContext& context, const ClientManager& clients,
+                       const ConsumerOffsets& offsets, LiteLags& lite_lags)
     : context_(context),
-      filters_(context, lag_bytes(runtime::process_limits().memory_bytes)),
+      clients_(clients),
+      offsets_(offsets),
+      lite_lags_(lite_lags),
+      filters_(context, clients, lag_bytes(runtime::process_limits().memory_bytes)),
       matches_(context, lag_bytes(runtime::process_limits().memory_bytes)) {}
 
 bool LagService::broadcasts(std::string_view group) const {
   using enum protocol::MessageModel;
-  if (const ConsumerGroup* const online = context_.clients->consumers(group)) {
+  if (const ConsumerGroup* const online = clients_.consumers(group)) {
     return online->message_model == kBroadcasting;
   }
   const auto* const replicated = context_.storage.state().subscriptions().find(group);
@@ -73,7 +74,7 @@ bool LagService::broadcasts(std::string_view group) const {
 }
 
 bool LagService::has_left(std::string_view group, std::string_view topic) const {
-  const ConsumerGroup* const online = context_.clients->consumers(group);
+  const ConsumerGroup* const online = clients_.consumers(group);
   return online != nullptr && !online->subscriptions.empty() &&
          online->subscription(topic) == nullptr && !protocol::is_retry_topic(topic) &&
          topic != bound_topic_of(context_, group) && agree_on_topics(*online);
@@ -93,7 +94,7 @@ std::vector<std::string> LagService::topics_of(const std::string& group) const {
     add_retries(own_pop_retry_topic(context_.storage.proposals(), group, topic));
   };
   for (const std::string& topic : context_.storage.offsets().topics_of(group)) add(topic);
-  if (const ConsumerGroup* const online = context_.clients->consumers(group)) {
+  if (const ConsumerGroup* const online = clients_.consumers(group)) {
     for (const auto& [topic, subscription] : online->subscriptions) add(topic);
   }
   if (const auto* const replicated = state.subscriptions().find(group)) {
@@ -110,7 +111,7 @@ QueueOffset LagService::first_unconsumed(const state::QueueKey& of,
   const auto& [group, topic, id] = of;
   auto offset = context_.storage.offsets().query(group, topic, id);
   if (!offset && !first_message_in_memory(context_, topic, id)) {
-    offset = begin_of_new_group(context_, group, topic, id).value_or(std::nullopt);
+    offset = offsets_.begin_of_new_group(group, topic, id).value_or(std::nullopt);
   }
   return std::clamp(offset.value_or(queue.min), queue.min, queue.max);
 }
@@ -191,13 +192,12 @@ std::optional<std::int64_t> LagService::lag_in_lites(LogLookup& lookup, const st
   const std::int64_t began_us = context_.clock.steady_us();
   if (!count.is_running && began_us >= count.next_us) {
     count.is_running = true;
-    context_.lites->lags.count(
-        group, 0, lifetime_.guard([this, &count, began_us](const auto& info) {
-          const std::int64_t now_us = context_.clock.steady_us();
-          count = {.messages = info ? std::optional(info->lag) : count.messages,
-                   .next_us =
-                       now_us + std::max(kLiteReuseMinUs, kLiteReuseFactor * (now_us - began_us))};
-        }));
+    lite_lags_.count(group, 0, lifetime_.guard([this, &count, began_us](const auto& info) {
+      const std::int64_t now_us = context_.clock.steady_us();
+      count = {
+          .messages = info ? std::optional(info->lag) : count.messages,
+          .next_us = now_us + std::max(kLiteReuseMinUs, kLiteReuseFactor * (now_us - began_us))};
+    }));
     if (!count.is_running) count.next_us = 0;
   }
   if (count.is_running) defer(lookup);

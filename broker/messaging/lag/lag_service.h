@@ -14,9 +14,12 @@
 
 #include "base/lifetime.h"
 #include "broker/common/log_lookup.h"
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lag/group_filters.h"
 #include "broker/messaging/lag/match_counter.h"
+#include "broker/messaging/lite/lite_lags.h"
+#include "broker/messaging/offset/consumer_offsets.h"
 
 namespace gantry::broker {
 
@@ -31,7 +34,8 @@ struct QueueLag {
 
 class LagService {
  public:
-  explicit LagService(MessagingContext& context);
+  LagService(MessagingContext& context, const ClientManager& clients,
+             const ConsumerOffsets& offsets, LiteLags& lite_lags);
 
   // Whether the group's consumers store their own offsets, by their latest heartbeat.
   bool broadcasts(std::string_view group) const;
@@ -65,6 +69,9 @@ class LagService {
   void resume_deferred();
 
   MessagingContext& context_;
+  const ClientManager& clients_;
+  const ConsumerOffsets& offsets_;
+  LiteLags& lite_lags_;
   GroupFilters filters_;
   MatchCounter matches_;
   std::map<std::string, LiteCount> lite_counts_;  // by group

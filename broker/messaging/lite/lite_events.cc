@@ -17,7 +17,8 @@ using Subscriber = state::LiteSubscriptions::Subscriber;
 
 }  // namespace
 
-LiteEvents::LiteEvents(MessagingContext& context) : context_(context) {
+LiteEvents::LiteEvents(MessagingContext& context, Wake wake)
+    : LifecycleListener(context.lifecycle), context_(context), wake_(std::move(wake)) {
   context_.storage.add_observer(*this);
 }
 

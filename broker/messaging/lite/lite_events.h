@@ -27,15 +27,15 @@ struct LiteConsumer {
 // The name of all clients of a wildcard group, and the lite topic that they subscribe to.
 inline constexpr std::string_view kEveryLite = "*";
 
-class LiteEvents final : private storage::CommitObserver {
+class LiteEvents final : private LifecycleListener, private storage::CommitObserver {
  public:
   // Lets one of the consumer's pops that wait look again. False: none waits.
   using Wake = std::function<bool(const LiteConsumer&)>;
 
-  explicit LiteEvents(MessagingContext& context);
+  LiteEvents(MessagingContext& context, Wake wake);
   ~LiteEvents() override;
 
-  void set_wake(Wake wake) { wake_ = std::move(wake); }
+  void wake(const LiteConsumer& consumer) const { wake_(consumer); }
 
   // There may be something in that queue (see protocol::lite_queue()) for one group, or for all of
   // them if `only_group` is empty.
@@ -59,11 +59,12 @@ class LiteEvents final : private storage::CommitObserver {
   // The consumer has other subscriptions, or another offset: it looks everywhere once.
   void look_everywhere(const LiteConsumer& consumer);
   void forget(const LiteConsumer& consumer) { consumers_.erase(consumer); }
-  void clear() { consumers_.clear(); }
   // Queues that consumers have not looked at yet.
   std::size_t size() const;
 
  private:
+  void on_following() override { consumers_.clear(); }
+  void on_leading(Term /*term*/) override { consumers_.clear(); }
   struct Queues {
     std::deque<std::string> order;
     StringSet names;           // the same
@@ -87,7 +88,7 @@ class LiteEvents final : private storage::CommitObserver {
   bool has_news(std::string_view group, std::string_view queue) const;
 
   MessagingContext& context_;
-  Wake wake_ = [](const LiteConsumer&) { return false; };
+  const Wake wake_;
   std::map<LiteConsumer, Queues> consumers_;  // those that have asked
   std::uint64_t deliveries_ = 0;              // to all consumers
 };

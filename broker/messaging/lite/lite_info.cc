@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "runtime/process_limits.h"
 
@@ -58,13 +57,14 @@ std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group
                         group, topic, bound));
 }
 
-protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context) {
+protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context,
+                                          const LiteEvents& events) {
   const state::StateMachine& state = context.storage.state();
   protocol::BrokerLiteInfo info;
   info.queues = narrow(state.lites().size());
   info.queues_max = narrow(lites_max(runtime::process_limits().memory_bytes));
   info.subscriptions = narrow(state.lite_subscriptions().size());
-  info.news = narrow(context.lites->news.size());
+  info.news = narrow(events.size());
   for (const auto* topic : state.topics().all()) {
     if (!topic->has_lites()) continue;
     info.topics.emplace(topic->topic_name,
@@ -121,11 +121,9 @@ std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const MessagingC
   return info;
 }
 
-std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const MessagingContext& context,
-                                                                  std::string_view topic,
-                                                                  std::string_view group,
-                                                                  std::string_view client,
-                                                                  std::size_t max) {
+std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
+    const MessagingContext& context, const LiteSubscribing& subscribing, std::string_view topic,
+    std::string_view group, std::string_view client, std::size_t max) {
   if (const auto config = find_lite_parent(context, topic); !config) {
     return std::unexpected(config.error());
   }
@@ -138,8 +136,7 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const Messagin
   info.client_id = client;
   const auto* const known = context.storage.state().lite_subscriptions().find(group, client);
   if (known == nullptr) return info;
-  info.last_access_ms =
-      context.lites->subscribing.alive_ms({info.group, info.client_id}).value_or(0);
+  info.last_access_ms = subscribing.alive_ms({info.group, info.client_id}).value_or(0);
   info.lites = narrow(known->lites.size());
   info.queues.emplace();
   for (const std::string& lite : known->lites) {

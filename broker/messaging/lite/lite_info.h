@@ -8,6 +8,7 @@
 
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/lite/lite_subscribing.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker {
@@ -19,17 +20,16 @@ std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(
 std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group(
     const MessagingContext& context, std::string_view group, std::string_view topic);
 
-protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context);
+protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context,
+                                          const LiteEvents& events);
 std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const MessagingContext& context,
                                                                     std::string_view topic);
 std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const MessagingContext& context,
                                                                 std::string_view topic,
                                                                 std::string_view lite);
-std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(const MessagingContext& context,
-                                                                  std::string_view topic,
-                                                                  std::string_view group,
-                                                                  std::string_view client,
-                                                                  std::size_t max);
+std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
+    const MessagingContext& context, const LiteSubscribing& subscribing, std::string_view topic,
+    std::string_view group, std::string_view client, std::size_t max);
 // How many messages of a lite topic the group has not acknowledged.
 std::int64_t lite_lag(const MessagingContext& context, std::string_view group,
                       protocol::LiteName name, const state::LiteTopic& lite);

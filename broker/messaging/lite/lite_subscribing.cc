@@ -7,8 +7,6 @@
 #include <utility>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/client/group_resolver.h"
-#include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "logging/log.h"
 #include "runtime/process_limits.h"
@@ -86,6 +84,7 @@ std::optional<Refusal> refuse_size(const MessagingContext& context,
 
 // What a request comes to. Clients that lose a lite topic hear of it when that is committed.
 struct LiteSubscribing::Plan {
+  std::string_view user;
   struct Loss {
     LiteConsumer client;
     std::string lite;
@@ -98,19 +97,22 @@ struct LiteSubscribing::Plan {
   std::set<std::string> new_groups;
 };
 
-LiteSubscribing::LiteSubscribing(MessagingContext& context, LiteEvents& news)
-    : context_(context), news_(news) {
+LiteSubscribing::LiteSubscribing(MessagingContext& context, GroupResolver& groups,
+                                 LiteEvents& events)
+    : LifecycleListener(context.lifecycle), context_(context), groups_(groups), events_(events) {
   timer_ = context_.loop.every(kSilencePeriod, [this] { forget_silent(); });
 }
 
 void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& wanted,
-                             const std::shared_ptr<ClientSession>& session, WhenDone done) {
+                             const std::shared_ptr<ClientSession>& session, std::string_view user,
+                             WhenDone done) {
   if (wanted.empty()) {
     return done(Refusal{ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
                         "subscriptionSet is empty"});
   }
   if (auto refusal = refuse_size(context_, wanted)) return done(std::move(refusal));
   Plan plan;
+  plan.user = user;
   for (const protocol::LiteSubscription& entry : wanted) {
     if (entry.client_id.empty() || entry.group.empty() || entry.topic.empty()) continue;
     if (auto refusal = refuse_consumer(entry)) return done(std::move(refusal));
@@ -137,7 +139,7 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
     return done(refusal_of(admitted.error()));
   }
   const std::vector<std::string> new_groups(plan.new_groups.begin(), plan.new_groups.end());
-  if (auto refusal = create_groups(context_, new_groups)) return done(std::move(refusal));
+  if (auto refusal = groups_.create(new_groups, plan.user)) return done(std::move(refusal));
   carry_out(std::move(plan), std::move(done));
 }
 
@@ -158,7 +160,7 @@ std::optional<Refusal> LiteSubscribing::refuse_consumer(
 
 std::optional<Refusal> LiteSubscribing::plan(const protocol::LiteSubscription& wanted, Plan& plan) {
   const bool adds = wanted.action == LiteAction::kAdd || wanted.action == LiteAction::kReplaceAll;
-  const auto* const group = adds ? preview_group(context_, wanted.group)
+  const auto* const group = adds ? groups_.preview(wanted.group, plan.user)
                                  : context_.storage.proposals().find_group(wanted.group);
   if (adds && (group == nullptr || !group->consume_enable)) {
     return Refusal{
@@ -279,8 +281,8 @@ void LiteSubscribing::carry_out(Plan plan, WhenDone done) {
        done = std::move(done)](std::optional<Refusal> refusal) mutable {
         if (!refusal) {
           for (const LiteConsumer& consumer : look_again) {
-            news_.look_everywhere(consumer);
-            context_.pops->wake(consumer);
+            events_.look_everywhere(consumer);
+            events_.wake(consumer);
           }
           for (const Plan::Loss& loss : losses) {
             const auto client = alive_.find(loss.client);
@@ -312,7 +314,7 @@ std::optional<std::int64_t> LiteSubscribing::alive_ms(const LiteConsumer& client
   return known->second.wall_ms;
 }
 
-void LiteSubscribing::begin_term() {
+void LiteSubscribing::on_following() {
   alive_.clear();
   began_us_ = context_.clock.steady_us();
 }
@@ -334,7 +336,7 @@ void LiteSubscribing::forget_silent() {
   kLog.info("{} consumers of lite topics have not been heard of and are forgotten", silent.size());
   for (const state::LiteSubscriptionChange& change : silent) {
     alive_.erase({change.group, change.client});
-    news_.forget({change.group, change.client});
+    events_.forget({change.group, change.client});
   }
   constexpr std::size_t kPerCommand = 50;  // they fit with the longest names and any maxMessageSize
   for (std::span rest(silent); !rest.empty();) {

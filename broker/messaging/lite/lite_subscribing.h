@@ -12,6 +12,7 @@
 #include "base/lifetime.h"
 #include "broker/common/refusal.h"
 #include "broker/messaging/client/client_session.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_events.h"
 #include "memory/memory_pressure.h"
@@ -19,20 +20,21 @@
 
 namespace gantry::broker {
 
-class LiteSubscribing {
+class LiteSubscribing final : private LifecycleListener {
  public:
-  LiteSubscribing(MessagingContext& context, LiteEvents& news);
+  LiteSubscribing(MessagingContext& context, GroupResolver& groups, LiteEvents& events);
 
   // `session`: through which the client hears that another one has taken a lite topic over.
   void change(const std::vector<protocol::LiteSubscription>& wanted,
-              const std::shared_ptr<ClientSession>& session, WhenDone done);
+              const std::shared_ptr<ClientSession>& session, std::string_view user, WhenDone done);
   // The client is alive.
   void note_alive(const LiteConsumer& client);
   // When it was; nullopt: not since this member leads.
   std::optional<std::int64_t> alive_ms(const LiteConsumer& client) const;
-  void begin_term();
 
  private:
+  void on_following() override;
+  void on_leading(Term /*term*/) override { on_following(); }
   struct Alive {
     std::int64_t steady_us = 0;
     std::int64_t wall_ms = 0;
@@ -51,7 +53,8 @@ class LiteSubscribing {
   void forget_silent();
 
   MessagingContext& context_;
-  LiteEvents& news_;
+  GroupResolver& groups_;
+  LiteEvents& events_;
   std::map<LiteConsumer, Alive> alive_;
   memory::PressureLimit subscription_pressure_limit_,
       consumer_pressure_limit_{memory::Holds::kOfConnections};

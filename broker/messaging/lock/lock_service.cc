@@ -6,8 +6,6 @@
 #include <optional>
 #include <utility>
 
-#include "broker/messaging/lock/queue_locks.h"
-
 namespace gantry::broker {
 namespace {
 
@@ -47,16 +45,16 @@ std::vector<state::LockedQueue> locked_queues(const std::vector<protocol::Messag
 
 }  // namespace
 
-void lock_queues(MessagingContext& context, const QueuesOfClient& wanted, WhenLocked done) {
+void LockService::lock(const QueuesOfClient& wanted, WhenLocked done) {
   if (auto refusal = too_many(wanted)) return done(std::unexpected(*std::move(refusal)));
   if (auto refusal = too_long(wanted)) return done(std::unexpected(*std::move(refusal)));
-  const std::int64_t now_ms = context.clock.steady_us() / 1000;
-  const std::int64_t stamp_ms = context.locks->next_stamp(context.storage.log().store_time_ms());
-  auto held = context.locks->lock(wanted.group, wanted.client, wanted.queues, now_ms);
+  const std::int64_t at_ms = now_ms();
+  const std::int64_t stamp_ms = locks_.next_stamp(context_.storage.log().store_time_ms());
+  auto held = locks_.lock(wanted.group, wanted.client, wanted.queues, at_ms);
   if (held.empty()) return done(std::move(held));
   auto locked = locked_queues(held);
-  context.storage.proposals().lock_queues(
-      wanted.group, wanted.client, std::move(locked), stamp_ms, context.locks->void_before(now_ms),
+  context_.storage.proposals().lock_queues(
+      wanted.group, wanted.client, std::move(locked), stamp_ms, locks_.void_before(at_ms),
       [done = std::move(done), held = std::move(held)](const Result<void>& committed) mutable {
         if (committed) return done(std::move(held));
         done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
@@ -64,10 +62,10 @@ void lock_queues(MessagingContext& context, const QueuesOfClient& wanted, WhenLo
       });
 }
 
-void unlock_queues(MessagingContext& context, const QueuesOfClient& held, WhenDone done) {
+void LockService::unlock(const QueuesOfClient& held, WhenDone done) {
   if (auto refusal = too_many(held)) return done(std::move(refusal));
-  context.locks->unlock(held.group, held.client, held.queues);
-  context.storage.proposals().unlock_queues(
+  locks_.unlock(held.group, held.client, held.queues);
+  context_.storage.proposals().unlock_queues(
       held.group, held.client, locked_queues(held.queues),
       [done = std::move(done)](const Result<void>& committed) mutable {
         if (committed) return done(std::nullopt);

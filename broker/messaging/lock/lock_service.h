@@ -10,6 +10,7 @@
 
 #include "broker/common/refusal.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/lock/queue_locks.h"
 #include "protocol/message_queue.h"
 
 namespace gantry::broker {
@@ -20,10 +21,27 @@ struct QueuesOfClient {
   std::vector<protocol::MessageQueue> queues;
 };
 
-// `done` gets the queues that the client holds now.
 using WhenLocked =
     std::move_only_function<void(std::expected<std::vector<protocol::MessageQueue>, Refusal>)>;
-void lock_queues(MessagingContext& context, const QueuesOfClient& wanted, WhenLocked done);
-void unlock_queues(MessagingContext& context, const QueuesOfClient& held, WhenDone done);
+
+class LockService final : private LifecycleListener {
+ public:
+  explicit LockService(MessagingContext& context)
+      : LifecycleListener(context.lifecycle, Stage::kTables), context_(context) {}
+
+  // `done` gets the queues that the client holds now.
+  void lock(const QueuesOfClient& wanted, WhenLocked done);
+  void unlock(const QueuesOfClient& held, WhenDone done);
+  bool any_held(std::string_view group) const { return locks_.any_held(group, now_ms()); }
+
+ private:
+  void on_leading(Term /*term*/) override {
+    locks_.load(context_.storage.state().locks(), now_ms());
+  }
+  std::int64_t now_ms() const { return context_.clock.steady_us() / 1000; }
+
+  MessagingContext& context_;
+  QueueLocks locks_{context_.config.lock_max_live_time_ms};
+};
 
 }  // namespace gantry::broker

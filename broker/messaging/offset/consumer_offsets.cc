@@ -7,10 +7,7 @@
 #include <optional>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/client/subscription_replicator.h"
-#include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "runtime/process_limits.h"
@@ -28,23 +25,21 @@ bool queue_exists(const NamedQueue& topic, std::int32_t queue_id) {
 
 }  // namespace
 
-tier::Found<std::optional<QueueOffset>> begin_of_new_group(MessagingContext& context,
-                                                           std::string_view group,
-                                                           std::string_view topic,
-                                                           std::int32_t queue_id) {
-  const QueueBounds bounds = queue_bounds(context, topic, queue_id).value_or(QueueBounds());
-  const auto* const known = context.storage.proposals().find_subscriptions(group);
-  const ConsumerGroup* const online = context.clients->consumers(group);
+tier::Found<std::optional<QueueOffset>> ConsumerOffsets::begin_of_new_group(
+    std::string_view group, std::string_view topic, std::int32_t queue_id) const {
+  const QueueBounds bounds = queue_bounds(context_, topic, queue_id).value_or(QueueBounds());
+  const auto* const known = context_.storage.proposals().find_subscriptions(group);
+  const ConsumerGroup* const online = clients_.consumers(group);
   // The group is older than the recreated topic, so none of its messages precedes the group.
   // Without messages and consumers it has no offset there, as in RocketMQ.
-  if (context.storage.state().forks().deleted_under(group, topic) != nullptr &&
+  if (context_.storage.state().forks().deleted_under(group, topic) != nullptr &&
       (bounds.max.v > 0 || known != nullptr || online != nullptr)) {
     return bounds.min;
   }
   const auto start = start_of(topic, known, online);
   if (!start) return std::nullopt;
-  if (bounds.min < bounds.local_min && *start < context.storage.log().begin()) {
-    const auto offloaded = context.history->first_past(
+  if (bounds.min < bounds.local_min && *start < context_.storage.log().begin()) {
+    const auto offloaded = context_.history.first_past(
         topic, queue_id, [&](LogPosition position, std::int64_t) { return position >= *start; });
     if (!offloaded) return std::unexpected(offloaded.error());
     if (*offloaded) return std::clamp((*offloaded)->offset, bounds.min, bounds.local_min);
@@ -83,35 +78,36 @@ bool first_message_in_memory(MessagingContext& context, std::string_view topic,
          in_memory_bytes(context.config, memory);
 }
 
-std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, LogLookup& lookup,
-                                                const GroupQueue& queue, bool may_begin) {
+std::expected<QueueOffset, Refusal> ConsumerOffsets::find(LogLookup& lookup,
+                                                          const GroupQueue& queue, bool may_begin) {
   const auto& [group, topic, queue_id] = queue;
-  if (const auto offset = context.storage.offsets().query(group, topic, queue_id)) return *offset;
-  if (!context.storage.leading()) {
+  if (const auto offset = context_.storage.offsets().query(group, topic, queue_id)) return *offset;
+  if (!context_.storage.leading()) {
     return refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
                   "service not available now: this broker has no master at the moment, so it is "
                   "unknown whether the group has an offset");
   }
-  context.stale_offsets->note_begins(queue, QueueOffset(0));
+  stale_offsets_.note_begins(queue, QueueOffset(0));
   if (!may_begin)
     return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
                   "Not found, do not set to zero, maybe this group boot first");
   // A group should not begin where its progress cannot be kept.
-  if (const auto admitted = context.storage.offsets().admit(group, topic, queue_id); !admitted) {
+  if (const auto admitted = context_.storage.offsets().admit(group, topic, queue_id); !admitted) {
     return std::unexpected(refusal_of(admitted.error()));
   }
-  if (first_message_in_memory(context, topic, queue_id)) return QueueOffset(0);
-  const auto begin = begin_of_new_group(context, group, topic, queue_id);
+  if (first_message_in_memory(context_, topic, queue_id)) return QueueOffset(0);
+  const auto begin = begin_of_new_group(group, topic, queue_id);
   if (!begin) lookup.need(begin.error());
-  if (begin) context.stale_offsets->note_begins(queue, *begin);
+  if (begin) stale_offsets_.note_begins(queue, *begin);
   if (begin && *begin) return **begin;
   return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
                 "Not found, V3_0_6_SNAPSHOT maybe this group consumer boot first");
 }
 
-std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const GroupQueue& queue,
-                                                QueueOffset offset, bool one_way, SessionId session,
-                                                bool is_reset) {
+std::expected<Committed, Refusal> ConsumerOffsets::commit(const GroupQueue& queue,
+                                                          QueueOffset offset, std::string_view user,
+                                                          bool one_way, SessionId session,
+                                                          bool is_reset) {
   const auto& [group, topic, queue_id] = queue;
   const auto no_such_group = [&] {
     return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
@@ -119,10 +115,10 @@ std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const
   };
   // Heartbeats and pulls create a group, unless a follower serves them. So the commit of a consumer
   // with a stale route may be the first thing that a leader hears of its group.
-  const bool may_create = one_way && !context.storage.alone();
-  if (!may_create && context.storage.proposals().find_group(group) == nullptr)
+  const bool may_create = one_way && !context_.storage.alone();
+  if (!may_create && context_.storage.proposals().find_group(group) == nullptr)
     return no_such_group();
-  const auto named = resolve_queue(context, topic);
+  const auto named = resolve_queue(context_, topic);
   if (!named) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("Topic {} not exist!", topic));
@@ -137,21 +133,21 @@ std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const
         ResponseCode::kSystemError, Cause::kBadOffset,
         fmt::format("offset {} of topic {}, queue {}, is negative", offset.v, topic, queue_id));
   }
-  if (context.storage.proposals().find_group(group) == nullptr) {
-    const auto admitted = context.storage.offsets().admit(group, topic, queue_id);
+  if (context_.storage.proposals().find_group(group) == nullptr) {
+    const auto admitted = context_.storage.offsets().admit(group, topic, queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
-    if (find_or_create_group(context, group) == nullptr) return no_such_group();
+    if (groups_.find_or_create(group, user) == nullptr) return no_such_group();
   }
-  if (!is_reset && !context.stale_offsets->admit_commit(queue, offset, session))
+  if (!is_reset && !stale_offsets_.admit_commit(queue, offset, session))
     return Committed::kResetMeanwhile;
-  switch (context.storage.offsets().commit(group, topic, queue_id, offset)) {
+  switch (context_.storage.offsets().commit(group, topic, queue_id, offset)) {
     case state::OffsetManager::CommitResult::kStored:
       return Committed::kStored;
     case state::OffsetManager::CommitResult::kPendingReset:
       return Committed::kResetMeanwhile;
     case state::OffsetManager::CommitResult::kNoCapacity:
       return std::unexpected(
-          refusal_of(context.storage.offsets().admit(group, topic, queue_id).error()));
+          refusal_of(context_.storage.offsets().admit(group, topic, queue_id).error()));
     case state::OffsetManager::CommitResult::kNotLeading:
       break;
   }

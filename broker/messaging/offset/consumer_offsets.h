@@ -10,29 +10,12 @@
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/common/session_id.h"
+#include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/offset/stale_offsets.h"
 
 namespace gantry::broker {
-
-struct GroupQueue {
-  std::string_view group;
-  std::string_view topic;
-  std::int32_t queue_id = 0;
-};
-
-// Where the group goes on. kQueryNotFound: it has no offset, and begins where its consumeFromWhere
-// says. `may_begin`: false if only an offset that was committed counts. Means nothing until
-// `lookup` is complete.
-std::expected<QueueOffset, Refusal> find_offset(MessagingContext& context, LogLookup& lookup,
-                                                const GroupQueue& queue, bool may_begin);
-
-// The first message that was stored after the group's first heartbeat for the topic. A group
-// without an offset begins there, so it misses nothing while its consumers start. Nothing: the
-// group was never heard of, or does not begin with the latest messages.
-tier::Found<std::optional<QueueOffset>> begin_of_new_group(MessagingContext& context,
-                                                           std::string_view group,
-                                                           std::string_view topic,
-                                                           std::int32_t queue_id);
 
 // Whether the first message of the queue is still near the end of the log: then a new group starts
 // at 0 instead of where its consumeFromWhere says.
@@ -43,10 +26,35 @@ enum class Committed : std::uint8_t {
   kStored,
   kResetMeanwhile,  // somebody has moved the group, which does not know of it yet
 };
-// `one_way`: the consumer would not hear of a refusal. `is_reset`: a tool has just chosen the
-// offset, so it is not stale.
-std::expected<Committed, Refusal> commit_offset(MessagingContext& context, const GroupQueue& queue,
-                                                QueueOffset offset, bool one_way,
-                                                SessionId session = 0, bool is_reset = false);
+
+class ConsumerOffsets {
+ public:
+  ConsumerOffsets(MessagingContext& context, GroupResolver& groups, const ClientManager& clients,
+                  StaleOffsets& stale_offsets)
+      : context_(context), groups_(groups), clients_(clients), stale_offsets_(stale_offsets) {}
+
+  // Where the group goes on. kQueryNotFound: it has no offset, and begins where its
+  // consumeFromWhere says. `may_begin`: false if only an offset that was committed counts. Means
+  // nothing until `lookup` is complete.
+  std::expected<QueueOffset, Refusal> find(LogLookup& lookup, const GroupQueue& queue,
+                                           bool may_begin);
+  // The first message that was stored after the group's first heartbeat for the topic. A group
+  // without an offset begins there, so it misses nothing while its consumers start. Nothing: the
+  // group was never heard of, or does not begin with the latest messages.
+  tier::Found<std::optional<QueueOffset>> begin_of_new_group(std::string_view group,
+                                                             std::string_view topic,
+                                                             std::int32_t queue_id) const;
+  // `one_way`: the consumer would not hear of a refusal. `is_reset`: a tool has just chosen the
+  // offset, so it is not stale.
+  std::expected<Committed, Refusal> commit(const GroupQueue& queue, QueueOffset offset,
+                                           std::string_view user, bool one_way,
+                                           SessionId session = 0, bool is_reset = false);
+
+ private:
+  MessagingContext& context_;
+  GroupResolver& groups_;
+  const ClientManager& clients_;
+  StaleOffsets& stale_offsets_;
+};
 
 }  // namespace gantry::broker

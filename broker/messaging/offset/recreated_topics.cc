@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/offset/recreated_topics.h"
 
-#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/queue/queue_bounds.h"
 
 namespace gantry::broker {
 
-RecreatedTopics::RecreatedTopics(MessagingContext& context) : context_(context) {
+RecreatedTopics::RecreatedTopics(MessagingContext& context, const ClientManager& clients)
+    : context_(context), clients_(clients) {
   context_.storage.add_listener(this);
 }
 
@@ -15,7 +15,7 @@ RecreatedTopics::~RecreatedTopics() { context_.storage.remove_listener(this); }
 void RecreatedTopics::on_topics_changed(std::span<const std::string> names) {
   for (const std::string& topic : names) {
     if (context_.storage.state().topics().find(topic) != nullptr) continue;
-    for (std::string& group : context_.clients->groups_subscribing(topic)) {
+    for (std::string& group : clients_.groups_subscribing(topic)) {
       const auto [entry, is_new] =
           groups_.insert_or_assign({topic, std::move(group)}, std::set<std::int32_t>());
       if (is_new) oldest_first_.push_back(entry->first);

@@ -10,14 +10,20 @@
 #include <set>
 #include <string>
 
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/offset/consumer_offsets.h"
 
 namespace gantry::broker {
 
+struct GroupQueue {
+  std::string_view group;
+  std::string_view topic;
+  std::int32_t queue_id = 0;
+};
+
 class RecreatedTopics final : private state::StateMachine::Listener {
  public:
-  explicit RecreatedTopics(MessagingContext& context);
+  RecreatedTopics(MessagingContext& context, const ClientManager& clients);
   ~RecreatedTopics() override;
 
   // A consumer pulls at this offset, or commits it. True: it belongs to the deleted topic.
@@ -35,6 +41,7 @@ class RecreatedTopics final : private state::StateMachine::Listener {
   bool check(const GroupQueue& queue, QueueOffset offset);
 
   MessagingContext& context_;
+  const ClientManager& clients_;
   std::map<Key, std::set<std::int32_t>> groups_;  // with the queues in which they have restarted
   std::deque<Key> oldest_first_;
 };

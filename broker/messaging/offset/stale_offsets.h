@@ -10,6 +10,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/offset/recreated_topics.h"
 #include "broker/messaging/read/pull_request.h"
 
@@ -17,7 +18,8 @@ namespace gantry::broker {
 
 class StaleOffsets {
  public:
-  explicit StaleOffsets(MessagingContext& context) : context_(context), recreated_(context) {}
+  StaleOffsets(MessagingContext& context, const ClientManager& clients)
+      : context_(context), recreated_(context, clients) {}
 
   // Where the consumer must continue; nullopt: where it wants to.
   std::optional<QueueOffset> redirect(const PullRequest& pull);

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/rare_branch.h"
-#include "broker/messaging/client/client_manager.h"
 #include "protocol/group_topics.h"
 #include "protocol/light_queue.h"
 
@@ -15,11 +14,12 @@ namespace {
 constexpr std::int32_t kFirstLevel = 1;  // as soon as a retry can be
 
 // Consumers that can pull as well read the group's retry topic by themselves.
-bool reads_retry_topic(const MessagingContext& context, const std::string& group) {
+bool reads_retry_topic(const MessagingContext& context, const ClientManager& clients,
+                       const std::string& group) {
   const std::string topic = protocol::retry_topic(group);
   const auto* const config = context.storage.proposals().find_group(group);
   if (config != nullptr && config->retry_queue_nums <= 0) return false;
-  const ConsumerGroup* const online = context.clients->consumers(group);
+  const ConsumerGroup* const online = clients.consumers(group);
   if (online != nullptr && online->subscription(topic) != nullptr) return true;
   const auto* const known = context.storage.state().subscriptions().find(group);
   return known != nullptr && known->find(topic) != nullptr;
@@ -35,13 +35,13 @@ bool is_consumed_in_order(const MessagingContext& context, const state::QueueKey
 
 }  // namespace
 
-void relocate_leased(MessagingContext& context, const state::QueueKey& of, LogPosition position,
-                     std::int32_t returns, WhenDone done) {
+void LeaseRelocator::relocate(const state::QueueKey& of, LogPosition position, std::int32_t returns,
+                              WhenDone done) {
   note_rare<"retention reaches a leased message">();
   const bool is_light = protocol::has_light_prefix(of.topic);
-  if (is_consumed_in_order(context, of) ||
-      (is_light && context.storage.state().feature_level() < state::kLightRetentionLevel)) {
-    return context.returns->dead_letter_old(of.group, position, std::move(done));
+  if (is_consumed_in_order(context_, of) ||
+      (is_light && context_.storage.state().feature_level() < state::kLightRetentionLevel)) {
+    return retries_.dead_letter_old(of.group, position, std::move(done));
   }
   SendBackRequest message{.group = of.group,
                           .position = position,
@@ -51,10 +51,10 @@ void relocate_leased(MessagingContext& context, const state::QueueKey& of, LogPo
                           .returns = returns,
                           .light_queue = is_light ? of.topic : std::string()};
   const std::string_view topic = protocol::popped_topic(of.group, of.topic);
-  if (!reads_retry_topic(context, of.group) && !protocol::is_retry_topic(topic)) {
+  if (!reads_retry_topic(context_, clients_, of.group) && !protocol::is_retry_topic(topic)) {
     message.popped_topic = topic;
   }
-  context.returns->take(std::move(message), std::move(done));
+  retries_.take(std::move(message), std::move(done));
 }
 
 }  // namespace gantry::broker

@@ -3,14 +3,26 @@
 // only.
 #pragma once
 
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/send/retry_service.h"
 #include "state/pop_steps.h"
 
 namespace gantry::broker {
 
-// Stores a copy in a retry topic that the group reads. A message that is consumed in order is
-// dead-lettered instead, because later ones would overtake it. The caller then ends the lease.
-void relocate_leased(MessagingContext& context, const state::QueueKey& of, LogPosition position,
-                     std::int32_t returns, WhenDone done);
+class LeaseRelocator {
+ public:
+  LeaseRelocator(MessagingContext& context, const ClientManager& clients, RetryService& retries)
+      : context_(context), clients_(clients), retries_(retries) {}
+
+  // Stores a copy in a retry topic that the group reads. A message that is consumed in order is
+  // dead-lettered instead, because later ones would overtake it. The caller then ends the lease.
+  void relocate(const state::QueueKey& of, LogPosition position, std::int32_t returns,
+                WhenDone done);
+
+ private:
+  MessagingContext& context_;
+  const ClientManager& clients_;
+  RetryService& retries_;
+};
 
 }  // namespace gantry::broker

@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "broker/messaging/pop/lease_relocator.h"
-#include "broker/messaging/pop/pop_service.h"
 #include "protocol/lite.h"
 
 namespace gantry::broker {
@@ -105,13 +103,13 @@ void LiteLeases::go_on(Round round) {
       lifetime_.guard([this, round = std::move(round)](const std::optional<Refusal>&) mutable {
         go_on_later(std::move(round));  // after a refusal the lease stays, and keeps its file
       });
-  if (is_gone) return context_.pops->ack({{next.of, {delivery}}}, std::move(then));
-  relocate_leased(context_, next.of, record->position, lease->returns,
-                  lifetime_.guard([this, of = next.of, delivery,
-                                   then = std::move(then)](std::optional<Refusal> refusal) mutable {
-                    if (refusal) return then(std::move(refusal));
-                    context_.pops->ack({{of, {delivery}}}, std::move(then));
-                  }));
+  if (is_gone) return pops_.ack({{next.of, {delivery}}}, std::move(then));
+  relocator_.relocate(next.of, record->position, lease->returns,
+                      lifetime_.guard([this, of = next.of, delivery, then = std::move(then)](
+                                          std::optional<Refusal> refusal) mutable {
+                        if (refusal) return then(std::move(refusal));
+                        pops_.ack({{of, {delivery}}}, std::move(then));
+                      }));
 }
 
 }  // namespace gantry::broker

@@ -11,6 +11,8 @@
 
 #include "base/lifetime.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/pop/lease_relocator.h"
+#include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/read/lite_reader.h"
 #include "state/pop_steps.h"
@@ -19,7 +21,8 @@ namespace gantry::broker {
 
 class LiteLeases final : public RetentionHold {
  public:
-  explicit LiteLeases(MessagingContext& context) : context_(context), reader_(context) {}
+  LiteLeases(MessagingContext& context, PopService& pops, LeaseRelocator& relocator)
+      : context_(context), pops_(pops), relocator_(relocator), reader_(context) {}
 
   std::string_view needs() const override {
     return "unacknowledged messages of lite topics and light message queues";
@@ -56,6 +59,8 @@ class LiteLeases final : public RetentionHold {
   void go_on_later(Round round);
 
   MessagingContext& context_;
+  PopService& pops_;
+  LeaseRelocator& relocator_;
   LiteReader reader_;
   // The state knows the positions of few lite messages. These have been read.
   std::map<std::pair<std::string, QueueOffset>, Found> found_;

@@ -11,8 +11,6 @@
 #include "base/saturating.h"
 #include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
-#include "broker/messaging/lite/lites.h"
-#include "broker/messaging/offset/consumer_offsets.h"
 #include "broker/messaging/queue/light_queues.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "broker/messaging/queue/queue_bounds.h"
@@ -119,8 +117,11 @@ struct PopReader::Pass {
   }
 };
 
-PopReader::PopReader(MessagingContext& context, const PopQueues& queues)
+PopReader::PopReader(MessagingContext& context, const ConsumerOffsets& offsets,
+                     LiteEvents& lite_events, const PopQueues& queues)
     : context_(context),
+      offsets_(offsets),
+      lite_events_(lite_events),
       queues_(queues),
       reader_(context),
       leases_max_(pop_leases_max(runtime::process_limits().memory_bytes)) {}
@@ -143,7 +144,7 @@ std::uint32_t PopReader::priority_percent(const PopRequest& request,
 void PopReader::put_back(const PopRequest& request, const PopBatch& batch) {
   if (request.lite_consumer.empty()) return;
   for (const PoppedQueue& queue : std::views::reverse(batch.queues)) {
-    context_.lites->news.put_back(consumer_of(request), queue.of.topic);
+    lite_events_.put_back(consumer_of(request), queue.of.topic);
   }
 }
 
@@ -252,7 +253,7 @@ void PopReader::read_in_turn(std::span<const Source> sources, Pass& pass) {
 void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, std::uint64_t reader,
                            Pass& pass) {
   if (pass.request.only_asks) return;
-  tier::History& history = *context_.history;
+  tier::History& history = context_.history;
   tier::ReadWindow window =
       history.cache().windows().note_read(reader, pass.finished_iterations > 0);
   std::uint8_t& until = pass.outcome.rotation.turns_until_read_ahead;
@@ -304,7 +305,7 @@ void PopReader::read_by_priority(std::span<Source> retries, std::span<Source> ow
 }
 
 void PopReader::read_lites(Pass& pass) {
-  LiteEvents& news = context_.lites->news;
+  LiteEvents& news = lite_events_;
   const LiteConsumer consumer = consumer_of(pass.request);
   std::vector<Source> sources;
   for (std::string& queue : news.take(consumer, kLitesAtOnce)) {
@@ -400,7 +401,7 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
     const PullResult read = reader_.read(queue.of.topic, queue.of.queue_id, offset, 1,
                                          pass.bytes_left(), MessageFilter(), pass.budget);
     if (read.missing) {
-      pass.miss(*read.missing, context_.history->cache());
+      pass.miss(*read.missing, context_.history.cache());
       return false;
     }
     if (read.status == PullStatus::kOffsetFoundNull) return false;  // it says so in the log
@@ -434,7 +435,7 @@ tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const Po
   }
   const QueueOffset last = std::max(stored.min, stored.max - 1);
   const auto& [group, topic, queue_id] = queue.of;
-  const auto begin = begin_of_new_group(context_, group, topic, queue_id);
+  const auto begin = offsets_.begin_of_new_group(group, topic, queue_id);
   if (!begin) return std::unexpected(begin.error());
   return std::min(last, begin->value_or(last));
 }
@@ -472,13 +473,12 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
   if (held >= static_cast<std::size_t>(context_.config.pop_inflight_message_threshold))
     return false;
   if (!has_capacity(view, queue, pass)) {
-    if (!pass.request.lite_consumer.empty())
-      context_.lites->news.left_out(consumer_of(pass.request));
+    if (!pass.request.lite_consumer.empty()) lite_events_.left_out(consumer_of(pass.request));
     return false;
   }
   const tier::Found<QueueOffset> from = view.from ? *view.from : begin_of(pass.request, queue);
   if (!from) {
-    pass.miss(from.error(), context_.history->cache());
+    pass.miss(from.error(), context_.history.cache());
     if (pass.missed) {
       pass.replayed = pass.last;
       pass.keeps_turn = true;
@@ -502,8 +502,8 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
       break;
     }
     pass.batch.is_cold = pass.batch.is_cold || read.lagging;
-    if (read.missing) pass.miss(*read.missing, context_.history->cache());
-    pass.note_replay(read, reads == 0 && queue.take.again.empty(), context_.history->cache());
+    if (read.missing) pass.miss(*read.missing, context_.history.cache());
+    pass.note_replay(read, reads == 0 && queue.take.again.empty(), context_.history.cache());
     if (read.missing) {
       at = read.next_begin;
       break;

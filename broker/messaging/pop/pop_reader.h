@@ -11,6 +11,8 @@
 
 #include "broker/common/recent_table.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/lite/lite_events.h"
+#include "broker/messaging/offset/consumer_offsets.h"
 #include "broker/messaging/pop/pop_queues.h"
 #include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/read/message_filter.h"
@@ -21,7 +23,8 @@ namespace gantry::broker {
 
 class PopReader {
  public:
-  PopReader(MessagingContext& context, const PopQueues& queues);
+  PopReader(MessagingContext& context, const ConsumerOffsets& offsets, LiteEvents& lite_events,
+            const PopQueues& queues);
 
   struct Outcome {
     // Not in memory: fetch it and look again. Nothing was found before it.
@@ -72,6 +75,8 @@ class PopReader {
   tier::Found<QueueOffset> begin_of(const PopRequest& request, const PoppedQueue& queue);
 
   MessagingContext& context_;
+  const ConsumerOffsets& offsets_;
+  LiteEvents& lite_events_;
   const PopQueues& queues_;
   QueueReader reader_;
   const std::size_t leases_max_;  // of all groups and queues

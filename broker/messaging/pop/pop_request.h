@@ -41,6 +41,7 @@ struct PopRequest {
   std::uint64_t client = 0;            // distinguishes the consumers that share a session
   // Set during a fetch, so that the request returns to the queue that it has fetched for.
   std::optional<PopRotation> resumes_at{};
+  std::string user{};  // whose quotas apply; empty if none do
 };
 
 // Which topic a queue belongs to, seen from the one that was asked for.

@@ -8,13 +8,7 @@
 #include "base/rare_branch.h"
 #include "base/saturating.h"
 #include "broker/common/stats.h"
-#include "broker/messaging/client/group_resolver.h"
-#include "broker/messaging/client/pull_rules.h"
-#include "broker/messaging/lag/lag_service.h"
-#include "broker/messaging/lite/lites.h"
 #include "broker/messaging/queue/light_queues.h"
-#include "broker/messaging/quota/quotas.h"
-#include "broker/messaging/send/retry_service.h"
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
 
@@ -40,6 +34,7 @@ PullRequest as_pull(const PopRequest& request, std::string_view expression_type,
   pull.sys_flag = PullRequest::kFlagSubscription;
   pull.subscription = expression.empty() ? protocol::kSubscribeAll : expression;
   pull.expression_type = expression_type;
+  pull.user = request.user;
   return pull;
 }
 
@@ -55,10 +50,19 @@ void drop_queues_without_messages(PopBatch& batch) {
 
 }  // namespace
 
-PopService::PopService(MessagingContext& context, Scheduler& scheduler)
-    : context_(context),
+PopService::PopService(MessagingContext& context, Quotas& quotas, GroupResolver& groups,
+                       PullRules& rules, GroupFilters& filters, const ConsumerOffsets& offsets,
+                       LiteEvents& lite_events, RetryService& retries, Scheduler& scheduler)
+    : LifecycleListener(context.lifecycle),
+      context_(context),
+      quotas_(quotas),
+      groups_(groups),
+      rules_(rules),
+      filters_(filters),
+      lite_events_(lite_events),
+      retries_(retries),
       queues_(context),
-      reader_(context, queues_),
+      reader_(context, offsets, lite_events, queues_),
       log_(context),
       redelivery_timers_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
       polls_(context.loop, context.clock, [this](HeldPop pop) { execute(std::move(pop)); }),
@@ -78,16 +82,16 @@ PopService::~PopService() {
 std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_view expression_type,
                                              std::string_view expression, OnPopped done) {
   const PullRequest pull = as_pull(request, expression_type, expression);
-  const auto allowed = may_pull(context_, pull);
+  const auto allowed = rules_.may_pull(pull);
   if (!allowed) return std::unexpected<Refusal>(allowed.error());
-  auto filter = filter_for(context_, pull);
+  auto filter = rules_.filter_for(pull);
   if (!filter) return std::unexpected<Refusal>(std::move(filter).error());
   if (allowed->is_new_group) {
     const auto admitted = context_.storage.offsets().admit(pull.group, pull.topic, pull.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
-    find_or_create_group(context_, request.group);
+    groups_.find_or_create(request.group, request.user);
   }
-  if (!request.only_asks) context_.lag->filters().note(pull);
+  if (!request.only_asks) filters_.note(pull);
   const std::int64_t now_us = context_.clock.steady_us();
   const std::int64_t deadline_ms = saturating_add(now_us / 1000, request.poll_ms);
   HeldPop pop{.request = std::move(request),
@@ -96,7 +100,6 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
               .deadline_ms = deadline_ms,
               .arrived_us = now_us,
               .first_arrived_us = now_us};
-  pop.ticket.user = context_.quotas->user();
   if (uncommitted_.bytes() > kSmallPopResponseBytes || backlog_.has(pop.request.session) ||
       pop.is_congested()) {
     backlog_.add(std::move(pop));
@@ -140,8 +143,8 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   pop.request.messages_max = std::min(wanted, static_cast<std::uint32_t>(allowance.messages));
   pop.request.bytes_max = allowance.bytes;
   // Queues with recent messages do not wait for the quota of cold ones.
-  pop.request.skips_cold = allowance.cold_line && !context_.quotas->reads.is_due(
-                                                      *allowance.cold_line, reader_of(pop.request));
+  pop.request.skips_cold =
+      allowance.cold_line && !quotas_.reads.is_due(*allowance.cold_line, reader_of(pop.request));
   PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
   pop.request.skips_cold = false;
   pop.request.messages_max = wanted;
@@ -151,7 +154,7 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
 
 // It has taken nothing, so no invisible time runs while it waits.
 void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
-  ReadQuota& quota = context_.quotas->reads;
+  ReadQuota& quota = quotas_.reads;
   const std::int64_t deadline_ms = pop.deadline_ms + (pop.request.poll_ms == 0 ? kLookOnMs / 2 : 0);
   ReadQuota::Waiter waiter{pop.request.session, reader_of(pop.request),          pop.request.group,
                            deadline_ms,         quota.claim(line, pop.memory()), {}};
@@ -179,10 +182,10 @@ void PopService::execute(HeldPop pop) {
     return answer(pop, ResponseCode::kPollingTimeout);
   }
   PopBatch batch;
-  ReadQuota& quota = context_.quotas->reads;
+  ReadQuota& quota = quotas_.reads;
   std::optional<ReadQuota::Allowance> allowance;
-  if (context_.quotas->any() && !pop.request.only_asks)
-    allowance = quota.allowance(pop.ticket, pop.request.topic, pop.request.group);
+  if (quotas_.any() && !pop.request.only_asks)
+    allowance = quota.allowance(pop.ticket, pop.request.user, pop.request.topic, pop.request.group);
   PopReader::Outcome found = allowance ? read_within(*allowance, pop, batch)
                                        : reader_.read(pop.request, pop.filter, batch);
   if (allowance && quota.limit_by_sources(pop.ticket, batch.records, *allowance))
@@ -452,12 +455,12 @@ void PopService::dead_letter(const state::QueueKey& of, state::PopFinish::Delive
   // The position comes from the consumer.
   auto is_its_topic = [own = std::string(lite ? lite->topic : of.topic)](
                           std::string_view topic, access::Actions) { return topic == own; };
-  context_.returns->dead_letter(of.group, position, std::move(is_its_topic),
-                                lifetime_.guard([this, of, delivery, done = std::move(done)](
-                                                    std::optional<Refusal> refusal) mutable {
-                                  if (refusal) return done(std::move(refusal));
-                                  ack({{of, {delivery}}}, std::move(done));
-                                }));
+  retries_.dead_letter(of.group, position, std::move(is_its_topic),
+                       lifetime_.guard([this, of, delivery, done = std::move(done)](
+                                           std::optional<Refusal> refusal) mutable {
+                         if (refusal) return done(std::move(refusal));
+                         ack({{of, {delivery}}}, std::move(done));
+                       }));
 }
 
 PopService::Standing PopService::standing(const state::QueueKey& of,
@@ -471,7 +474,7 @@ PopService::Standing PopService::standing(const state::QueueKey& of,
 // --- waking --------------------------------------------------------------------------------------
 
 void PopService::wake(const state::QueueKey& of) {
-  if (protocol::is_lite_queue(of.topic)) return context_.lites->news.add(of.topic, of.group);
+  if (protocol::is_lite_queue(of.topic)) return lite_events_.add(of.topic, of.group);
   polls_.wake([&](HeldPops& held, std::vector<HeldPop>& out) {
     held.take_one(of.group, of.topic, of.queue_id, out);
     if (protocol::is_retry_topic(of.topic)) held.take_one_for_retry(of.topic, out);
@@ -500,7 +503,7 @@ void PopService::on_light_message(std::string_view queue, QueueOffset /*offset*/
   });
 }
 
-void PopService::stop() {
+void PopService::on_following() {
   std::vector<HeldPop> waiting = std::exchange(soon_, {});
   polls_.index().take_all(waiting);
   backlog_.take_all(waiting);

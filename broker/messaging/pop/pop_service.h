@@ -14,8 +14,12 @@
 #include "base/lifetime.h"
 #include "broker/common/backlog_scheduler.h"
 #include "broker/common/refusal.h"
+#include "broker/messaging/client/group_resolver.h"
+#include "broker/messaging/client/pull_rules.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/lag/group_filters.h"
 #include "broker/messaging/lite/lite_events.h"
+#include "broker/messaging/offset/consumer_offsets.h"
 #include "broker/messaging/pop/held_pops.h"
 #include "broker/messaging/pop/pop_ages.h"
 #include "broker/messaging/pop/pop_log.h"
@@ -25,19 +29,22 @@
 #include "broker/messaging/pop/redelivery_timers.h"
 #include "broker/messaging/pop/uncommitted_answers.h"
 #include "broker/messaging/pull/long_polls.h"
+#include "broker/messaging/quota/quotas.h"
+#include "broker/messaging/send/retry_service.h"
 
 namespace gantry::broker {
 
-class PopService final : private storage::CommitObserver {
+class PopService final : private LifecycleListener, private storage::CommitObserver {
  public:
-  PopService(MessagingContext& context, Scheduler& scheduler);
+  PopService(MessagingContext& context, Quotas& quotas, GroupResolver& groups, PullRules& rules,
+             GroupFilters& filters, const ConsumerOffsets& offsets, LiteEvents& lite_events,
+             RetryService& retries, Scheduler& scheduler);
   ~PopService() override;
 
   // `done` runs once, unless the request is refused or cancelled, or its session ends before. An
   // empty expression wants everything.
   std::expected<void, Refusal> pop(PopRequest request, std::string_view expression_type,
                                    std::string_view expression, OnPopped done);
-  void on_session_ended(SessionId session);
   // Lets one pop for lite topics look again. False: none waits.
   bool wake(const LiteConsumer& consumer);
   // Those of a group that wait for messages of a queue, or of any if it is below 0.
@@ -74,15 +81,16 @@ class PopService final : private storage::CommitObserver {
 
   PopAges& ages() { return ages_; }
 
+ private:
   // A term of this member begins.
-  void begin() {
+  void on_leading(Term /*term*/) override {
     queues_.begin_term();
     ages_.clear();
   }
+  void on_session_ended(SessionId session) override;
   // Answers every held request with what there is now (shutdown, change of leader).
-  void stop();
-
- private:
+  void on_following() override;
+  void on_stopping() override { on_following(); }
   bool is_overdue(const HeldPop& pop) const;
   bool must_wait(const HeldPop& pop) const;
   void take_turn(HeldPop pop);
@@ -114,6 +122,12 @@ class PopService final : private storage::CommitObserver {
   void run_soon();
 
   MessagingContext& context_;
+  Quotas& quotas_;
+  GroupResolver& groups_;
+  PullRules& rules_;
+  GroupFilters& filters_;
+  LiteEvents& lite_events_;
+  RetryService& retries_;
   PopQueues queues_;
   PopReader reader_;
   PopLog log_;

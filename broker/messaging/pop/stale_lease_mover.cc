@@ -4,8 +4,6 @@
 #include <limits>
 #include <utility>
 
-#include "broker/messaging/pop/lease_relocator.h"
-#include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "broker/messaging/queue/stored_record.h"
 #include "broker/messaging/read/offset_by_time.h"
@@ -21,8 +19,11 @@ constexpr std::int64_t kAnySpan = std::numeric_limits<std::int64_t>::max();
 
 }  // namespace
 
-StaleLeaseMover::StaleLeaseMover(MessagingContext& context)
+StaleLeaseMover::StaleLeaseMover(MessagingContext& context, PopService& pops,
+                                 LeaseRelocator& relocator)
     : context_(context),
+      pops_(pops),
+      relocator_(relocator),
       timer_(context.loop.every(kStaleLeasePeriod, [this] { move_far_behind(); })) {}
 
 template <class Visit>
@@ -37,7 +38,7 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
     index::ConsumeQueue* const queue = bounds.local;
     if (queue == nullptr) return;
     const QueueOffset overdue =
-        span == kAnySpan ? QueueOffset(0) : context_.pops->ages().overdue_before(of, now_us);
+        span == kAnySpan ? QueueOffset(0) : pops_.ages().overdue_before(of, now_us);
     // Nobody reads a queue that its topic has lost, so its messages would not come back.
     const auto* const topic = context_.storage.proposals().find_topic(of.topic);
     const bool is_lost_queue = span != kAnySpan && topic != nullptr && topic->read_queue_nums > 0 &&
@@ -117,7 +118,7 @@ void StaleLeaseMover::relocate(LogPosition limit, std::move_only_function<void()
 }
 
 void StaleLeaseMover::move_far_behind() {
-  context_.pops->ages().follow(context_.storage.state().pops(), context_.clock.steady_us());
+  pops_.ages().follow(context_.storage.state().pops(), context_.clock.steady_us());
   if (std::exchange(moving_, true)) return;
   move_all([this](Round& round) { return find_old(LogPosition(0), kSpanMax, round); }, {},
            [this] { moving_ = false; });
@@ -163,8 +164,8 @@ void StaleLeaseMover::move(Round round, WhenMoved done) {
   if (!round.left.front().position) return locate(std::move(round), std::move(done));
   const StaleLease one = std::move(round.left.front());
   round.left.erase(round.left.begin());
-  relocate_leased(
-      context_, one.of, *one.position, one.returns,
+  relocator_.relocate(
+      one.of, *one.position, one.returns,
       lifetime_.guard([this, one, round = std::move(round),
                        done = std::move(done)](const std::optional<Refusal>& refusal) mutable {
         if (!refusal) return ack(one, std::move(round), std::move(done));
@@ -189,13 +190,12 @@ const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& leftover) con
 void StaleLeaseMover::ack(const StaleLease& moved, Round round, WhenMoved done) {
   const state::PopLease* const lease = lease_of(moved);
   if (lease == nullptr) return move(std::move(round), std::move(done));
-  context_.pops->ack(
-      {{moved.of, {{moved.offset, lease->popped_ms}}}},
-      lifetime_.guard([this, moved, round = std::move(round),
-                       done = std::move(done)](const std::optional<Refusal>& refusal) mutable {
-        if (refusal || lease_of(moved) != nullptr) round.stuck_groups.insert(moved.of.group);
-        move(std::move(round), std::move(done));
-      }));
+  pops_.ack({{moved.of, {{moved.offset, lease->popped_ms}}}},
+            lifetime_.guard([this, moved, round = std::move(round), done = std::move(done)](
+                                const std::optional<Refusal>& refusal) mutable {
+              if (refusal || lease_of(moved) != nullptr) round.stuck_groups.insert(moved.of.group);
+              move(std::move(round), std::move(done));
+            }));
 }
 
 }  // namespace gantry::broker

@@ -16,6 +16,8 @@
 
 #include "base/lifetime.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/pop/lease_relocator.h"
+#include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/queue/retention_hold.h"
 #include "state/pop_steps.h"
 
@@ -26,7 +28,7 @@ class StaleLeaseMover final : public RetentionHold {
   // How far consumers may get before a message that nobody acknowledges is moved.
   static constexpr std::int64_t kSpanMax = 1'000'000;
 
-  explicit StaleLeaseMover(MessagingContext& context);
+  StaleLeaseMover(MessagingContext& context, PopService& pops, LeaseRelocator& relocator);
 
   std::string_view needs() const override { return "unacknowledged POP messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
@@ -67,6 +69,8 @@ class StaleLeaseMover final : public RetentionHold {
   void move_far_behind();
 
   MessagingContext& context_;
+  PopService& pops_;
+  LeaseRelocator& relocator_;
   bool moving_ = false;
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;

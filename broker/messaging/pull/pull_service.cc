@@ -6,12 +6,8 @@
 #include "base/rare_branch.h"
 #include "base/saturating.h"
 #include "broker/common/stats.h"
-#include "broker/messaging/client/group_resolver.h"
-#include "broker/messaging/lag/lag_service.h"
-#include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/queue/light_queues.h"
 #include "broker/messaging/queue/queue_bounds.h"
-#include "broker/messaging/quota/quotas.h"
 #include "protocol/group_topics.h"
 #include "tier/history.h"
 
@@ -50,18 +46,25 @@ ResponseCode response_code(PullStatus status, QueueOffset requested) {
 
 void read_ahead_of(MessagingContext& context, const HeldPull& pull, const PullResult& result) {
   const PullRequest& request = pull.request;
-  const tier::ReadWindow window = context.history->cache().windows().note_read(
+  const tier::ReadWindow window = context.history.cache().windows().note_read(
       hashed_key(request.group, request.topic, request.queue_id), result.has_finished_block);
   if (result.has_finished_block || result.missing) {
-    context.history->read_ahead(request.topic, request.queue_id, result.next_begin,
-                                pull.filter.tag_bits(), window);
+    context.history.read_ahead(request.topic, request.queue_id, result.next_begin,
+                               pull.filter.tag_bits(), window);
   }
 }
 
 }  // namespace
 
-PullService::PullService(MessagingContext& context)
-    : context_(context),
+PullService::PullService(MessagingContext& context, Quotas& quotas, GroupResolver& groups,
+                         PullRules& rules, GroupFilters& filters, StaleOffsets& stale_offsets)
+    : LifecycleListener(context.lifecycle),
+      context_(context),
+      quotas_(quotas),
+      groups_(groups),
+      rules_(rules),
+      filters_(filters),
+      stale_offsets_(stale_offsets),
       reader_(context),
       polls_(context.loop, context.clock,
              [this](HeldPull pull) { execute(std::move(pull), Pass::kWoken); }),
@@ -75,7 +78,7 @@ PullService::~PullService() { context_.storage.remove_observer(*this); }
 
 std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled done,
                                                    Congested congested) {
-  const auto allowed = may_pull(context_, request);
+  const auto allowed = rules_.may_pull(request);
   if (!allowed) return std::unexpected(allowed.error());
   if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
     // Otherwise the consumer would go on without knowing that its progress is not kept.
@@ -83,10 +86,10 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
         context_.storage.offsets().admit(request.group, request.topic, request.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
   }
-  auto filter = filter_for(context_, request);
+  auto filter = rules_.filter_for(request);
   if (!filter) return std::unexpected(std::move(filter).error());
-  if (allowed->is_new_group) find_or_create_group(context_, request.group);
-  context_.lag->filters().note(request);
+  if (allowed->is_new_group) groups_.find_or_create(request.group, request.user);
+  filters_.note(request);
   // The filter has all that is needed of these, and they may be large.
   std::string().swap(request.subscription);
   std::string().swap(request.expression_type);
@@ -96,7 +99,6 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
                 .done = std::move(done),
                 .congested = std::move(congested),
                 .arrived_us = context_.clock.steady_us()};
-  pull.ticket.user = context_.quotas->user();
   // No pull overtakes those of its session, or it could keep the connection congested for ever.
   if (backlog_.has(pull.request.session) || has_backlog(pull.request)) {
     backlog_.add(std::move(pull));
@@ -114,7 +116,7 @@ bool PullService::has_backlog(const PullRequest& request) const {
 // As a RocketMQ slave does, a follower leaves it: the client commits at the master as well.
 void PullService::commit_offset(const PullRequest& request) {
   if (request.has(PullRequest::kFlagCommitOffset) && request.commit_offset.v >= 0 &&
-      context_.storage.leading() && context_.stale_offsets->admit_commit(request)) {
+      context_.storage.leading() && stale_offsets_.admit_commit(request)) {
     context_.storage.offsets().commit(request.group, request.topic, request.queue_id,
                                       request.commit_offset);
   }
@@ -137,7 +139,7 @@ PullResult PullService::read(const HeldPull& pull, const ReadQuota::Allowance* a
   const PullRequest& request = pull.request;
   auto reset =
       context_.storage.offsets().take_pending_reset(request.group, request.topic, request.queue_id);
-  if (!reset) reset = context_.stale_offsets->redirect(request);
+  if (!reset) reset = stale_offsets_.redirect(request);
   if (reset) {
     PullResult result;
     result.status = PullStatus::kOffsetReset;
@@ -162,7 +164,7 @@ PullResult PullService::read(const HeldPull& pull, const ReadQuota::Allowance* a
 // there is nothing, which a tool would take for the end of the queue.
 void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
                                  const PullResult& found) {
-  ReadQuota& quota = context_.quotas->reads;
+  ReadQuota& quota = quotas_.reads;
   ReadQuota::Waiter waiter{
       pull.request.session,
       {hashed_key(pull.request.group, pull.request.topic, pull.request.queue_id),
@@ -198,10 +200,10 @@ void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
 
 void PullService::execute(HeldPull pull, Pass pass) {
   const PullRequest& request = pull.request;
-  ReadQuota& quota = context_.quotas->reads;
+  ReadQuota& quota = quotas_.reads;
   std::optional<ReadQuota::Allowance> allowance;
-  if (context_.quotas->any())
-    allowance = quota.allowance(pull.ticket, request.topic, request.group);
+  if (quotas_.any())
+    allowance = quota.allowance(pull.ticket, pull.request.user, request.topic, request.group);
   PullResult result = read(pull, allowance ? &*allowance : nullptr);
   if (allowance && quota.limit_by_sources(pull.ticket, result.records, *allowance))
     result = read(pull, &*allowance);
@@ -247,7 +249,7 @@ void PullService::execute(HeldPull pull, Pass pass) {
     context_.storage.offsets().commit_pull_offset(request.group, request.topic, request.queue_id,
                                                   result.next_begin);
   }
-  context_.stale_offsets->note_served(request, result.next_begin);
+  stale_offsets_.note_served(request, result.next_begin);
   count_answer(pull, result);
   if (allowance) quota.charge(*allowance, result.messages, result.records, result.lagging);
   reader_.share(result);
@@ -312,8 +314,7 @@ std::int64_t PullService::suggested_broker(const HeldPull& pull, const PullResul
   if (!context_.config.slave_read_enable) return 0;
   const auto* group = context_.storage.proposals().find_group(pull.request.group);
   if (group == nullptr) return 0;
-  if (context_.stale_offsets->is_guarded(
-          {pull.request.group, pull.request.topic, pull.request.queue_id}))
+  if (stale_offsets_.is_guarded({pull.request.group, pull.request.topic, pull.request.queue_id}))
     return 0;
   return result.lagging ? reader_of_old_messages(context_.storage.raft()) : group->broker_id;
 }
@@ -364,7 +365,7 @@ void PullService::sweep_advanced() {
       [&](HeldPulls& held, std::vector<HeldPull>& out) { held.take_advanced(has_advanced, out); });
 }
 
-void PullService::stop() { polls_.resume_all(); }
+void PullService::on_following() { polls_.resume_all(); }
 
 void PullService::send_away() {
   std::vector<HeldPull> pulls;

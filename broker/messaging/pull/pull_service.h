@@ -8,26 +8,28 @@
 #include <memory>
 
 #include "broker/common/backlog_scheduler.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/client/pull_rules.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/lag/group_filters.h"
+#include "broker/messaging/offset/stale_offsets.h"
 #include "broker/messaging/pull/held_pulls.h"
 #include "broker/messaging/pull/long_polls.h"
+#include "broker/messaging/quota/quotas.h"
 #include "broker/messaging/read/queue_reader.h"
 
 namespace gantry::broker {
 
-class PullService final : private storage::CommitObserver {
+class PullService final : private LifecycleListener, private storage::CommitObserver {
  public:
-  explicit PullService(MessagingContext& context);
+  PullService(MessagingContext& context, Quotas& quotas, GroupResolver& groups, PullRules& rules,
+              GroupFilters& filters, StaleOffsets& stale_offsets);
   ~PullService() override;
 
   // `done` runs once, unless the pull is refused or its session ends before.
   std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
                                         Congested congested = {});
-  void on_session_ended(SessionId session);
   std::size_t held() const { return polls_.index().size(); }
-  // Answers every held pull with what there is now (shutdown, change of leader).
-  void stop();
   // Tells clients whose pulls are held to dial the address of the broker again, and to pull there.
   // They do it without an error. A connection that is closed while they wait costs them a second,
   // or half a minute if the stock client happens to dial at that moment: it then forgets the pulls.
@@ -35,6 +37,10 @@ class PullService final : private storage::CommitObserver {
   void send_away();
 
  private:
+  void on_session_ended(SessionId session) override;
+  // Answers every held pull with what there is now (shutdown, change of leader).
+  void on_following() override;
+  void on_stopping() override { on_following(); }
   enum class Pass : std::uint8_t { kFirst, kWoken };
 
   bool has_backlog(const PullRequest& request) const;
@@ -58,6 +64,11 @@ class PullService final : private storage::CommitObserver {
   void sweep_advanced();
 
   MessagingContext& context_;
+  Quotas& quotas_;
+  GroupResolver& groups_;
+  PullRules& rules_;
+  GroupFilters& filters_;
+  StaleOffsets& stale_offsets_;
   QueueReader reader_;
   LongPolls<HeldPull, HeldPulls> polls_;
   BacklogScheduler<HeldPull> backlog_;

@@ -13,7 +13,7 @@ namespace gantry::broker {
 inline void look_up_messages(MessagingContext& context,
                              std::move_only_function<void(LogLookup&)> pass,
                              HistoryUse use = HistoryUse::kRequired) {
-  look_up(LogLookup(context.storage.log(), context.history, use), std::move(pass));
+  look_up(LogLookup(context.storage.log(), &context.history, use), std::move(pass));
 }
 
 inline bool has_topic_retention(const MessagingContext& context) {

@@ -24,30 +24,12 @@ class Quotas {
   // Without any, callers skip everything else.
   bool any() const { return table_.size() > 0; }
 
-  // While it exists, what the messaging layer does counts for this user. The frontends have one
-  // around each handler; work that a handler leaves for later has no user, unless it keeps one.
-  class Acting {
-   public:
-    // `find_user` is called only if there are quotas for users. Its result must outlive this.
-    Acting(Quotas& quotas, const auto& find_user)
-        : quotas_(quotas), before_(std::exchange(quotas.user_, {})) {
-      if (!quotas.table_.all(protocol::QuotaKind::kUser).empty()) quotas.user_ = find_user();
-    }
-    ~Acting() { quotas_.user_ = before_; }
-    Acting(const Acting&) = delete;
-    Acting& operator=(const Acting&) = delete;
-
-   private:
-    Quotas& quotas_;
-    const std::string_view before_;
-  };
-  std::string_view user() const { return user_; }  // empty: none
-
   // For each request of the user that comes directly from its client. `make_is_open()` returns a
   // function that says whether the connection is still open.
-  std::optional<Refusal> refuses_connection(std::uint64_t id, const auto& make_is_open) {
+  std::optional<Refusal> refuses_connection(std::string_view user, std::uint64_t id,
+                                            const auto& make_is_open) {
     constexpr auto kLimit = protocol::QuotaLimit::kConnections;
-    const auto account = accounts.find(protocol::QuotaKind::kUser, user_);
+    const auto account = accounts.find(protocol::QuotaKind::kUser, user);
     if (!account || account->quota().limit(kLimit) == 0 || account->knows_connection(id) ||
         account->add_connection(id, make_is_open())) {
       return std::nullopt;
@@ -62,7 +44,6 @@ class Quotas {
 
  private:
   const state::QuotaTable& table_;
-  std::string_view user_;
 };
 
 }  // namespace gantry::broker

@@ -38,7 +38,8 @@ std::uint8_t ReadQuota::Line::bit() const {
 }
 
 ReadQuota::ReadQuota(MessagingContext& context, QuotaAccounts& accounts)
-    : context_(context),
+    : LifecycleListener(context.lifecycle),
+      context_(context),
       accounts_(accounts),
       memory_(stalled_pull_bytes(runtime::process_limits().memory_bytes)) {}
 
@@ -67,12 +68,12 @@ void ReadQuota::limit_by(const std::shared_ptr<QuotaAccount>& payer, const Quota
   if (allowance.line) allowance.messages = 1;  // enough to see whether there is any
 }
 
-ReadQuota::Allowance ReadQuota::allowance(const QuotaTicket& ticket, std::string_view topic,
-                                          std::string_view group) {
+ReadQuota::Allowance ReadQuota::allowance(const QuotaTicket& ticket, std::string_view user,
+                                          std::string_view topic, std::string_view group) {
   const auto queue = resolve_queue(context_, topic);
   Allowance allowance;
   allowance.has_sources = queue && queue->kind == QueueKind::kLightQueue;
-  allowance.payers = {accounts_.find(QuotaKind::kUser, ticket.user),
+  allowance.payers = {accounts_.find(QuotaKind::kUser, user),
                       accounts_.find(QuotaKind::kTopic, topic),
                       accounts_.find(QuotaKind::kGroup, group)};
   for (const auto& payer : allowance.payers) {
@@ -199,9 +200,9 @@ void ReadQuota::time_out(std::int64_t until_ms) {
   if (throttled_.empty()) timeout_timer_.reset();
 }
 
-void ReadQuota::time_out_all() { time_out(INT64_MAX); }
+void ReadQuota::on_following() { time_out(INT64_MAX); }
 
-void ReadQuota::drop_session(SessionId session) {
+void ReadQuota::on_session_ended(SessionId session) {
   for (auto& [line, waiters] : lines_) {
     std::erase_if(waiters, [&](const auto& waiter) { return waiter.second.session == session; });
   }

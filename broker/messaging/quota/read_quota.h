@@ -18,13 +18,12 @@ namespace gantry::broker {
 
 // What a request carries for its quotas.
 struct QuotaTicket {
-  std::string user;
   // A bit for each line that it has stood in. It does not wait there again, or two busy lines could
   // pass it back and forth for ever.
   std::uint8_t passed = 0;
 };
 
-class ReadQuota {
+class ReadQuota final : private LifecycleListener {
  public:
   struct Line {
     std::shared_ptr<QuotaAccount> account;
@@ -64,7 +63,8 @@ class ReadQuota {
 
   ReadQuota(MessagingContext& context, QuotaAccounts& accounts);
 
-  Allowance allowance(const QuotaTicket& ticket, std::string_view topic, std::string_view group);
+  Allowance allowance(const QuotaTicket& ticket, std::string_view user, std::string_view topic,
+                      std::string_view group);
   // Applies the quotas of the topics that a read of a light message queue has found. True: the
   // allowance is lower now, so read again.
   bool limit_by_sources(const QuotaTicket& ticket, std::string_view records, Allowance& allowance);
@@ -76,13 +76,14 @@ class ReadQuota {
   void wait(const Line& line, Waiter waiter);
   // Takes a place in the line without waiting. True: the turn of that place has come.
   bool is_due(const Line& line, Reader reader);
-  void drop_session(SessionId session);
-  void time_out_all();
 
   // The groups that wait, or have waited in the last seconds, with the subject of the quota.
   std::map<std::string, std::string, std::less<>> throttled() const;
 
  private:
+  void on_session_ended(SessionId session) override;
+  void on_following() override;
+  void on_stopping() override { on_following(); }
   struct Throttling {
     std::string subject;
     std::int64_t last_ms = 0;

@@ -79,7 +79,7 @@ void SendQuota::respond_until(std::int64_t until_us) {
                                [this] { respond_until(context_.clock.steady_us()); });
 }
 
-void SendQuota::stop() {
+void SendQuota::on_stopping() {
   has_stopped_ = true;
   respond_until(INT64_MAX);
 }

@@ -12,13 +12,13 @@
 
 namespace gantry::broker {
 
-class SendQuota {
+class SendQuota final : private LifecycleListener {
  public:
   // The accounts of the user and the topic; each may be null.
   using Payers = std::array<std::shared_ptr<QuotaAccount>, 2>;
 
   SendQuota(MessagingContext& context, QuotaAccounts& accounts)
-      : context_(context), accounts_(accounts) {}
+      : LifecycleListener(context.lifecycle), context_(context), accounts_(accounts) {}
 
   Payers payers(std::string_view user, std::string_view topic);
   std::optional<Refusal> refuses(const Payers& payers, const protocol::RecordHost& sender) const;
@@ -28,10 +28,10 @@ class SendQuota {
 
   // For a response whose message is committed.
   void respond_at(std::int64_t due_us, runtime::Loop::Task respond);
-  // Responds to all, and from now on at once.
-  void stop();
 
  private:
+  // Responds to all, and from now on at once.
+  void on_stopping() override;
   void respond_until(std::int64_t until_us);
 
   MessagingContext& context_;

@@ -66,7 +66,7 @@ std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& 
     return message->store_ms;
   const auto queue = queue_bounds(context, topic, queue_id);
   if (!queue || offset < queue->min || offset >= queue->local_min) return std::nullopt;
-  return context.history->estimate_store_ms(topic, queue_id, offset);
+  return context.history.estimate_store_ms(topic, queue_id, offset);
 }
 
 tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& lookup,

@@ -31,6 +31,7 @@ struct PullRequest {
   SessionId session = 0;     // its end ends the pull
   bool lite = false;         // of a consumer that chooses its queues itself
   bool can_go_away = false;  // see PullService::send_away()
+  std::string user{};        // whose quotas apply; empty if none do
 
   bool has(std::int32_t flag) const { return (sys_flag & flag) != 0; }
 };

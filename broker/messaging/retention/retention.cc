@@ -7,7 +7,6 @@
 #include <ctime>
 #include <utility>
 
-#include "broker/messaging/tier/tiering.h"
 #include "io/file_system.h"
 #include "logging/log.h"
 
@@ -29,7 +28,7 @@ int local_hour(const Clock& clock) {
 
 }  // namespace
 
-void Retention::start() {
+void Retention::on_started() {
   run(false);
   timer_ = context_.loop.every(kPeriod, [this] { run(false); });
 }
@@ -210,7 +209,7 @@ void Retention::ask_users(std::size_t first, LogPosition keep, const Round& roun
   if (!context_.storage.state().tier().is_enabled()) return trim(allowed);
   const bool needs_space =
       is_disk_nearly_full_ || is_over_local_bytes(context_.storage.log().begin());
-  context_.tiering->confirm_trim(allowed, needs_space, [this](LogPosition confirmed) {
+  tiering_.confirm_trim(allowed, needs_space, [this](LogPosition confirmed) {
     confirmed > context_.storage.log().begin() ? trim(confirmed) : end_round();
   });
 }

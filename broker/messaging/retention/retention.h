@@ -21,22 +21,22 @@
 #include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/retention/relocation_budget.h"
 #include "broker/messaging/retention/retention_rules.h"
+#include "broker/messaging/tier/tiering.h"
 
 namespace gantry::broker {
 
-class Retention {
+class Retention final : private LifecycleListener {
  public:
   struct Users {
     std::vector<RetentionHold*> waiting;  // their messages are never offloaded
     RetentionHold* timers = nullptr;      // one of them
     std::vector<RetentionHold*> leases;   // they can read offloaded messages
   };
-  Retention(MessagingContext& context, Users users) : context_(context), users_(std::move(users)) {}
-  void start();
-  void stop() {
-    timer_.reset();
-    repeat_timer_.reset();
-  }
+  Retention(MessagingContext& context, Tiering& tiering, Users users)
+      : LifecycleListener(context.lifecycle, Stage::kBackground),
+        context_(context),
+        tiering_(tiering),
+        users_(std::move(users)) {}
 
   // One round. `at_any_hour` (code 329): expired files go now.
   void run(bool at_any_hour);
@@ -44,6 +44,12 @@ class Retention {
   double disk_ratio() const;
 
  private:
+  void on_started() override;
+  void on_stopping() override {
+    timer_.reset();
+    repeat_timer_.reset();
+  }
+  void on_leading(Term /*term*/) override { run(false); }  // only a leader trims
   // One search for what may go: begun by run(), ends in finish().
   struct Round {
     std::int64_t reserved_ms = 0;  // fileReservedTime
@@ -83,6 +89,7 @@ class Retention {
   void end_round();
 
   MessagingContext& context_;
+  Tiering& tiering_;
   const Users users_;
   bool is_early_round_due_ = false;
   bool is_disk_nearly_full_ = false;

@@ -9,8 +9,9 @@ namespace gantry::broker {
 
 // Messages may wait in levels that messageDelayLevel no longer has, or that only another member
 // has. They get the delay of the last level.
-DelayDelivery::DelayDelivery(MessagingContext& context, Scheduler& scheduler)
-    : context_(context), scheduler_(scheduler) {
+DelayDelivery::DelayDelivery(MessagingContext& context, MessageAppender& appender,
+                             TimerDelivery& timers, Scheduler& scheduler)
+    : context_(context), appender_(appender), timers_(timers), scheduler_(scheduler) {
   add_levels_up_to(context.storage.delay_levels().max_level());
   for (const std::int32_t id : context.storage.queues().queue_ids(state::kScheduleTopic))
     add_levels_up_to(id + 1);
@@ -21,7 +22,7 @@ void DelayDelivery::add_levels_up_to(std::int32_t level) {
   constexpr std::int32_t kLevelMax = 4095;  // a DelayStep has twelve bits for it
   for (auto next = static_cast<std::int32_t>(levels_.size()) + 1;
        next <= std::min(level, kLevelMax); ++next) {
-    levels_.push_back(std::make_unique<DelayLevel>(context_, scheduler_, next));
+    levels_.push_back(std::make_unique<DelayLevel>(context_, appender_, timers_, scheduler_, next));
   }
 }
 

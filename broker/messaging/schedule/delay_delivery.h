@@ -6,15 +6,18 @@
 #include <memory>
 #include <vector>
 
+#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/schedule/delay_level.h"
+#include "broker/messaging/schedule/timer_delivery.h"
 
 namespace gantry::broker {
 
 class DelayDelivery final : private storage::CommitObserver, public RetentionHold {
  public:
-  DelayDelivery(MessagingContext& context, Scheduler& scheduler);
+  DelayDelivery(MessagingContext& context, MessageAppender& appender, TimerDelivery& timers,
+                Scheduler& scheduler);
   ~DelayDelivery() override;
 
   struct LevelStatus {
@@ -36,6 +39,8 @@ class DelayDelivery final : private storage::CommitObserver, public RetentionHol
   void relocate_from(std::size_t index, LogPosition limit, std::move_only_function<void()> done);
 
   MessagingContext& context_;
+  MessageAppender& appender_;
+  TimerDelivery& timers_;
   Scheduler& scheduler_;
   std::vector<std::unique_ptr<DelayLevel>> levels_;  // level 1 is the first
 };

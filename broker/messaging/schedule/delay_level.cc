@@ -7,9 +7,7 @@
 
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/append/destination.h"
-#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/queue/retention_hold.h"
-#include "broker/messaging/schedule/timer_delivery.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
@@ -188,7 +186,7 @@ std::optional<DelayLevel::Wait> DelayLevel::deliver(const protocol::RecordView& 
   message.queue_id = destination->queue_id;
   message.step = storage::DelayStep{level_, next_};
   restore_further_queues(context_, message);
-  if (const auto appended = context_.appender->append(message); !appended) {
+  if (const auto appended = appender_.append(message); !appended) {
     static RateLimit limit(10000);
     kLog.warn(limit, "delivery of delayed messages is postponed: {}", appended.error().message);
     return Wait{kRetryAfter};
@@ -261,14 +259,14 @@ bool DelayLevel::make_timer(const index::QueueEntry& entry, std::string_view byt
     return true;
   }
   const milliseconds wait = due_in({entry.position, stored->store_timestamp_ms, entry.tags_code});
-  const std::int64_t out_ms = context_.timers->exact_out_ms_in(wait.count());
+  const std::int64_t out_ms = timers_.exact_out_ms_in(wait.count());
   OutgoingMessage message = written_again(*stored);
   const std::string properties = as_timer(message.properties, out_ms);
   message.topic = state::kTimerTopic;
   message.properties = properties;
   message.step = storage::DelayStep{level_, next_};
   message.kind = replog::AppendKind::kRelocated;
-  if (!context_.timers->append(message, out_ms)) return false;
+  if (!timers_.append(message, out_ms)) return false;
   ++next_;
   return true;
 }

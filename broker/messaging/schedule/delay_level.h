@@ -7,15 +7,18 @@
 
 #include <cstdint>
 
+#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/schedule/scheduler.h"
+#include "broker/messaging/schedule/timer_delivery.h"
 
 namespace gantry::broker {
 
 class DelayLevel final : private Scheduler::Source {
  public:
-  DelayLevel(MessagingContext& context, Scheduler& scheduler, std::int32_t level)
-      : Source(scheduler), context_(context), level_(level) {}
+  DelayLevel(MessagingContext& context, MessageAppender& appender, TimerDelivery& timers,
+             Scheduler& scheduler, std::int32_t level)
+      : Source(scheduler), context_(context), appender_(appender), timers_(timers), level_(level) {}
 
   // One came to its queue.
   void on_message(const protocol::RecordView& record, std::int64_t deliver_ms);
@@ -56,6 +59,8 @@ class DelayLevel final : private Scheduler::Source {
   bool make_timer(const index::QueueEntry& entry, std::string_view bytes);
 
   MessagingContext& context_;
+  MessageAppender& appender_;
+  TimerDelivery& timers_;
   const std::int32_t level_;
   QueueOffset next_;
   bool fetching_ = false;

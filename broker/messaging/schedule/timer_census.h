@@ -18,6 +18,8 @@
 
 namespace gantry::broker {
 
+class TimerDelivery;
+
 class TimerCensus {
  public:
   using Done = std::move_only_function<void(std::expected<protocol::TimerMetrics, Refusal>)>;

@@ -43,8 +43,13 @@ bool has_capacity_for_notes(std::string_view properties) {
 
 }  // namespace
 
-TimerDelivery::TimerDelivery(MessagingContext& context, Scheduler& scheduler)
-    : Source(scheduler), context_(context), window_(context.storage.timers()) {
+TimerDelivery::TimerDelivery(MessagingContext& context, MessageAppender& appender,
+                             Scheduler& scheduler)
+    : LifecycleListener(context.lifecycle, Stage::kTables),
+      Source(scheduler),
+      context_(context),
+      appender_(appender),
+      window_(context.storage.timers()) {
   context_.storage.add_observer(*this);
 }
 
@@ -65,7 +70,7 @@ std::int64_t TimerDelivery::exact_out_ms_in(std::int64_t wait_ms) const {
 
 Result<Appended> TimerDelivery::append(const OutgoingMessage& timer, std::int64_t out_ms) {
   assert(out_ms > newest_.out_ms);
-  auto appended = context_.appender->append(timer);
+  auto appended = appender_.append(timer);
   if (!appended) return appended;
   uncommitted_.add(appended->end, out_ms);
   if (const auto target = storage::timer_target(timer.properties)) {
@@ -268,7 +273,7 @@ Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
   message.properties = properties;
   message.step = storage::TimerStep{timer.position};
   restore_further_queues(context_, message);
-  GANTRY_TRY(context_.appender->append(message));
+  GANTRY_TRY(appender_.append(message));
   ++counts_[std::string(target.topic)].delivered;
   return {};
 }
@@ -290,7 +295,7 @@ Result<void> TimerDelivery::postpone(const protocol::RecordView& stored,
   message.queue_id = kTimerQueue;
   message.properties = properties;
   message.step = storage::TimerStep{timer.position};
-  const auto appended = context_.appender->append(message);
+  const auto appended = appender_.append(message);
   if (!appended) return std::unexpected(appended.error());
   uncommitted_.add(appended->end, out_ms);
   uncommitted_from_ms_ = std::min(uncommitted_from_ms_, out_ms);
@@ -395,7 +400,7 @@ bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
     message.queue_id = kTimerQueue;
     message.step = storage::TimerMove{timer.key.position};
     message.kind = replog::AppendKind::kRelocated;
-    const auto appended = context_.appender->append(message);
+    const auto appended = appender_.append(message);
     if (!appended) return false;
     uncommitted_.add(appended->end, timer.key.out_ms);
     moved_below_ = timer.key.position + 1;
@@ -431,7 +436,7 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
 
 // It delivers what lies in the queue from an offset on, so what waits must lie behind what has been
 // delivered.
-void TimerDelivery::leave() {
+void TimerDelivery::on_stopping() {
   const storage::StoreView& storage = context_.storage;
   const index::ConsumeQueue* const queue =
       context_.storage.queues().find(state::kTimerTopic, kTimerQueue);

@@ -35,11 +35,12 @@ struct StoredTimer {
   storage::TimerEntry timer;
 };
 
-class TimerDelivery final : private Scheduler::Source,
+class TimerDelivery final : private LifecycleListener,
+                            private Scheduler::Source,
                             private storage::CommitObserver,
                             public RetentionHold {
  public:
-  TimerDelivery(MessagingContext& context, Scheduler& scheduler);
+  TimerDelivery(MessagingContext& context, MessageAppender& appender, Scheduler& scheduler);
   ~TimerDelivery() override;
 
   // The TIMER_OUT_MS of a message that comes now and waits so long.
@@ -50,10 +51,10 @@ class TimerDelivery final : private Scheduler::Source,
   bool can_recall(std::int64_t out_ms) const { return out_ms > newest_.out_ms; }
   // Puts a timer, or a recall, into the log. `out_ms` is what out_ms_in() said.
   Result<Appended> append(const OutgoingMessage& timer, std::int64_t out_ms);
-
-  // Before the clean stop of the store, when nothing is delivered any more. A broker that is alone
-  // leaves its timers as Apache RocketMQ expects them.
-  void leave();
+  // Cancels a pending timer. `text` is the recall handle that its sender got. `done` receives the
+  // message's unique key.
+  using WhenRecalled = std::move_only_function<void(std::expected<std::string, Refusal>)>;
+  void recall(std::string_view topic, std::string_view text, WhenRecalled done);
 
   // Of one topic, since this process started.
   struct TopicCounts {
@@ -84,6 +85,9 @@ class TimerDelivery final : private Scheduler::Source,
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
 
  private:
+  // Before the clean stop of the store, when nothing is delivered any more. A broker that is alone
+  // leaves its timers as Apache RocketMQ expects them.
+  void on_stopping() override;
   Next begin() override;
   Next run() override;
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
@@ -112,6 +116,7 @@ class TimerDelivery final : private Scheduler::Source,
   bool write_again(storage::TimerEntry timer, std::string_view bytes);
 
   MessagingContext& context_;
+  MessageAppender& appender_;
   TimerWindow window_;
   // What this leader has done, committed or not.
   state::TimerKey newest_;

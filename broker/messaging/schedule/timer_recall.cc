@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "broker/messaging/schedule/timer_recall.h"
 
 #include <fmt/core.h>
 
@@ -45,6 +44,7 @@ std::optional<Refusal> refuses_all(const MessagingContext& context, std::string_
 }
 
 std::expected<protocol::RecallHandle, Refusal> read_handle(const MessagingContext& context,
+                                                           const TimerDelivery& timers,
                                                            std::string_view topic,
                                                            std::string_view text) {
   const auto refuse_it = [](std::string_view why) {
@@ -57,7 +57,7 @@ std::expected<protocol::RecallHandle, Refusal> read_handle(const MessagingContex
   }
   if (handle->topic != topic) return refuse_it("topic not match");
   if (handle->broker_name != context.config.broker_name) return refuse_it("broker not match");
-  if (!context.timers->can_recall(out_ms_of(*handle))) {
+  if (!timers.can_recall(out_ms_of(*handle))) {
     return refuse_it("timestamp invalid: the message is due or has been delivered");
   }
   return *std::move(handle);
@@ -65,10 +65,10 @@ std::expected<protocol::RecallHandle, Refusal> read_handle(const MessagingContex
 
 }  // namespace
 
-void recall_timer(MessagingContext& context, std::string_view topic, std::string_view text,
-                  WhenRecalled done) {
-  if (auto refusal = refuses_all(context, topic)) return done(std::unexpected(*std::move(refusal)));
-  auto handle = read_handle(context, topic, text);
+void TimerDelivery::recall(std::string_view topic, std::string_view text, WhenRecalled done) {
+  if (auto refusal = refuses_all(context_, topic))
+    return done(std::unexpected(*std::move(refusal)));
+  auto handle = read_handle(context_, *this, topic, text);
   if (!handle) return done(std::unexpected(handle.error()));
   const std::int64_t out_ms = out_ms_of(*handle);
   std::string properties;
@@ -78,19 +78,20 @@ void recall_timer(MessagingContext& context, std::string_view topic, std::string
   storage::append_real_target(properties, {handle->topic, 0});
   OutgoingMessage message;
   message.topic = state::kTimerTopic;
-  message.born_timestamp_ms = context.clock.wall_ms();
-  message.born_host = context.store_host;
+  message.born_timestamp_ms = context_.clock.wall_ms();
+  message.born_host = context_.store_host;
   message.body = "0";  // RocketMQ takes no message without a body
   message.properties = properties;
-  const auto appended = context.timers->append(message, out_ms);
+  const auto appended = append(message, out_ms);
   if (!appended) return done(std::unexpected(put_failure(appended.error())));
-  context.appender->when_committed(
-      appended->end, [done = std::move(done), key = std::move(handle->unique_key)](
-                         MessageAppender::Outcome outcome) mutable {
-        if (outcome != MessageAppender::Outcome::kStopped) return done(std::move(key));
-        done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
-                    "recall failed, the broker is stopping"));
-      });
+  appender_.when_committed(appended->end,
+                           [done = std::move(done), key = std::move(handle->unique_key)](
+                               MessageAppender::Outcome outcome) mutable {
+                             if (outcome != MessageAppender::Outcome::kStopped)
+                               return done(std::move(key));
+                             done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                                         "recall failed, the broker is stopping"));
+                           });
 }
 
 }  // namespace gantry::broker

@@ -10,7 +10,6 @@
 #include "base/ascii.h"
 #include "base/crc32.h"
 #include "broker/messaging/append/client_properties.h"
-#include "broker/messaging/transaction/transactions.h"
 #include "protocol/dedup_properties.h"
 #include "protocol/properties.h"
 #include "protocol/resent_mark.h"
@@ -119,8 +118,10 @@ storage::RealTarget sent_to(const protocol::RecordView& record) {
   return waits ? storage::real_target(record.properties).value_or(stored_in) : stored_in;
 }
 
-Deduplicator::Deduplicator(MessagingContext& context)
-    : context_(context), timer_(context.loop.every(kWindowExpiryPeriod, [this] { expire(); })) {}
+Deduplicator::Deduplicator(MessagingContext& context, Transactions& transactions)
+    : context_(context),
+      transactions_(transactions),
+      timer_(context.loop.every(kWindowExpiryPeriod, [this] { expire(); })) {}
 
 void Deduplicator::prefetch(const MessageDigest& digest) const {
   context_.storage.dedup().window().prefetch(digest.value);
@@ -139,8 +140,7 @@ bool Deduplicator::has_candidates(const MessageDigest& digest) {
 
 void Deduplicator::note_duplicate(const protocol::RecordView& original) {
   ++duplicates_;
-  if (original.topic == state::kTransHalfTopic)
-    context_.transactions->note_retry(original.position);
+  if (original.topic == state::kTransHalfTopic) transactions_.note_retry(original.position);
 }
 
 Deduplicator::Original Deduplicator::find(std::string_view topic,
@@ -203,7 +203,7 @@ bool Deduplicator::still_counts(std::string_view topic,
     return true;
   }
   // The response to a check could roll it back before this producer commits it.
-  const state::OpenTransaction* const open = context_.transactions->ender().find(original.position);
+  const state::OpenTransaction* const open = transactions_.ender().find(original.position);
   return open != nullptr && open->checks == 0;
 }
 

@@ -11,6 +11,7 @@
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/append/send_request.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/transaction/transactions.h"
 #include "protocol/batch.h"
 #include "storage/real_target.h"
 
@@ -32,7 +33,7 @@ struct MessageDigest {
 
 class Deduplicator {
  public:
-  explicit Deduplicator(MessagingContext& context);
+  Deduplicator(MessagingContext& context, Transactions& transactions);
 
   // Speeds up find() if other work comes between the two calls.
   void prefetch(const MessageDigest& digest) const;
@@ -58,6 +59,7 @@ class Deduplicator {
   void expire();
 
   MessagingContext& context_;
+  Transactions& transactions_;
   std::vector<LogPosition> candidates_;
   std::map<LogPosition, std::int64_t> missing_since_us_;  // of records that are being fetched
   std::uint64_t duplicates_ = 0;

@@ -10,11 +10,7 @@
 #include "base/rare_branch.h"
 #include "broker/common/memory_budgets.h"
 #include "broker/common/retry_topics.h"
-#include "broker/messaging/client/group_resolver.h"
-#include "broker/messaging/lock/queue_locks.h"
 #include "broker/messaging/queue/light_queues.h"
-#include "broker/messaging/quota/quotas.h"
-#include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/schedule/timer_times.h"
 #include "protocol/batch.h"
 #include "protocol/lite.h"
@@ -56,16 +52,19 @@ std::optional<MessageDigest> digest_for(const SendRequest& send, const protocol:
   return MessageDigest::of(topic, message);
 }
 
-TopicResolver::Resolved resolve_topic(TopicResolver& topics, const SendRequest& send) {
-  return topics.for_send(send.topic, send.default_topic, send.default_topic_queue_nums,
-                         send.unit_mode);
-}
-
 }  // namespace
 
-MessageSender::MessageSender(MessagingContext& context)
+MessageSender::MessageSender(MessagingContext& context, MessageAppender& appender, Quotas& quotas,
+                             GroupResolver& groups, const LockService& locks, TimerDelivery& timers,
+                             Transactions& transactions)
     : context_(context),
-      topics_(context),
+      appender_(appender),
+      quotas_(quotas),
+      groups_(groups),
+      locks_(locks),
+      timers_(timers),
+      topics_(context, quotas.creations),
+      deduplicator_(context, transactions),
       ids_(context.store_host, static_cast<std::uint32_t>(::getpid()), std::random_device{}()),
       open_transactions_max_(open_transactions_max(runtime::process_limits().memory_bytes)),
       lites_max_(lites_max(runtime::process_limits().memory_bytes)) {}
@@ -105,7 +104,7 @@ std::expected<Sent, SendRefusal> MessageSender::send(const SendRequest& send) {
   }
   // This send may create topics and a group.
   if (auto refusal = refuses({&send, 1})) return std::unexpected(*std::move(refusal));
-  const auto topic = resolve_topic(topics_, send);
+  const auto topic = topics_.for_send(send);
   if (!topic) return std::unexpected(topic.error());
   return send_to(send, **topic);
 }
@@ -115,7 +114,7 @@ std::optional<SendRefusal> MessageSender::refuses(std::span<const SendRequest> s
   DryRun& run = dry_run_.emplace(DryRun{topics_.preview()});
   std::optional<SendRefusal> refusal;
   for (const SendRequest& send : sends) {
-    if (const auto topic = resolve_topic(run.topics, send); !topic) {
+    if (const auto topic = run.topics.for_send(send); !topic) {
       refusal.emplace(topic.error());
     } else if (auto sent = send_to(send, **topic); !sent) {
       refusal = std::move(sent).error();
@@ -123,7 +122,7 @@ std::optional<SendRefusal> MessageSender::refuses(std::span<const SendRequest> s
     if (refusal) break;
   }
   if (!refusal && run.total > run.largest) {
-    const auto admitted = context_.appender->ensure_capacity(run.largest, run.total);
+    const auto admitted = appender_.ensure_capacity(run.largest, run.total);
     if (!admitted) refusal.emplace(put_failure(admitted.error()));
   }
   dry_run_.reset();
@@ -150,14 +149,14 @@ std::expected<Sent, SendRefusal> MessageSender::send_to(const SendRequest& send,
                     "msg body of {0} bytes, limit {1}",
                     send.body.size(), context_.config.max_message_size));
   }
-  if (context_.quotas->any()) return send_within_quota(send, config);
+  if (quotas_.any()) return send_within_quota(send, config);
   return send.batch ? send_batch(send, config) : send_single(send, config);
 }
 
 std::expected<Sent, SendRefusal> MessageSender::send_within_quota(
     const SendRequest& send, const protocol::TopicConfig& topic) {
-  SendQuota& quota = context_.quotas->sends;
-  const SendQuota::Payers payers = quota.payers(context_.quotas->user(), send.topic);
+  SendQuota& quota = quotas_.sends;
+  const SendQuota::Payers payers = quota.payers(send.user, send.topic);
   if (!send.continues_request) {
     if (auto refusal = quota.refuses(payers, send.born_host))
       return std::unexpected(*std::move(refusal));
@@ -183,13 +182,13 @@ std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
     return false;
   }
   const auto* config =
-      dry_run_ ? preview_group(context_, group) : find_or_create_group(context_, group);
+      dry_run_ ? groups_.preview(group, send.user) : groups_.find_or_create(group, send.user);
   if (config == nullptr) {
-    return std::unexpected(
-        no_group(context_, group, fmt::format("subscription group not exist, {}", group)));
+    return std::unexpected(groups_.not_found(
+        group, send.user, fmt::format("subscription group not exist, {}", group)));
   }
   if (send.reconsume_times <= send.max_reconsume_times.value_or(config->retry_max_times) &&
-      !context_.locks->any_held(group, context_.clock.steady_us() / 1000)) {
+      !locks_.any_held(group)) {
     return false;
   }
   const auto dlq = (dry_run_ ? dry_run_->topics : topics_).dlq_topic(group);
@@ -286,8 +285,8 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
                                 "the broker's memory budget for them",
                                 lites.size()));
     }
-    if (context_.quotas->any()) {
-      SendQuota& quota = context_.quotas->sends;
+    if (quotas_.any()) {
+      SendQuota& quota = quotas_.sends;
       auto refusal =
           quota.refuses(light_payers_.emplace_back(quota.payers({}, name)), send.born_host);
       if (refusal && !send.continues_request) return std::unexpected(*std::move(refusal));
@@ -307,7 +306,7 @@ std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
   const auto wait = wait_ms(context_.config, timer, now_ms);
   if (!wait || *wait == 0) return wait;
   const std::int32_t level = context_.storage.proposals().feature_level();
-  if (level >= state::kTimersLevel) return context_.timers->out_ms_in(*wait);
+  if (level >= state::kTimersLevel) return timers_.out_ms_in(*wait);
   return refuse(
       ResponseCode::kSystemError, Cause::kOldMember,
       fmt::format("messages with a delivery time need feature level {}, the broker set is "
@@ -446,8 +445,8 @@ bool MessageSender::may_fail_midway(const SendRequest& send, const protocol::Top
   };
   return topic.has_lites() || std::ranges::any_of(items, is_unusual) ||
          std::ranges::any_of(digests_, may_be_retry) ||
-         !context_.appender->ensure_capacity(send.body.size() + added,
-                                             send.body.size() + items.size() * added);
+         !appender_.ensure_capacity(send.body.size() + added,
+                                    send.body.size() + items.size() * added);
 }
 
 std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& send,
@@ -558,14 +557,13 @@ std::expected<Appended, Refusal> MessageSender::append(const SendRequest& send,
                                 .light_queues = light_queues,
                                 .store_ms = target.store_ms};
   if (dry_run_) {
-    const auto size = context_.appender->check(message);
+    const auto size = appender_.check(message);
     if (!size) return std::unexpected(put_failure(size.error()));
     dry_run_->largest = std::max(dry_run_->largest, *size);
     dry_run_->total += *size;
     return Appended();
   }
-  const auto appended =
-      out_ms > 0 ? context_.timers->append(message, out_ms) : context_.appender->append(message);
+  const auto appended = out_ms > 0 ? timers_.append(message, out_ms) : appender_.append(message);
   if (!appended) return std::unexpected(put_failure(appended.error()));
   return *appended;
 }

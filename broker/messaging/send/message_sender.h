@@ -16,9 +16,14 @@
 #include "broker/messaging/append/send_request.h"
 #include "broker/messaging/append/target.h"
 #include "broker/messaging/append/topic_resolver.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/lock/lock_service.h"
+#include "broker/messaging/quota/quotas.h"
 #include "broker/messaging/quota/send_quota.h"
+#include "broker/messaging/schedule/timer_delivery.h"
 #include "broker/messaging/send/deduplicator.h"
+#include "broker/messaging/transaction/transactions.h"
 #include "memory/memory_pressure.h"
 #include "protocol/message_id.h"
 
@@ -40,7 +45,9 @@ struct Sent {
 
 class MessageSender {
  public:
-  explicit MessageSender(MessagingContext& context);
+  MessageSender(MessagingContext& context, MessageAppender& appender, Quotas& quotas,
+                GroupResolver& groups, const LockService& locks, TimerDelivery& timers,
+                Transactions& transactions);
 
   // A refused send stores and creates nothing.
   std::expected<Sent, SendRefusal> send(const SendRequest& send);
@@ -98,8 +105,13 @@ class MessageSender {
   const BrokerProperties& broker_properties();
 
   MessagingContext& context_;
+  MessageAppender& appender_;
+  Quotas& quotas_;
+  GroupResolver& groups_;
+  const LockService& locks_;
+  TimerDelivery& timers_;
   TopicResolver topics_;
-  Deduplicator deduplicator_{context_};
+  Deduplicator deduplicator_;
   protocol::UniqueIdGenerator ids_;
   const std::size_t open_transactions_max_, lites_max_;
   memory::PressureLimit transaction_pressure_limit_, lite_pressure_limit_;

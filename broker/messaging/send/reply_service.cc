@@ -7,9 +7,6 @@
 #include <memory>
 #include <utility>
 
-#include "broker/messaging/client/client_manager.h"
-#include "broker/messaging/quota/quotas.h"
-#include "broker/messaging/send/message_sender.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
 
@@ -24,24 +21,26 @@ Refusal undelivered(std::string why) {
   return {ResponseCode::kSystemError, Cause::kReplyNotDelivered, std::move(why)};
 }
 
+}  // namespace
+
 // nullopt: it was not stored, and is delivered all the same.
-std::optional<Sent> store_reply(MessagingContext& context, const SendRequest& reply) {
-  if (!context.config.store_reply_message_enable) return std::nullopt;
-  const auto stored = context.sender->send(reply);
+std::optional<Sent> ReplyService::store(const SendRequest& reply) {
+  if (!context_.config.store_reply_message_enable) return std::nullopt;
+  const auto stored = sender_.send(reply);
   if (stored) return *stored;
   static RateLimit limit(10000);
   kLog.warn(limit, "storing a reply message failed: {}", stored.error().remark);
   return std::nullopt;
 }
 
-void deliver_reply(MessagingContext& context, const SendRequest& reply, ReplySent sent,
-                   std::move_only_function<void(ReplySent)> done) {
+void ReplyService::deliver(const SendRequest& reply, ReplySent sent,
+                           std::move_only_function<void(ReplySent)> done) {
   const auto client_id = protocol::find_property(reply.properties, property::kReplyToClient);
   if (!client_id) {
     sent.undelivered = undelivered("reply message properties[REPLY_TO_CLIENT] is null");
     return done(std::move(sent));
   }
-  const std::shared_ptr<ClientSession> client = context.clients->producer_of(*client_id);
+  const std::shared_ptr<ClientSession> client = clients_.producer_of(*client_id);
   if (client == nullptr) {
     sent.undelivered =
         undelivered(fmt::format("push reply message fail, channel of <{}> not found.", *client_id));
@@ -50,7 +49,7 @@ void deliver_reply(MessagingContext& context, const SendRequest& reply, ReplySen
   std::string properties(reply.properties);
   if (!properties.empty() && !properties.ends_with('\x02')) properties += '\x02';
   protocol::append_property(properties, property::kPushReplyTime,
-                            std::to_string(context.clock.wall_ms()));
+                            std::to_string(context_.clock.wall_ms()));
   client->hand_reply(reply, properties,
                      [sent = std::move(sent), client_id = std::string(*client_id),
                       done = std::move(done)](const Result<void>& taken) mutable {
@@ -63,19 +62,15 @@ void deliver_reply(MessagingContext& context, const SendRequest& reply, ReplySen
                      });
 }
 
-}  // namespace
-
-void send_reply(MessagingContext& context, const SendRequest& reply,
-                std::move_only_function<void(ReplySent)> done) {
+void ReplyService::send(const SendRequest& reply, std::move_only_function<void(ReplySent)> done) {
   ReplySent sent;
   sent.queue_id = std::max(reply.queue_id, 0);
-  SendQuota& quota = context.quotas->sends;
-  const SendQuota::Payers payers = context.quotas->any()
-                                       ? quota.payers(context.quotas->user(), reply.topic)
-                                       : SendQuota::Payers();
+  SendQuota& quota = quotas_.sends;
+  const SendQuota::Payers payers =
+      quotas_.any() ? quota.payers(reply.user, reply.topic) : SendQuota::Payers();
   sent.undelivered = quota.refuses(payers, reply.born_host);
   if (sent.undelivered) return done(std::move(sent));
-  const std::optional<Sent> stored = store_reply(context, reply);
+  const std::optional<Sent> stored = store(reply);
   if (stored) {
     sent.message_id = stored->message_ids;
     sent.queue_id = stored->queue_id;
@@ -86,14 +81,13 @@ void send_reply(MessagingContext& context, const SendRequest& reply,
       stored ? stored->due_us
              : quota.charge(payers, reply.born_host, 1,
                             std::ssize(reply.body) + std::ssize(reply.properties));
-  if (due_us == 0) return deliver_reply(context, reply, std::move(sent), std::move(done));
-  deliver_reply(context, reply, std::move(sent),
-                [&quota, due_us, done = std::move(done)](ReplySent result) mutable {
-                  quota.respond_at(due_us,
-                                   [done = std::move(done), result = std::move(result)]() mutable {
-                                     done(std::move(result));
-                                   });
-                });
+  if (due_us == 0) return deliver(reply, std::move(sent), std::move(done));
+  deliver(
+      reply, std::move(sent), [&quota, due_us, done = std::move(done)](ReplySent result) mutable {
+        quota.respond_at(due_us, [done = std::move(done), result = std::move(result)]() mutable {
+          done(std::move(result));
+        });
+      });
 }
 
 }  // namespace gantry::broker

@@ -10,7 +10,10 @@
 
 #include "broker/common/refusal.h"
 #include "broker/messaging/append/send_request.h"
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/quota/quotas.h"
+#include "broker/messaging/send/message_sender.h"
 
 namespace gantry::broker {
 
@@ -22,9 +25,25 @@ struct ReplySent {
   QueueOffset queue_offset;
 };
 
-// `done` runs once, when the client has answered or cannot, and the sender's quota allows it. A
-// reply that a quota refuses is neither stored nor delivered.
-void send_reply(MessagingContext& context, const SendRequest& reply,
-                std::move_only_function<void(ReplySent)> done);
+class ReplyService {
+ public:
+  ReplyService(MessagingContext& context, Quotas& quotas, const ClientManager& clients,
+               MessageSender& sender)
+      : context_(context), quotas_(quotas), clients_(clients), sender_(sender) {}
+
+  // `done` runs once, when the client has answered or cannot, and the sender's quota allows it. A
+  // reply that a quota refuses is neither stored nor delivered.
+  void send(const SendRequest& reply, std::move_only_function<void(ReplySent)> done);
+
+ private:
+  std::optional<Sent> store(const SendRequest& reply);
+  void deliver(const SendRequest& reply, ReplySent sent,
+               std::move_only_function<void(ReplySent)> done);
+
+  MessagingContext& context_;
+  Quotas& quotas_;
+  const ClientManager& clients_;
+  MessageSender& sender_;
+};
 
 }  // namespace gantry::broker

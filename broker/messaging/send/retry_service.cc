@@ -9,11 +9,8 @@
 #include "base/saturating.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/retry_topics.h"
-#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/append/target.h"
-#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/queue/stored_record.h"
-#include "broker/messaging/quota/quotas.h"
 #include "protocol/message_id.h"
 #include "protocol/properties.h"
 #include "state/name_rules.h"
@@ -55,10 +52,11 @@ protocol::Properties properties_of(const protocol::RecordView& record) {
 
 std::expected<RetryService::Rules, Refusal> RetryService::rules_for(const SendBackRequest& message,
                                                                     TopicResolver& topics) {
-  const auto* config = preview_group(context_, message.group);
+  const auto* config = groups_.preview(message.group, message.user);
   if (config == nullptr) {
-    return std::unexpected(no_group(
-        context_, message.group, fmt::format("subscription group not exist, {}", message.group)));
+    return std::unexpected(
+        groups_.not_found(message.group, message.user,
+                          fmt::format("subscription group not exist, {}", message.group)));
   }
   if ((context_.config.broker_permission & protocol::kPermWrite) == 0) {
     return refuse(
@@ -83,16 +81,14 @@ std::expected<RetryService::Rules, Refusal> RetryService::rules_for(const SendBa
   rules.queues = std::clamp(topic->read_queue_nums, 1, rules.queues);
   rules.creates =
       topics.has_drafts() || context_.storage.proposals().find_group(message.group) == nullptr;
-  if (rules.creates) rules.user = context_.quotas->user();
   return rules;
 }
 
 std::optional<Refusal> RetryService::create_for(const SendBackRequest& message, const Rules& rules,
                                                 bool is_dead, const OutgoingMessage& again) {
-  if (const auto fits = context_.appender->check(again); !fits) {
+  if (const auto fits = appender_.check(again); !fits) {
     return Refusal{ResponseCode::kSystemError, cause_of(fits.error()), fits.error().message};
   }
-  const Quotas::Acting acting(*context_.quotas, [&] { return std::string_view(rules.user); });
   TopicResolver preview = topics_.preview();
   for (TopicResolver* const topics : {&preview, &topics_}) {
     if (rules.creates) {
@@ -102,7 +98,7 @@ std::optional<Refusal> RetryService::create_for(const SendBackRequest& message, 
     const auto dlq = topics->dlq_topic(message.group);
     if (!dlq) return Refusal{ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark};
   }
-  if (rules.creates) find_or_create_group(context_, message.group);
+  if (rules.creates) groups_.find_or_create(message.group, message.user);
   return std::nullopt;
 }
 
@@ -177,7 +173,8 @@ void RetryService::store(const SendBackRequest& message, const Rules& rules,
                     .delay_level = -1,
                     .popped_topic = message.popped_topic,
                     .relocates = message.relocates,
-                    .returns = message.returns},
+                    .returns = message.returns,
+                    .user = message.user},
                    rules, record, std::move(done));
     }
   }
@@ -191,14 +188,14 @@ void RetryService::store(const SendBackRequest& message, const Rules& rules,
   if (rules.creates || dead) {
     if (auto refusal = create_for(message, rules, dead, again)) return done(std::move(refusal));
   }
-  const auto appended = context_.appender->append(again);
+  const auto appended = appender_.append(again);
   if (!appended)
     return done(
         Refusal{ResponseCode::kSystemError, cause_of(appended.error()), appended.error().message});
   GroupTopicStats& stats = context_.stats.group_topic(record.topic, message.group);
   ++stats.send_back_messages;
   if (dead) ++stats.dead_letters;
-  context_.appender->when_committed(
+  appender_.when_committed(
       appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
         if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
         done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,

@@ -12,7 +12,9 @@
 #include "broker/common/topic_check.h"
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/append/topic_resolver.h"
+#include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/context.h"
+#include "broker/messaging/quota/creation_quota.h"
 #include "protocol/record.h"
 
 namespace gantry::broker {
@@ -31,12 +33,17 @@ struct SendBackRequest {
   bool relocates = false;     // its log file is to be deleted, so it is also stored on a full disk
   std::int32_t returns = 0;   // how often it has come back by POP, which its record does not say
   std::string light_queue{};  // through which it was delivered; empty: through its own topic
+  std::string user{};         // whose quotas apply; empty if none do
 };
 
 class RetryService {
  public:
-  explicit RetryService(MessagingContext& context)
-      : context_(context), topics_(context, TopicResolver::For::kReturnedMessage) {}
+  RetryService(MessagingContext& context, MessageAppender& appender, GroupResolver& groups,
+               CreationQuota& creations)
+      : context_(context),
+        appender_(appender),
+        groups_(groups),
+        topics_(context, creations, TopicResolver::For::kReturnedMessage) {}
 
   // Done as well when the group wants no retries. A message whose properties have no room for
   // those of a retry becomes a dead letter.
@@ -56,7 +63,6 @@ class RetryService {
     std::string topic;        // where retries go
     std::int32_t queues = 0;  // of it
     bool creates = false;     // the group or that topic does not exist yet
-    std::string user{};       // whose quota the group counts against
   };
   std::expected<Rules, Refusal> rules_for(const SendBackRequest& message, TopicResolver& topics);
   // Creates the group and the topics, unless something would refuse `again`.
@@ -67,6 +73,8 @@ class RetryService {
              WhenDone done);
 
   MessagingContext& context_;
+  MessageAppender& appender_;
+  GroupResolver& groups_;
   TopicResolver topics_;
   std::uint32_t next_queue_ = 0;
 };

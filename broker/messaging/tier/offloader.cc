@@ -7,7 +7,6 @@
 
 #include "broker/common/memory_budgets.h"
 #include "broker/messaging/queue/queue_bounds.h"
-#include "broker/messaging/retention/retention.h"
 #include "broker/messaging/tier/local_damage.h"
 #include "errors/cause.h"
 #include "logging/log.h"
@@ -185,7 +184,7 @@ void Offloader::write_segment(Change change, Write write) {
                  commit(std::move(change), [this] {
                    finish({});
                    context_.loop.post(lifetime_.guard([this] {
-                     if (!term_end_.stop_requested()) context_.retention->run(false);
+                     if (!term_end_.stop_requested()) with_.on_uploaded();
                    }));
                  });
                });

@@ -29,9 +29,10 @@ class Offloader {
     const PrefixKeeper& prefix;
     const RecoverySchedule& recovery;
     const StagedUpload& staged;
+    std::function<void()> on_uploaded;  // retention may now delete the local file
   };
   Offloader(MessagingContext& context, bucket::Bucket& bucket, Collaborators with)
-      : context_(context), bucket_(bucket), with_(with) {}
+      : context_(context), bucket_(bucket), with_(std::move(with)) {}
 
   // `term_end` is requested when this member stops leading.
   void begin_term(std::stop_token term_end);

@@ -14,11 +14,10 @@ state::TierSettings tier_settings_of(const config::BrokerConfig& config);
 
 class SharedSettings {
  public:
-  explicit SharedSettings(MessagingContext& context) : context_(context) {}
-
   // nullopt: that member is not connected, or runs an earlier release.
   using AskVoter = std::function<std::optional<state::TierSettings>(const raft::MemberId&)>;
-  void ask_voters_with(AskVoter ask) { ask_ = std::move(ask); }
+  SharedSettings(MessagingContext& context, AskVoter ask)
+      : context_(context), ask_(std::move(ask)) {}
 
   // nullopt: a voter has never told its settings, so nothing may be deleted.
   std::optional<state::TierSettings> effective() const;
@@ -27,7 +26,7 @@ class SharedSettings {
 
  private:
   MessagingContext& context_;
-  AskVoter ask_;
+  const AskVoter ask_;
   bool is_proposing_ = false;
   Lifetime lifetime_;
 };

@@ -41,10 +41,10 @@ Result<std::deque<std::string>> list_staged(bucket::Bucket& staged) {
 
 }  // namespace
 
-StagedUpload::StagedUpload(MessagingContext& context, bucket::Bucket& bucket)
-    : context_(context), bucket_(bucket) {
-  const std::string& store = context.config.store_path_root_dir;
-  if (!context.files.exists(store + '/' + tier::kStagedFolder).value_or(true)) return;
+StagedUpload::StagedUpload(io::FileSystem& files, const std::string& store, runtime::Loop& loop,
+                           storage::StoreView& storage, bucket::Bucket& bucket)
+    : loop_(loop), storage_(storage), bucket_(bucket) {
+  if (!files.exists(store + '/' + tier::kStagedFolder).value_or(true)) return;
   auto opened = bucket::open_bucket(store, tier::kStagedFolder, {});
   staged_ = opened ? *std::move(opened) : bucket::unusable_bucket(std::move(opened).error());
   is_done_ = false;
@@ -63,16 +63,15 @@ void StagedUpload::stop() {
 
 void StagedUpload::step() {
   if (is_done_) return;
-  if (!worker_) worker_ = context_.loop.make_worker("tier-restore");
-  worker_->post([this, upload = left() > 0 ? uploads_.front() : "",
-                 claim = claim_of(context_.storage), owner = lifetime_.watch()] {
+  if (!worker_) worker_ = loop_.make_worker("tier-restore");
+  worker_->post([this, upload = left() > 0 ? uploads_.front() : "", claim = claim_of(storage_),
+                 owner = lifetime_.watch()] {
     const auto work = [&]() -> Result<Uploads> {
       if (upload.empty()) return list_staged(*staged_);
       GANTRY_TRY(move_staged(*staged_, upload, bucket_, claim));
       return {};
     };
-    context_.loop.post(
-        owner.guard([this, listed = work()]() mutable { finish(std::move(listed)); }));
+    loop_.post(owner.guard([this, listed = work()]() mutable { finish(std::move(listed)); }));
   });
 }
 
@@ -81,7 +80,7 @@ void StagedUpload::finish(Result<Uploads> listed) {
   if (!listed) {
     static RateLimit limit(30'000);
     kLog.error(limit, "tiered storage has failed to take the restored segments: {}", error_);
-    retry_timer_ = context_.loop.after(kStagedRetry, [this] { step(); });
+    retry_timer_ = loop_.after(kStagedRetry, [this] { step(); });
     return;
   }
   if (left() > 0) {

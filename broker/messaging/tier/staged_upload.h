@@ -13,7 +13,8 @@ namespace gantry::broker {
 
 class StagedUpload {
  public:
-  StagedUpload(MessagingContext& context, bucket::Bucket& bucket);
+  StagedUpload(io::FileSystem& files, const std::string& store, runtime::Loop& loop,
+               storage::StoreView& storage, bucket::Bucket& bucket);
 
   // A bucket that also has the staged objects. This object must outlive it.
   std::unique_ptr<bucket::Bucket> overlay(std::unique_ptr<bucket::Bucket> bucket) const;
@@ -29,7 +30,8 @@ class StagedUpload {
   void step();
   void finish(Result<Uploads> listed);
 
-  MessagingContext& context_;
+  runtime::Loop& loop_;
+  storage::StoreView& storage_;
   bucket::Bucket& bucket_;
   std::unique_ptr<bucket::Bucket> staged_;  // null: the store has no such folder
   Uploads uploads_;                         // empty: the folder is listed next

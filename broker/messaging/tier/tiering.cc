@@ -3,10 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <condition_variable>
-#include <cstdlib>
-#include <mutex>
-
 #include "broker/common/memory_budgets.h"
 #include "broker/messaging/tier/local_damage.h"
 #include "logging/log.h"
@@ -20,22 +16,6 @@ namespace {
 constexpr Logger kLog("tier");
 constexpr std::chrono::milliseconds kTierStepPeriod{500};
 
-std::optional<std::string> process_variable(const char* name) {
-  const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets any
-  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-}
-
-bucket::Pause pause_unless(const std::stop_token& stop) {
-  return [stop](std::chrono::milliseconds time) {
-    if (time.count() > 0) {
-      std::mutex mutex;
-      std::unique_lock lock(mutex);
-      std::condition_variable_any().wait_for(lock, stop, time, [] { return false; });
-    }
-    return !stop.stop_requested();
-  };
-}
-
 }  // namespace
 
 // libcurl resolves a name on a short-lived thread. A request that gets none is retried.
@@ -46,33 +26,16 @@ int Tiering::threads() {
                           tier::ParallelPuts::kThreads + kWorkers + kResolvers);
 }
 
-Tiering::Tiering(MessagingContext& context)
-    : context_(context),
-      writes_(open(context.config.tier_place, context.config.broker_name, false)),
-      reads_(staged_.overlay(open(context.config.tier_place, context.config.broker_name, true))),
-      cache_(context.loop, context.clock, *reads_,
-             history_cache_bytes(runtime::process_limits().memory_bytes)),
-      history_(context.storage.state(), cache_),
-      offloader_(context, *writes_, {settings_, prefix_, recovery_, staged_}) {}
+Tiering::Tiering(MessagingContext& context, Buckets& buckets, SharedSettings::AskVoter ask_voter,
+                 std::function<void()> on_uploaded)
+    : LifecycleListener(context.lifecycle, Stage::kBackground),
+      context_(context),
+      buckets_(buckets),
+      settings_(context, std::move(ask_voter)),
+      offloader_(context, *buckets.writes,
+                 {settings_, prefix_, recovery_, buckets.staged, std::move(on_uploaded)}) {}
 
-std::unique_ptr<bucket::Bucket> Tiering::open(const std::string& place, const std::string& folder,
-                                              bool is_for_readers) {
-  if (context_.config.tier_place.empty()) {
-    return bucket::unusable_bucket(
-        {ErrorCode::kInvalidArgument,
-         "tierPlace is not set, but this broker set has offloaded messages"});
-  }
-  using std::chrono::seconds;
-  auto opened = bucket::open_bucket(place, folder,
-                                    {.variables = process_variable,
-                                     .pause = pause_unless(stop_.get_token()),
-                                     .retry_for = seconds(is_for_readers ? 3 : 15),
-                                     .attempt_timeout = seconds(is_for_readers ? 15 : 300),
-                                     .traffic = &traffic_});
-  return opened ? *std::move(opened) : bucket::unusable_bucket(std::move(opened).error());
-}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it misses the destructor of std::expected
-
-void Tiering::begin_term() {
+void Tiering::on_leading(Term /*term*/) {
   if (context_.config.tier_place.empty() && !context_.storage.state().tier().is_enabled()) return;
   ignore_result(recreate_lost_files(context_.storage), "the next upload tries again");
   term_end_ = {};
@@ -82,21 +45,20 @@ void Tiering::begin_term() {
   timer_ = context_.loop.every(kTierStepPeriod, [this] { step(); });
 }
 
-void Tiering::end_term() {
+void Tiering::on_following() {
   term_end_.request_stop();
   timer_.reset();
 }
 
-void Tiering::stop() {
-  end_term();
-  staged_.stop();
+void Tiering::on_stopping() {
+  on_following();
   audit_.stop();
-  stop_.request_stop();
+  buckets_.cancel_requests();
 }
 
 std::unique_ptr<bucket::Bucket> Tiering::open_recovery_folder() {
   const std::string lineage = claim_of(context_.storage).lineages.back();
-  return open(
+  return buckets_.open(
       backup::place_below(context_.config.tier_place, context_.config.broker_name + '/' + lineage),
       backup::kRecoveryFolder, false);
 }
@@ -107,16 +69,17 @@ void Tiering::step() {
   if (!context_.storage.state().tier().is_enabled()) return;
   const auto settings = settings_.effective();
   tier::Claim claim = claim_of(context_.storage, settings && !settings->spares_inherited);
-  if (!recovery_.is_established() || !staged_.is_done())
+  if (!recovery_.is_established() || !buckets_.staged.is_done())
     claim.replaced.clear();  // an owner can be restored
-  if (!staged_.is_done()) claim.has_segments = false;
+  if (!buckets_.staged.is_done()) claim.has_segments = false;
   prefix_.step(std::move(claim));
-  if (prefix_.rights().own && staged_.is_done() && !offloader_.needs_all_space()) recovery_.step();
+  if (prefix_.rights().own && buckets_.staged.is_done() && !offloader_.needs_all_space())
+    recovery_.step();
 }
 
 void Tiering::confirm_trim(LogPosition end, bool needs_space,
                            std::move_only_function<void(LogPosition)> done) {
-  if (!staged_.is_done()) return done(LogPosition(0));
+  if (!buckets_.staged.is_done()) return done(LogPosition(0));
   audit_.check(end, [this, end, needs_space, stop = term_end_.get_token(),
                      done = std::move(done)](const SegmentAudit::Found& found) mutable {
     if (stop.stop_requested()) return done(LogPosition(0));
@@ -144,8 +107,9 @@ protocol::TierStatus Tiering::status() const {
   status.garbage_count = std::ssize(tier.garbage());
   for (const state::Segment& segment : tier.segments()) status.stored_bytes += segment.stored_bytes;
   if (!tier.segments().empty()) status.oldest_ms = tier.segments().front().first_ms;
-  status.staged_count = staged_.left();
-  status.error = staged_.error().empty() ? cache_.last_error() : staged_.error();
+  status.staged_count = buckets_.staged.left();
+  status.error =
+      buckets_.staged.error().empty() ? buckets_.cache.last_error() : buckets_.staged.error();
   if (!context_.storage.leading()) return status;
   status.ownership = prefix_.rights().remark;
   recovery_.describe(status);
@@ -176,7 +140,7 @@ void Tiering::drop_segment(const std::string& upload, WhenDone done) {
   }
   kLog.warn("the messages between {} and {} are given up with the segment {}", segment->from.v,
             segment->to.v, upload);
-  cache_.forget_error();
+  buckets_.cache.forget_error();
   collect();
   context_.storage.proposals().change_tier({.kind = state::TierChange::Kind::kReplace,
                                             .names = {upload},

@@ -7,7 +7,6 @@
 #include "broker/messaging/queue/queue_bounds.h"
 #include "broker/messaging/queue/stored_record.h"
 #include "broker/messaging/read/offset_by_time.h"
-#include "broker/messaging/tier/tiering.h"
 #include "logging/log.h"
 
 namespace gantry::broker {
@@ -30,11 +29,11 @@ std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
 }
 
 // The messages of an old backup may be past their retention. The operator gets time to raise it.
-bool was_just_restored(MessagingContext& context) {
+bool was_just_restored(MessagingContext& context, const SharedSettings& shared) {
   const state::StateMachine& state = context.storage.state();
   if (!state.tier().is_enabled() || context.storage.raft().membership().recoveries.empty())
     return false;
-  const auto settings = context.tiering->settings().effective();
+  const auto settings = shared.effective();
   if (!settings || context.storage.is_recording_fork()) return true;
   const auto& forks = state.forks().forks();
   return !forks.empty() &&
@@ -43,15 +42,19 @@ bool was_just_restored(MessagingContext& context) {
 
 }  // namespace
 
-TopicExpiry::TopicExpiry(MessagingContext& context, StaleLeaseMover& leftovers,
+TopicExpiry::TopicExpiry(MessagingContext& context, Tiering& tiering, StaleLeaseMover& leftovers,
                          LiteLeases& lite_leases)
-    : context_(context), stale_leases_(leftovers), lite_leases_(lite_leases) {
+    : LifecycleListener(context.lifecycle, Stage::kBackground),
+      context_(context),
+      tiering_(tiering),
+      stale_leases_(leftovers),
+      lite_leases_(lite_leases) {
   timer_ = context_.loop.every(kExpiryCheckPeriod, [this] {
     if (context_.clock.steady_us() >= next_round_us_) run();
   });
 }
 
-void TopicExpiry::stop() {
+void TopicExpiry::on_stopping() {
   timer_.reset();
   lifetime_.end();
 }
@@ -73,11 +76,11 @@ void TopicExpiry::run() {
 std::optional<std::int64_t> TopicExpiry::retention_ms(const protocol::TopicConfig& topic) const {
   constexpr std::int64_t kHourMs = 3'600'000;
   if (!is_offloaded_topic(topic.topic_name) || !has_topic_retention(context_)) return std::nullopt;
-  if (was_just_restored(context_)) return std::nullopt;
+  if (was_just_restored(context_, tiering_.settings())) return std::nullopt;
   std::int64_t hours = reserve_time_hours(topic);
   if (hours <= 0) {
     if (!context_.storage.state().tier().is_enabled()) return std::nullopt;
-    const auto settings = context_.tiering->settings().effective();
+    const auto settings = tiering_.settings().effective();
     if (!settings) return std::nullopt;
     hours = settings->retention_hours;
   }
@@ -98,7 +101,7 @@ void TopicExpiry::visit_next() {
   auto next = state.topics().all().lower_bound(topic_ + '\0');
   if (next == state.topics().all().end() || !context_.storage.leading()) {
     is_running_ = false;
-    context_.tiering->collect();
+    tiering_.collect();
     if (is_asked_) run();
     return;
   }

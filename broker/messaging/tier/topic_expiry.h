@@ -12,18 +12,20 @@
 #include "broker/messaging/context.h"
 #include "broker/messaging/pop/lite_leases.h"
 #include "broker/messaging/pop/stale_lease_mover.h"
+#include "broker/messaging/tier/tiering.h"
 
 namespace gantry::broker {
 
-class TopicExpiry {
+class TopicExpiry final : private LifecycleListener {
  public:
-  TopicExpiry(MessagingContext& context, StaleLeaseMover& leftovers, LiteLeases& lite_leases);
+  TopicExpiry(MessagingContext& context, Tiering& tiering, StaleLeaseMover& leftovers,
+              LiteLeases& lite_leases);
 
   // Begins a round over all topics, now or when the running one has ended.
   void run();
-  void stop();
 
  private:
+  void on_stopping() override;
   // nullopt: its messages stay as long as their log files.
   std::optional<std::int64_t> retention_ms(const protocol::TopicConfig& topic) const;
   bool is_old(LogPosition position, std::int64_t store_ms, std::int64_t retention_ms) const;
@@ -35,6 +37,7 @@ class TopicExpiry {
   void commit(const state::TopicStart& start);
 
   MessagingContext& context_;
+  Tiering& tiering_;
   StaleLeaseMover& stale_leases_;
   LiteLeases& lite_leases_;
   std::string topic_;  // that the round has reached

@@ -18,7 +18,8 @@ constexpr std::size_t kOpBodyBytes = 4096;  // RocketMQ's transactionOpMsgMaxSiz
 constexpr std::size_t kOffsetBytesMax = 20;
 constexpr std::size_t kOffsetsPerRecord = kOpBodyBytes / kOffsetBytesMax;
 
-Result<void> append_op(MessagingContext& context, const std::vector<QueueOffset>& ended) {
+Result<void> append_op(MessagingContext& context, MessageAppender& appender,
+                       const std::vector<QueueOffset>& ended) {
   std::string properties;
   protocol::append_property(properties, protocol::property::kTags, storage::kRemoveTransactionTag);
   const std::string body = storage::op_body(ended);
@@ -29,13 +30,13 @@ Result<void> append_op(MessagingContext& context, const std::vector<QueueOffset>
   message.born_host = context.store_host;
   message.body = body;
   message.properties = properties;
-  const auto appended = context.appender->append(message);
+  const auto appended = appender.append(message);
   return appended ? Result<void>() : std::unexpected(appended.error());
 }
 
 // For the half messages below `to`, from the first open one on, that are not open.
-Result<void> append_ops(MessagingContext& context, const std::vector<QueueOffset>& open,
-                        QueueOffset to) {
+Result<void> append_ops(MessagingContext& context, MessageAppender& appender,
+                        const std::vector<QueueOffset>& open, QueueOffset to) {
   std::vector<QueueOffset> ended;
   auto next_open = open.begin();
   for (QueueOffset at = open.empty() ? to : open.front(); at < to; ++at) {
@@ -45,10 +46,10 @@ Result<void> append_ops(MessagingContext& context, const std::vector<QueueOffset
     }
     ended.push_back(at);
     if (ended.size() < kOffsetsPerRecord) continue;
-    GANTRY_TRY(append_op(context, ended));
+    GANTRY_TRY(append_op(context, appender, ended));
     ended.clear();
   }
-  return ended.empty() ? Result<void>() : append_op(context, ended);
+  return ended.empty() ? Result<void>() : append_op(context, appender, ended);
 }
 
 QueueOffset end_of(index::QueueStore& queues, std::string_view topic) {
@@ -58,7 +59,8 @@ QueueOffset end_of(index::QueueStore& queues, std::string_view topic) {
 
 }  // namespace
 
-void leave_transactions(MessagingContext& context, const TransactionEnder& ender) {
+void leave_transactions(MessagingContext& context, MessageAppender& appender,
+                        const TransactionEnder& ender) {
   storage::StoreView& storage = context.storage;
   if (!storage.leading() || !storage.alone()) return;
   const QueueOffset halves = end_of(storage.queues(), state::kTransHalfTopic);
@@ -68,7 +70,7 @@ void leave_transactions(MessagingContext& context, const TransactionEnder& ender
   for (const auto& [position, transaction] : storage.state().transactions().all()) {
     if (ender.find(position) != nullptr) open.push_back(transaction.queue_offset);
   }
-  if (const auto written = append_ops(context, open, halves); !written) {
+  if (const auto written = append_ops(context, appender, open, halves); !written) {
     kLog.warn("Apache RocketMQ would check transactions of this store that have already ended: {}",
               written.error().message);
     return;

@@ -10,6 +10,7 @@ namespace gantry::broker {
 
 // Before a clean stop of a broker that is alone; without effect elsewhere. What is appended is
 // committed with the log's last sync.
-void leave_transactions(MessagingContext& context, const TransactionEnder& ender);
+void leave_transactions(MessagingContext& context, MessageAppender& appender,
+                        const TransactionEnder& ender);
 
 }  // namespace gantry::broker

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "broker/messaging/append/destination.h"
-#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/queue/retention_hold.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
@@ -107,7 +106,7 @@ void CheckService::relocate_from(LogPosition from, LogPosition limit,
     const replog::Log& log = context_.storage.log();
     if (!relocates || !context_.storage.leading() || log.committed() == log.end()) return done();
     // The table has the new positions only after the commit.
-    return context_.appender->when_committed(
+    return appender_.when_committed(
         log.end(), [done = std::move(done)](MessageAppender::Outcome) mutable { done(); });
   }
   read(std::move(slice),
@@ -183,7 +182,7 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
 // it goes only to those who may send to its topic.
 ClientSession* CheckService::producer(std::string_view group, std::string_view topic,
                                       std::size_t turn) {
-  const ProducerGroup* producers = context_.clients->producers(group);
+  const ProducerGroup* producers = clients_.producers(group);
   if (producers == nullptr || producers->channels.empty()) return nullptr;
   const std::size_t count = producers->channels.size();
   auto it = std::next(producers->channels.begin(), static_cast<std::ptrdiff_t>(turn % count));

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "broker/common/log_lookup.h"
+#include "broker/messaging/append/message_appender.h"
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/schedule/scheduler.h"
@@ -23,8 +25,13 @@ namespace gantry::broker {
 
 class CheckService final : private Scheduler::Source {
  public:
-  CheckService(MessagingContext& context, Scheduler& scheduler, TransactionEnder& ender)
-      : Source(scheduler), context_(context), ender_(ender) {}
+  CheckService(MessagingContext& context, MessageAppender& appender, const ClientManager& clients,
+               Scheduler& scheduler, TransactionEnder& ender)
+      : Source(scheduler),
+        context_(context),
+        appender_(appender),
+        clients_(clients),
+        ender_(ender) {}
 
   // The half messages before `limit` are about to be deleted. With tiered storage they are written
   // again; otherwise their transactions are given up. `done` when all of them have been tried.
@@ -57,6 +64,8 @@ class CheckService final : private Scheduler::Source {
   ClientSession* producer(std::string_view group, std::string_view topic, std::size_t turn);
 
   MessagingContext& context_;
+  MessageAppender& appender_;
+  const ClientManager& clients_;
   TransactionEnder& ender_;
   LogPosition next_;  // where the round goes on; 0: a new one begins
   std::uint64_t asked_ = 0, unheard_ = 0;

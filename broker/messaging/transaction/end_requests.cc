@@ -43,15 +43,14 @@ void EndRequests::take(EndRequest request, WhenDone done) {
     return find_half(std::move(request), std::move(done));
   }
   // The producer did not wait for its half message to be stored (WAIT=false): the outcome does.
-  context_.appender->when_committed(
-      log.end(), [this, request = std::move(request),
-                  done = std::move(done)](MessageAppender::Outcome outcome) mutable {
-        if (outcome == MessageAppender::Outcome::kCommitted) {
-          return find_half(std::move(request), std::move(done));
-        }
-        done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                     "service not available now: the half message is not committed"});
-      });
+  appender_.when_committed(log.end(), [this, request = std::move(request), done = std::move(done)](
+                                          MessageAppender::Outcome outcome) mutable {
+    if (outcome == MessageAppender::Outcome::kCommitted) {
+      return find_half(std::move(request), std::move(done));
+    }
+    done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                 "service not available now: the half message is not committed"});
+  });
 }
 
 void EndRequests::find_half(EndRequest request, WhenDone done) {
@@ -121,7 +120,7 @@ void EndRequests::end(const EndRequest& request, const protocol::RecordView& hal
   if (!refused) {
     const auto appended = ender_.end(half, request.how);
     if (appended) {
-      return context_.appender->when_committed(
+      return appender_.when_committed(
           appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
             if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
             done(Refusal{outcome == MessageAppender::Outcome::kFlushTimeout

@@ -9,6 +9,7 @@
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
+#include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/transaction/transaction_ender.h"
 
@@ -26,8 +27,8 @@ struct EndRequest {
 
 class EndRequests {
  public:
-  EndRequests(MessagingContext& context, TransactionEnder& ender)
-      : context_(context), ender_(ender) {}
+  EndRequests(MessagingContext& context, MessageAppender& appender, TransactionEnder& ender)
+      : context_(context), appender_(appender), ender_(ender) {}
 
   void take(EndRequest request, WhenDone done);
 
@@ -38,6 +39,7 @@ class EndRequests {
   std::optional<Refusal> refusal(const EndRequest& request, const protocol::RecordView& half) const;
 
   MessagingContext& context_;
+  MessageAppender& appender_;
   TransactionEnder& ender_;
 };
 

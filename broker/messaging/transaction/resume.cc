@@ -22,7 +22,7 @@ std::string original_properties(const protocol::RecordView& record) {
   return properties.text();
 }
 
-std::optional<Refusal> store_half(MessagingContext& context, const protocol::RecordView& record,
+std::optional<Refusal> store_half(MessageAppender& appender, const protocol::RecordView& record,
                                   WhenDone& done) {
   if (record.topic != state::kTransCheckMaxTimeTopic) {
     return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
@@ -35,14 +35,15 @@ std::optional<Refusal> store_half(MessagingContext& context, const protocol::Rec
   half.queue_id = storage::kTransactionQueue;
   half.properties = properties;
   half.type = MessageType::kTransaction;
-  const auto appended = context.appender->append(half);
+  const auto appended = appender.append(half);
   if (!appended) return put_failure(appended.error());
-  context.appender->when_committed(
-      appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
-        if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
-        done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
-                     "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed."});
-      });
+  appender.when_committed(appended->end,
+                          [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
+                            if (outcome == MessageAppender::Outcome::kCommitted)
+                              return done(std::nullopt);
+                            done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
+                                         "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed."});
+                          });
   return std::nullopt;
 }
 
@@ -64,7 +65,7 @@ void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done)
       return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
                           "the message is for a topic that this user may not update"});
     }
-    if (auto refusal = store_half(context_, *record, done)) done(std::move(refusal));
+    if (auto refusal = store_half(appender_, *record, done)) done(std::move(refusal));
   });
 }
 

@@ -31,7 +31,8 @@ protocol::TopicConfig given_up_topic() {
 
 }  // namespace
 
-TransactionEnder::TransactionEnder(MessagingContext& context) : context_(context) {
+TransactionEnder::TransactionEnder(MessagingContext& context, MessageAppender& appender)
+    : context_(context), appender_(appender) {
   context_.storage.add_observer(*this);
 }
 
@@ -96,7 +97,7 @@ Result<Appended> TransactionEnder::relocate(const protocol::RecordView& half) {
   message.queue_id = storage::kTransactionQueue;
   message.step = storage::TransactionStep{half.position};
   message.kind = replog::AppendKind::kRelocated;
-  return context_.appender->append(message);
+  return appender_.append(message);
 }
 
 Result<Appended> TransactionEnder::append_final(const protocol::RecordView& half,
@@ -114,7 +115,7 @@ Result<Appended> TransactionEnder::append_final(const protocol::RecordView& half
   message.type = MessageType::kTransaction;
   message.sys_flag |= protocol::sys_flag::kTransactionCommit;
   restore_further_queues(context_, message);
-  return context_.appender->append(message);
+  return appender_.append(message);
 }
 
 // As Apache RocketMQ writes it: the half message's queue offset.
@@ -131,7 +132,7 @@ Result<Appended> TransactionEnder::append_op(const protocol::RecordView& half,
   message.body = body;
   message.kind = replog::AppendKind::kRelocated;
   message.properties = properties;
-  return context_.appender->append(message);
+  return appender_.append(message);
 }
 
 Result<Appended> TransactionEnder::append_given_up(const protocol::RecordView& half,
@@ -145,7 +146,7 @@ Result<Appended> TransactionEnder::append_given_up(const protocol::RecordView& h
   message.queue_id = 0;
   message.kind = replog::AppendKind::kRelocated;
   message.properties = properties;
-  return context_.appender->append(message);
+  return appender_.append(message);
 }
 
 void TransactionEnder::on_committed(LogPosition position) {

@@ -29,7 +29,7 @@ class TransactionEnder final : private storage::CommitObserver {
     metrics::HistogramSnapshot latency;  // from born to committed or rolled back, in seconds
   };
 
-  explicit TransactionEnder(MessagingContext& context);
+  TransactionEnder(MessagingContext& context, MessageAppender& appender);
   ~TransactionEnder() override;
 
   // As this leader sees it. Null: there was none, or it has ended.
@@ -68,6 +68,7 @@ class TransactionEnder final : private storage::CommitObserver {
   Result<Appended> append_given_up(const protocol::RecordView& half, OutgoingMessage message);
 
   MessagingContext& context_;
+  MessageAppender& appender_;
   replog::CommitQueue<Pending> pending_;
   std::set<LogPosition> ending_;                    // of pending_, by their first positions
   std::map<LogPosition, std::int64_t> retried_ms_;  // of open transactions, in elapsed time

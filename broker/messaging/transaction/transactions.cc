@@ -6,11 +6,14 @@
 
 namespace gantry::broker {
 
-Transactions::Transactions(MessagingContext& context, Scheduler& scheduler)
-    : context_(context),
-      ender_(context),
-      end_requests_(context, ender_),
-      checks_(context, scheduler, ender_) {}
+Transactions::Transactions(MessagingContext& context, MessageAppender& appender,
+                           const ClientManager& clients, Scheduler& scheduler)
+    : LifecycleListener(context.lifecycle, Stage::kTransactions),
+      context_(context),
+      appender_(appender),
+      ender_(context, appender),
+      end_requests_(context, appender, ender_),
+      checks_(context, appender, clients, scheduler, ender_) {}
 
 std::optional<LogPosition> Transactions::needed_before(LogPosition limit) const {
   const auto& open = context_.storage.state().transactions().all();
@@ -22,6 +25,6 @@ std::optional<LogPosition> Transactions::needed_before(LogPosition limit) const 
   return std::nullopt;
 }
 
-void Transactions::leave() { leave_transactions(context_, ender_); }
+void Transactions::on_stopping() { leave_transactions(context_, appender_, ender_); }
 
 }  // namespace gantry::broker

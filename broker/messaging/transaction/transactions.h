@@ -9,6 +9,8 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/messaging/append/message_appender.h"
+#include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/queue/retention_hold.h"
 #include "broker/messaging/transaction/check_service.h"
@@ -17,9 +19,10 @@
 
 namespace gantry::broker {
 
-class Transactions final : public RetentionHold {
+class Transactions final : private LifecycleListener, public RetentionHold {
  public:
-  Transactions(MessagingContext& context, Scheduler& scheduler);
+  Transactions(MessagingContext& context, MessageAppender& appender, const ClientManager& clients,
+               Scheduler& scheduler);
 
   void end(EndRequest request, WhenDone done) {
     end_requests_.take(std::move(request), std::move(done));
@@ -27,11 +30,7 @@ class Transactions final : public RetentionHold {
   // Opens a transaction again that was given up: its producer is asked from the beginning.
   // `given_up` is the message's position in TRANS_CHECK_MAX_TIME_TOPIC.
   void resume(LogPosition given_up, TopicCheck check, WhenDone done);
-  // This member begins to lead, or ceases to: what was not committed may have vanished.
-  void forget_pending() { ender_.forget_pending(); }
   void note_retry(LogPosition half) { ender_.note_retry(half); }
-  // Before the clean stop of the store.
-  void leave();
 
   // RetentionHold: those that are open.
   std::string_view needs() const override { return "open transactions"; }
@@ -47,7 +46,13 @@ class Transactions final : public RetentionHold {
   const CheckService& checks() const { return checks_; }
 
  private:
+  // This member begins to lead, or ceases to: what was not committed may have vanished.
+  void on_following() override { ender_.forget_pending(); }
+  // Before the clean stop of the store.
+  void on_stopping() override;
+  void on_leading(Term /*term*/) override { ender_.forget_pending(); }
   MessagingContext& context_;
+  MessageAppender& appender_;
   TransactionEnder ender_;
   EndRequests end_requests_;
   CheckService checks_;

@@ -17,9 +17,8 @@
 #include <string>
 
 #include "broker/common/stats.h"
-#include "broker/control/admin/config_file.h"
 #include "broker/control/context.h"
-#include "broker/frontend/remoting/connection_directory.h"
+#include "broker/messaging/tier/buckets.h"
 #include "runtime/shard.h"
 #include "storage/storage.h"
 
@@ -56,6 +55,8 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
   ~GroupRig() override {
     run([this] {
       context_.reset();
+      buckets_.reset();
+      lifecycle_.reset();
       storage_.reset();
     });
     shard.stop();
@@ -132,14 +133,14 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
       const auto opened = storage_->open();
       ASSERT_TRUE(opened) << opened.error().message;
       storage_->add_role_observer(*this);
-      const auto host = *protocol::RecordHost::parse("127.0.0.1", 1);
-      context_.reset(new BrokerContext{
-          {config, clock, io::posix_file_system(), shard, *storage_, stats_, host},
-          config_file_,
-          connections_,
-          "127.0.0.1:1",
-          "127.0.0.1:2"});
-      const auto started = storage_->start(host, *this);
+      lifecycle_.emplace(*storage_);
+      buckets_.emplace(config, clock, io::posix_file_system(), shard, *storage_);
+      context_.reset(
+          new BrokerContext{{config, clock, io::posix_file_system(), shard, *storage_,
+                             buckets_->history, *lifecycle_, stats_, host_, refuses_messages_},
+                            address_,
+                            "127.0.0.1:2"});
+      const auto started = storage_->start(host_, *this);
       ASSERT_TRUE(started) << started.error().message;
     });
   }
@@ -173,10 +174,13 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
   std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
 
   std::filesystem::path directory_;
-  ConfigFile config_file_;
-  ConnectionDirectory connections_;
   BrokerStats stats_;
   std::unique_ptr<storage::Storage> storage_;
+  std::optional<Lifecycle> lifecycle_;
+  std::optional<Buckets> buckets_;
+  const protocol::RecordHost host_ = *protocol::RecordHost::parse("127.0.0.1", 1);
+  std::string address_ = "127.0.0.1:1";
+  bool refuses_messages_ = false;
   std::unique_ptr<BrokerContext> context_;
   std::promise<void> leads_;
   bool confirms_appends_ = false;

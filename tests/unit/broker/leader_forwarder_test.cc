@@ -47,10 +47,9 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
   }
   ~LeaderForwarderTest() override {
     rig_.run([this] {
-      rig_.group_changed = nullptr;
       client_.reset();
       server_.reset();
-      gate_.reset();
+      forwarder_.reset();
       route_.reset();
     });
   }
@@ -60,8 +59,7 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
       route_.emplace(rig_.shard, [this] {
         return rig_.storage().replica().core().leader().empty() ? "" : leader_address_;
       });
-      gate_.emplace(rig_.context(), rig_.shard, *route_, serve(), [this] { ++sent_away_; });
-      rig_.group_changed = [this] { gate_->on_raft_changed(); };
+      forwarder_.emplace(rig_.context(), rig_.shard, *route_, serve(), [this] { ++sent_away_; });
       net::ConnectionHandler& handler = *this;
       server_.emplace(rig_.shard, handler, net::RemotingServerOptions{});
       rig_.context().connections.add(*server_);
@@ -137,7 +135,7 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
   }
   std::size_t waiting() {
     std::size_t waiting = 0;
-    rig_.run([&] { waiting = gate_->waiting(); });
+    rig_.run([&] { waiting = forwarder_->waiting(); });
     return waiting;
   }
   // Until this is true on the shard.
@@ -152,11 +150,11 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
   }
   // Until so many requests wait.
   bool wait_for_waiting(std::size_t count) {
-    return wait_until([&] { return gate_->waiting() == count; });
+    return wait_until([&] { return forwarder_->waiting() == count; });
   }
   LeaderForwarder::Stats stats() {
     LeaderForwarder::Stats stats;
-    rig_.run([&] { stats = gate_->stats(); });
+    rig_.run([&] { stats = forwarder_->stats(); });
     return stats;
   }
 
@@ -175,14 +173,14 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
     for (const auto family : {send_requests(), pull_requests(), offset_requests()}) {
       for (const Row& row : family) {
         if (protocol::to_int(row.code) != request.code) continue;
-        if (gate_->admit(row, exchange)) serve()(connection, request);
+        if (forwarder_->admit(row, exchange)) serve()(connection, request);
         return;
       }
     }
     FAIL() << "request " << request.code;
   }
   void on_close(net::Connection& connection) override {
-    gate_->on_connection_closed(connection.id());
+    rig_.context().lifecycle.session_ended(connection.id());
   }
 
   // Shard only.
@@ -191,7 +189,7 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
       [](const remoting::Answered&) {}, system_clock()};
   std::string leader_address_, address_;
   std::optional<LeaderRoute> route_;
-  std::optional<LeaderForwarder> gate_;
+  std::optional<LeaderForwarder> forwarder_;
   std::optional<net::RemotingServer> server_;
   std::optional<net::RemotingClient> client_;
 };

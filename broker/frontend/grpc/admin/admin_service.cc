@@ -191,7 +191,7 @@ void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& str
     needs.begin(method->resource);
     needs.cluster(method->action);
     if (method->add_needs != nullptr) method->add_needs(request, needs);
-    if (const auto denial = deny(messaging.context, method->name, caller_of(*stream), needs)) {
+    if (const auto denial = deny(messaging.access, method->name, caller_of(*stream), needs)) {
       return stream->finish(
           denial->is_proved ? GrpcStatus::kPermissionDenied : GrpcStatus::kUnauthenticated,
           denial->why);
@@ -201,8 +201,8 @@ void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& str
 }
 
 void AdminService::ask_cluster(const AdminCall& call, Work work) {
-  const BrokerContext& context = messaging.context;
-  if (context.registrar->addresses().empty()) {
+  const HandlerContext& context = messaging.context;
+  if (context.registrar.addresses().empty()) {
     return call.refuse(
         {wire::INTERNAL_SERVER_ERROR, "this broker has no namesrvAddr", Cause::kBadConfiguration});
   }
@@ -221,9 +221,9 @@ void AdminService::ask_cluster(const AdminCall& call, Work work) {
     waiting_.pop_front();
     frame ? first.answer(*std::move(frame)) : first.refuse(frame.error());
   });
-  worker_->post([name = context.config.broker_cluster_name,
-                 servers = context.registrar->addresses(), security = context.member_security,
-                 &loop = context.loop, is_over, finish, work = std::move(work)]() mutable {
+  worker_->post([name = context.config.broker_cluster_name, servers = context.registrar.addresses(),
+                 security = context.member_security, &loop = context.loop, is_over, finish,
+                 work = std::move(work)]() mutable {
     Cluster cluster(name, servers, security, is_over);
     auto frame = is_over() ? std::unexpected(Problem{wire::TOO_MANY_REQUESTS,
                                                      "the call timed out behind earlier calls"})

@@ -40,7 +40,7 @@ void change_log_level(AdminService& admin, const AdminCall& call,
     return call.stream->finish(grpc_server::GrpcStatus::kInvalidArgument,
                                "expected a level from TRACE to ERROR");
   }
-  BrokerContext& context = admin.messaging.context;
+  HandlerContext& context = admin.messaging.context;
   config::BrokerConfig changed = context.config;
   changed.log_level = logging::to_string(kLevels[number]);
   context.swap_config(std::move(changed));
@@ -54,7 +54,7 @@ void change_log_level(AdminService& admin, const AdminCall& call,
 
 void tell_stats(AdminService& admin, const AdminCall& call, const wire::StatsRequest& /*request*/) {
   constexpr int kSeconds = 10;
-  const BrokerContext& context = admin.messaging.context;
+  const HandlerContext& context = admin.messaging.context;
   wire::StatsResponse stats;
   set_ok(*stats.mutable_status());
   stats.set_name(as_utf8(context.config.broker_name + '@' + context.address));

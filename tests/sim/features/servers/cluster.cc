@@ -33,7 +33,7 @@ struct Member::Running {
   broker::BrokerEnvironment environment{};
   config::BrokerConfig config{};
   broker::Security security{};
-  storage::Storage* storage = nullptr;
+  storage::StoreView* storage = nullptr;
   broker::MembershipManager* members = nullptr;
   std::unique_ptr<broker::RunningBroker> serving{};
 };
@@ -180,7 +180,7 @@ void Cluster::await_health() {
     violate("availability", "the set has no leader");
   const std::int64_t committed = leader()->committed();
   for (const Member& member : members) {
-    storage::Storage& storage = *member.process_->storage;
+    storage::StoreView& storage = *member.process_->storage;
     const auto is_whole = [&] {
       return member.committed() >= committed && !storage.replica().core().recovering() &&
              storage.state().tier().is_enabled() == has(kTiering);

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <memory>
+#include <stop_token>
+
+#include "broker/messaging/tier/staged_upload.h"
+#include "tier/history.h"
+
+namespace gantry::broker {
+
+// A member's connections to the bucket of tiered storage, and its cache of offloaded messages. It
+// starts no thread before it is used. Log shard only, except that any thread may use a bucket.
+class Buckets {
+  const config::BrokerConfig& config_;
+  std::stop_source stop_;
+
+ public:
+  Buckets(const config::BrokerConfig& config, const Clock& clock, io::FileSystem& files,
+          runtime::Loop& loop, storage::StoreView& storage);
+  ~Buckets() { cancel_requests(); }
+
+  // Readers get shorter timeouts, because a client waits for them.
+  std::unique_ptr<bucket::Bucket> open(const std::string& place, const std::string& folder,
+                                       bool is_for_readers);
+  void cancel_requests() {
+    staged.stop();
+    stop_.request_stop();
+  }
+
+  bucket::Traffic traffic;
+  const std::unique_ptr<bucket::Bucket> writes;
+  StagedUpload staged;
+  const std::unique_ptr<bucket::Bucket> reads;
+  tier::FetchCache cache;
+  tier::History history;
+};
+
+}  // namespace gantry::broker
