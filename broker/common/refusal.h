@@ -37,14 +37,15 @@ inline Refusal history_failure(const Error& error) {
   return {protocol::ResponseCode::kSystemBusy, cause_of(error), error.message};
 }
 
-// Runs once, with nothing when it is done.
-using WhenDone = std::move_only_function<void(std::optional<Refusal>)>;
+// The outcome of a request that returns no value.
+using Verdict = std::expected<void, Refusal>;
+using WhenDone = std::move_only_function<void(Verdict)>;  // runs once
 
 // For commands of the log: Proposals and OffsetManager say how they ended.
 inline std::move_only_function<void(Result<void>)> when_applied(WhenDone done) {
   return [done = std::move(done)](const Result<void>& applied) mutable {
-    if (applied) return done(std::nullopt);
-    done(refusal_of(applied.error()));
+    if (applied) return done({});
+    done(std::unexpected(refusal_of(applied.error())));
   };
 }
 

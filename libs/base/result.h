@@ -43,8 +43,8 @@ void ignore_result(const Result<T>& /*result*/, std::string_view /*why*/) {}
 }  // namespace gantry
 
 // Propagates the error of a Result<void>-like expression.
-#define GANTRY_TRY(expr)                                                       \
-  do {                                                                         \
-    if (auto gantry_try_ = (expr); !gantry_try_)                               \
-      return std::unexpected<::gantry::Error>(std::move(gantry_try_).error()); \
+#define GANTRY_TRY(expr)                                      \
+  do {                                                        \
+    if (auto gantry_try_ = (expr); !gantry_try_)              \
+      return std::unexpected(std::move(gantry_try_).error()); \
   } while (false)

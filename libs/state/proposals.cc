@@ -189,17 +189,17 @@ const GroupSubscriptions* Proposals::find_subscriptions(std::string_view group) 
 
 CommandStamp Proposals::stamp() const { return CommandStamp{clock_.wall_ms(), term_}; }
 
-std::optional<Error> Proposals::refusal(const EncodedCommand& command) const {
-  if (!leading_) return not_leading();
+Result<void> Proposals::check(const EncodedCommand& command) const {
+  if (!leading_) return std::unexpected(not_leading());
   if (command.body.size() > kCommandBytesMax) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("the change takes {} bytes, at most {} are allowed at a time",
-                             command.body.size(), kCommandBytesMax)};
+    return make_error(ErrorCode::kInvalidArgument,
+                      fmt::format("the change takes {} bytes, at most {} are allowed at a time",
+                                  command.body.size(), kCommandBytesMax));
   }
-  if (command.feature_level <= feature_level()) return std::nullopt;
-  return Error{ErrorCode::kUnsupported,
-               fmt::format("needs feature level {}, the broker set is at level {}",
-                           command.feature_level, feature_level())};
+  if (command.feature_level <= feature_level()) return {};
+  return make_error(ErrorCode::kUnsupported,
+                    fmt::format("needs feature level {}, the broker set is at level {}",
+                                command.feature_level, feature_level()));
 }
 
 std::int32_t Proposals::feature_level() const {
@@ -207,7 +207,7 @@ std::int32_t Proposals::feature_level() const {
 }
 
 void Proposals::append(EncodedCommand command, Done done) {
-  if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
+  if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
   log_.append_command(
       std::move(command.body),
       [done = std::move(done)](Result<void> result) mutable { finish(done, std::move(result)); });
@@ -215,7 +215,7 @@ void Proposals::append(EncodedCommand command, Done done) {
 
 void Proposals::append_setting(EncodedCommand command, memory::MemoryBudget& share,
                                std::size_t used, std::size_t more, Done done) {
-  if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
+  if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
   std::size_t& on_their_way = overlays_->setting_bytes[&share];
   if (auto admitted = share.admit(used + on_their_way, more); !admitted) {
     return finish(done, std::move(admitted));
@@ -235,7 +235,7 @@ void Proposals::put_topics(std::vector<protocol::TopicConfig> topics, Done done,
            newest(overlays_->topics, config.topic_name) == nullptr;
   });
   EncodedCommand command = put_topics_command(stamp(), topics);
-  if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
+  if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
   if (topics.empty()) return finish(done, {});
   if (auto admitted = admit(topics, whom); !admitted) return finish(done, std::move(admitted));
   const std::uint64_t id = next_id_++;
@@ -250,7 +250,7 @@ void Proposals::put_topics(std::vector<protocol::TopicConfig> topics, Done done,
 
 void Proposals::delete_topics(std::vector<std::string> names, Done done) {
   EncodedCommand command = delete_topics_command(stamp(), names);
-  if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
+  if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
   offsets_.flush({});  // offsets written after the delete would come back to life
   const std::uint64_t id = next_id_++;
   for (const std::string& name : names) {
@@ -268,7 +268,7 @@ void Proposals::put_groups(std::vector<protocol::SubscriptionGroupConfig> groups
            newest(overlays_->groups, config.group_name) == nullptr;
   });
   EncodedCommand command = put_groups_command(stamp(), groups);
-  if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
+  if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
   if (groups.empty()) return finish(done, {});
   if (whom != For::kBroker) {
     if (auto admitted = admit(groups); !admitted) return finish(done, std::move(admitted));
@@ -285,7 +285,7 @@ void Proposals::put_groups(std::vector<protocol::SubscriptionGroupConfig> groups
 
 void Proposals::delete_group(std::string_view name, CleanOffsets clean, Done done) {
   EncodedCommand command = delete_group_command(stamp(), name, clean);
-  if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
+  if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
   if (clean == CleanOffsets::kYes) offsets_.flush({});
   const std::uint64_t id = next_id_++;
   std::vector<std::string> names = {std::string(name)};
@@ -376,7 +376,7 @@ void Proposals::unlock_queues(std::string_view group, std::string_view client,
 void Proposals::put_subscriptions(std::string_view group, GroupSubscriptions subscriptions,
                                   Done done) {
   EncodedCommand command = put_subscriptions_command(stamp(), group, subscriptions);
-  if (auto refused = refusal(command)) return finish(done, std::unexpected(*std::move(refused)));
+  if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
   const std::size_t used = machine_.subscriptions().bytes() + overlays_->subscriptions.bytes;
   const std::size_t more =
       subscriptions.topics.empty() ? 0 : growth_of(find_subscriptions(group), subscriptions);

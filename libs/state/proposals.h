@@ -122,7 +122,7 @@ class Proposals {
 
   CommandStamp stamp() const;
   // Why `command` may not be appended now; nullopt: it may.
-  std::optional<Error> refusal(const EncodedCommand& command) const;
+  Result<void> check(const EncodedCommand& command) const;
   // Appends a command that changes nothing in the view.
   void append(EncodedCommand command, Done done);
   // The same for one that adds `more` bytes to a table which takes `used`.

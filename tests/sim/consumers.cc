@@ -299,15 +299,14 @@ void Consumers::give_back(const Ticket& ticket, const std::shared_ptr<Batch>& ba
   ask_leader(cluster_, [this, back, batch, after, number,
                         position = record.position](SimulatedBroker& broker) {
     ledger_.given_back(number, kRetryDelayUs);
-    broker.messaging.retries.take(
-        {.group = std::string(kGroup), .position = position},
-        [this, back, batch, after](const std::optional<broker::Refusal>& refused) {
-          if (refused) return;
-          reply(cluster_, [this, back, batch, after] {
-            batch->at = after;
-            process(back, batch);
-          });
-        });
+    broker.messaging.retries.take({.group = std::string(kGroup), .position = position},
+                                  [this, back, batch, after](const broker::Verdict& verdict) {
+                                    if (!verdict) return;
+                                    reply(cluster_, [this, back, batch, after] {
+                                      batch->at = after;
+                                      process(back, batch);
+                                    });
+                                  });
   });
 }
 

@@ -111,8 +111,8 @@ void LiteClients::subscribe(SimulatedBroker& broker, std::size_t client) {
     wanted.lites.push_back(name_of_lite(lite));
   }
   broker.messaging.lite_subscribing.change(
-      {wanted}, nullptr, {}, [this, client](const std::optional<broker::Refusal>& refused) {
-        if (!refused) reply(cluster_, [this, client] { subscribed_[client] = true; });
+      {wanted}, nullptr, {}, [this, client](const broker::Verdict& verdict) {
+        if (verdict) reply(cluster_, [this, client] { subscribed_[client] = true; });
       });
 }
 
@@ -177,10 +177,9 @@ void LiteClients::acknowledge(const std::vector<Taken>& taken) {
 // A broker also says yes when the message has been given out again by now: its state tells.
 void LiteClients::finish(SimulatedBroker& broker, const Taken& taken) {
   broker.messaging.pops.ack(
-      {{taken.of, {taken.delivery}}},
-      [this, &broker, taken](const std::optional<broker::Refusal>& refused) {
+      {{taken.of, {taken.delivery}}}, [this, &broker, taken](const broker::Verdict& verdict) {
         storage::Storage& storage = broker.context.storage;
-        if (refused || !storage.leading()) return;
+        if (!verdict || !storage.leading()) return;
         const auto* const window = storage.state().pops().find(kAgentGroup, taken.of.topic, 0);
         if (window != nullptr && window->find(taken.delivery.offset) != nullptr) return;
         std::int64_t& finished_ms = messages_[taken.number].finished_ms;

@@ -102,7 +102,7 @@ void Producers::end(std::size_t number, LogPosition half, QueueOffset half_offse
          .how = ledger_.to_commit(number) ? broker::TransactionEnd::kCommit
                                           : broker::TransactionEnd::kRollback,
          .from_check = from_check},
-        [](const std::optional<broker::Refusal>&) {});
+        [](const broker::Verdict&) {});
   });
 }
 

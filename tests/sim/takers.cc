@@ -91,8 +91,8 @@ void Takers::finish(SimulatedBroker& broker, const Taken& taken) {
   const auto& [queue_id, offset] = taken.place;
   broker.messaging.pops.ack(
       {{key_of(queue_id), {{offset, taken.popped_ms}}}},
-      [this, &broker, taken](const std::optional<broker::Refusal>& refused) {
-        if (refused) return;
+      [this, &broker, taken](const broker::Verdict& verdict) {
+        if (!verdict) return;
         storage::Storage& storage = broker.context.storage;
         if (!storage.leading()) return;
         const auto& [id, at] = taken.place;

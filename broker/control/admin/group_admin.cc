@@ -21,30 +21,29 @@ namespace {
 
 using protocol::ResponseCode;
 
-std::optional<Refusal> refuse_group(const protocol::SubscriptionGroupConfig& group) {
+Verdict check_group(const protocol::SubscriptionGroupConfig& group) {
   if (const auto valid = state::validate_group_name(group.group_name); !valid) {
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
+    return refuse(ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message);
   }
   // Its retry topic will have as many.
   if (const auto valid = state::validate_queue_nums(group.retry_queue_nums); !valid) {
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadSettings,
-                   "retryQueueNums: " + valid.error().message};
+    return refuse(ResponseCode::kInvalidParameter, Cause::kBadSettings,
+                  "retryQueueNums: " + valid.error().message);
   }
-  return std::nullopt;
+  return {};
 }
 
 using Named = std::pair<std::string_view, std::string_view>;  // what it is, and its name
 
-std::optional<Refusal> refuse_names(const HandlerContext& context,
-                                    std::initializer_list<Named> names) {
+Verdict check_group_names(const HandlerContext& context, std::initializer_list<Named> names) {
   for (const auto& [what, name] : names) {
     // The names of lite topics and of some retry topics have further characters.
     if (what == "topic" && resolve_queue(context, name)) continue;
     if (const auto valid = state::validate_known_name(what, name); !valid) {
-      return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
+      return refuse(ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message);
     }
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
@@ -54,7 +53,7 @@ void put_groups(HandlerContext& context, std::string_view user,
                 WhenDone done) {
   std::vector<std::string> created;
   for (auto& group : groups) {
-    if (auto refusal = refuse_group(group)) return done(std::move(refusal));
+    if (auto ok = check_group(group); !ok) return done(ok);
     const auto* const current = context.storage.proposals().find_group(group.group_name);
     if (current != nullptr && arrival == Arrival::kForwarded) {
       std::erase_if(group.attributes, [&](const auto& change) {
@@ -66,15 +65,15 @@ void put_groups(HandlerContext& context, std::string_view user,
         current == nullptr ? nullptr : &current->attributes, group.attributes);
     if (!attributes) {
       return done(
-          Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
-                  fmt::format("{} (group {})", attributes.error().message, group.group_name)});
+          refuse(ResponseCode::kSystemError, Cause::kBadSettings,
+                 fmt::format("{} (group {})", attributes.error().message, group.group_name)));
     }
     group.attributes = *std::move(attributes);
     if (current == nullptr) created.push_back(group.group_name);
   }
   Quotas& quotas = context.messaging.quotas;
-  if (auto refusal = quotas.creations.refuses(user, protocol::QuotaKind::kGroup, created)) {
-    return done(std::move(refusal));
+  if (auto ok = quotas.creations.check(user, protocol::QuotaKind::kGroup, created); !ok) {
+    return done(ok);
   }
   context.storage.proposals().put_groups(std::move(groups), when_applied(std::move(done)));
   quotas.creations.note(user, protocol::QuotaKind::kGroup, created);
@@ -85,7 +84,7 @@ void delete_group(HandlerContext& context, std::string_view group, state::CleanO
   // Like RocketMQ, we agree to delete a group that does not exist, whatever its name.
   if (!state::validate_known_name("group", group) &&
       context.storage.proposals().find_group(group) == nullptr) {
-    return done(std::nullopt);
+    return done({});
   }
   // With its offsets kept, a group of the same name gets these messages again.
   if (clean == state::CleanOffsets::kYes) {
@@ -98,28 +97,28 @@ void delete_group(HandlerContext& context, std::string_view group, state::CleanO
 void delete_groups(HandlerContext& context, const std::vector<std::string>& groups,
                    state::CleanOffsets clean, WhenDone done) {
   if (std::ranges::count(groups, "") > 0) {
-    return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
-                        "The specified group name is blank."});
+    return done(refuse(ResponseCode::kInvalidParameter, Cause::kBadName,
+                       "The specified group name is blank."));
   }
   struct Batch {
     std::size_t left;
     WhenDone done;
-    std::optional<Refusal> refusal{};
+    Verdict verdict{};
   };
   const auto batch = std::make_shared<Batch>(Batch{groups.size(), std::move(done)});
   for (const std::string& group : groups) {
-    delete_group(context, group, clean, [batch](std::optional<Refusal> refusal) {
-      if (refusal) batch->refusal = std::move(refusal);
-      if (--batch->left == 0) batch->done(std::move(batch->refusal));
+    delete_group(context, group, clean, [batch](Verdict verdict) {
+      if (!verdict) batch->verdict = std::move(verdict);
+      if (--batch->left == 0) batch->done(std::move(batch->verdict));
     });
   }
 }
 
 void clone_offsets(HandlerContext& context, std::string_view from, std::string_view to,
                    std::string_view topic, WhenDone done) {
-  auto refusal = refuse_names(context, {{"group", from}, {"group", to}});
-  if (!refusal && !topic.empty()) refusal = refuse_names(context, {{"topic", topic}});
-  if (refusal) return done(std::move(refusal));
+  auto verdict = check_group_names(context, {{"group", from}, {"group", to}});
+  if (verdict && !topic.empty()) verdict = check_group_names(context, {{"topic", topic}});
+  if (!verdict) return done(std::move(verdict));
   context.storage.offsets().clone(from, to, topic, when_applied(std::move(done)));
 }
 
@@ -128,8 +127,8 @@ void allow_to_read(HandlerContext& context, const std::string& group, const std:
   const std::int32_t now = context.storage.state().groups().forbidden(group, topic);
   const std::int32_t next = allowed ? now & ~protocol::kPermRead : now | protocol::kPermRead;
   if (now == 0) {
-    if (auto refusal = refuse_names(context, {{"group", group}, {"topic", topic}}))
-      return done(std::move(refusal));
+    if (auto ok = check_group_names(context, {{"group", group}, {"topic", topic}}); !ok)
+      return done(ok);
   }
   context.storage.proposals().set_forbidden({{group, topic, next}}, when_applied(std::move(done)));
 }

@@ -150,8 +150,9 @@ void move_to(HandlerContext& context, const MoveOffsets& move, const std::vector
   context.messaging.groups.find_or_create(move.group, move.user);
   context.storage.offsets().reset(std::move(entries), state::PendingReset::kYes,
                                   when_applied([&context, move, body = std::move(body),
-                                                done = std::move(done)](auto refusal) mutable {
-                                    if (refusal) return done(std::unexpected(*std::move(refusal)));
+                                                done = std::move(done)](Verdict verdict) mutable {
+                                    if (!verdict)
+                                      return done(std::unexpected(std::move(verdict).error()));
                                     context.messaging.lite_events.add(move.topic, move.group);
                                     done(std::move(body));
                                   }));

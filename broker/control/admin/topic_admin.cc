@@ -28,18 +28,18 @@ namespace {
 using protocol::ResponseCode;
 
 // Whether administrators may create, change and delete it.
-std::optional<Refusal> refuse_name(const HandlerContext& context, std::string_view topic) {
+Verdict check_topic_name(const HandlerContext& context, std::string_view topic) {
   std::string checked(topic);
   if (protocol::is_retry_topic(topic))
     std::ranges::replace(checked, '+', '_');  // %RETRY%group+topic
   if (const auto valid = state::validate_topic_name(checked); !valid) {
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message};
+    return refuse(ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message);
   }
   if (context.storage.system_topics().is_system_topic(topic)) {
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kReservedName,
-                   state::system_topic_remark(topic)};
+    return refuse(ResponseCode::kInvalidParameter, Cause::kReservedName,
+                  state::system_topic_remark(topic));
   }
-  return std::nullopt;
+  return {};
 }
 
 Result<void> check_deduplication(const HandlerContext& context, std::string_view topic) {
@@ -150,10 +150,10 @@ void add_retry_topics(HandlerContext& context, const std::string& topic,
 void purge_topic(HandlerContext& context, const std::string& topic, WhenDone done) {
   if (const auto queue = resolve_queue(context, topic); queue && queue->is_linked())
     return delete_linked_queue(*queue, std::move(done));
-  if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
+  if (auto ok = check_topic_name(context, topic); !ok) return done(ok);
   if (context.storage.state().topics().find(topic) == nullptr) {
-    return done(Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
-                        fmt::format("topic[{}] not exist", topic)});
+    return done(refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                       fmt::format("topic[{}] not exist", topic)));
   }
   state::TopicStart start{context.storage.log().committed(), {}};
   for (const std::int32_t id : context.storage.queues().queue_ids(topic)) {
@@ -180,7 +180,7 @@ void put_static_topic(HandlerContext& context, std::string_view user, protocol::
                       const protocol::TopicQueueMappingDetail& detail, WhenDone done) {
   auto mapping = mapping_of(context, config.topic_name, detail);
   if (!mapping) {
-    return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings, mapping.error().message});
+    return done(refuse(ResponseCode::kSystemError, Cause::kBadSettings, mapping.error().message));
   }
   config.mapping = *std::move(mapping);
   put_topics(context, user, {{std::move(config), {}}}, Arrival::kDirect, std::move(done));
@@ -195,30 +195,29 @@ void put_topics(HandlerContext& context, std::string_view user, std::vector<Topi
     if (const auto queue = resolve_queue(context, name); queue && queue->is_linked()) {
       const bool is_restricted = (queue->config.perm & ~change.config.perm) != 0;
       if (!is_restricted && change.attributes.empty()) continue;  // it exists already
-      return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadSettings,
-                          fmt::format("{} has no settings of its own", name)});
+      return done(refuse(ResponseCode::kInvalidParameter, Cause::kBadSettings,
+                         fmt::format("{} has no settings of its own", name)));
     }
-    if (auto refusal = refuse_name(context, name)) return done(std::move(refusal));
+    if (auto ok = check_topic_name(context, name); !ok) return done(ok);
     auto topic = complete(context, std::move(change), arrival);
     if (!topic) {
-      return done(Refusal{ResponseCode::kSystemError, Cause::kBadSettings,
-                          fmt::format("{} (topic {})", topic.error().message, name)});
+      return done(refuse(ResponseCode::kSystemError, Cause::kBadSettings,
+                         fmt::format("{} (topic {})", topic.error().message, name)));
     }
     warn_of_unsupported_attributes(context, *topic);
     topics.push_back(*std::move(topic));
     if (context.storage.proposals().find_topic(name) == nullptr) created.push_back(name);
   }
   Quotas& quotas = context.messaging.quotas;
-  if (auto refusal = quotas.creations.refuses(user, protocol::QuotaKind::kTopic, created)) {
-    return done(std::move(refusal));
+  if (auto ok = quotas.creations.check(user, protocol::QuotaKind::kTopic, created); !ok) {
+    return done(ok);
   }
   // Programs such as RocketMQ Streams look up the route as soon as they have the response.
   context.storage.proposals().put_topics(
-      std::move(topics),
-      when_applied([&context, done = std::move(done)](std::optional<Refusal> refusal) mutable {
-        if (refusal) return done(std::move(refusal));
+      std::move(topics), when_applied([&context, done = std::move(done)](Verdict verdict) mutable {
+        if (!verdict) return done(std::move(verdict));
         context.registrar.after_routes_are_updated(
-            [done = std::move(done)]() mutable { done(std::nullopt); });
+            [done = std::move(done)]() mutable { done({}); });
       }));
   quotas.creations.note(user, protocol::QuotaKind::kTopic, created);
 }
@@ -226,20 +225,20 @@ void put_topics(HandlerContext& context, std::string_view user, std::vector<Topi
 void delete_topics(HandlerContext& context, std::vector<std::string> topics, WhenDone done) {
   for (const std::string& topic : topics) {
     if (topic.empty()) {
-      return done(Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
-                          "The specified topic is blank."});
+      return done(refuse(ResponseCode::kInvalidParameter, Cause::kBadName,
+                         "The specified topic is blank."));
     }
     if (const auto queue = resolve_queue(context, topic); queue && queue->is_linked()) continue;
-    if (auto refusal = refuse_name(context, topic)) return done(std::move(refusal));
+    if (auto ok = check_topic_name(context, topic); !ok) return done(ok);
   }
   std::ranges::sort(topics);
   topics.erase(std::ranges::unique(topics).begin(), topics.end());
   std::vector<std::string> names = topics;
-  const auto failure = std::make_shared<std::optional<Refusal>>();
+  const auto failure = std::make_shared<Verdict>();
   for (const std::string& topic : topics) {
     if (const auto queue = resolve_queue(context, topic); queue && queue->is_linked()) {
-      delete_linked_queue(*queue, [failure](std::optional<Refusal> refusal) {
-        if (refusal) *failure = std::move(refusal);
+      delete_linked_queue(*queue, [failure](Verdict verdict) {
+        if (!verdict) *failure = std::move(verdict);
       });
     }
     add_retry_topics(context, topic, names);
@@ -255,12 +254,11 @@ void delete_topics(HandlerContext& context, std::vector<std::string> topics, Whe
   // Tools delete the route next. A registration that still has the topic and arrives after that
   // would bring the route back for good.
   context.storage.proposals().delete_topics(
-      std::move(names), when_applied([&context, failure, done = std::move(done)](
-                                         std::optional<Refusal> refusal) mutable {
-        if (!refusal) refusal = *failure;
-        if (refusal) return done(std::move(refusal));
-        context.registrar.after_registrations(
-            [done = std::move(done)]() mutable { done(std::nullopt); });
+      std::move(names),
+      when_applied([&context, failure, done = std::move(done)](Verdict verdict) mutable {
+        if (verdict) verdict = *failure;
+        if (!verdict) return done(std::move(verdict));
+        context.registrar.after_registrations([done = std::move(done)]() mutable { done({}); });
       }));
 }
 

@@ -19,8 +19,8 @@ constexpr std::string_view kSuper = "Super", kNormal = "Normal";
 constexpr std::string_view kEnabled = "enable", kDisabled = "disable";
 constexpr std::size_t kNameBytesMax = 255;
 
-Refusal not_permitted(std::string why, Cause cause = Cause::kBadUserChange) {
-  return {ResponseCode::kNoPermission, cause, std::move(why)};
+std::unexpected<Refusal> not_permitted(std::string why, Cause cause = Cause::kBadUserChange) {
+  return refuse(ResponseCode::kNoPermission, cause, std::move(why));
 }
 
 // Whether a text is the first or the second of two words; nullopt: it is missing.
@@ -58,8 +58,8 @@ const access::User* find(const BrokerContext& context, std::string_view name) {
 }
 
 // `wording` is RocketMQ's, which tools match.
-Refusal no_such_user(std::string_view name,
-                     std::string_view wording = "The subject is not exist.") {
+std::unexpected<Refusal> no_such_user(std::string_view name,
+                                      std::string_view wording = "The subject is not exist.") {
   return not_permitted(fmt::format("{} (there is no user {})", wording, name));
 }
 
@@ -71,16 +71,16 @@ constexpr std::string_view kOnlySupers =
 void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
                  Arrival arrival, WhenDone done) {
   auto change = change_of(user);
-  if (!change) return done(std::move(change).error());
+  if (!change) return done(std::unexpected(std::move(change).error()));
   if (change->is_super.value_or(false) && !by_super) {
-    return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
+    return done(refuse(ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)));
   }
   if (!change->password) return done(not_permitted("the user has no password"));
   if (const access::User* const known = find(context, change->name)) {
     const bool is_equal = known->is_super == change->is_super.value_or(false) &&
                           known->enabled == change->enabled.value_or(true) &&
                           known->password == *change->password;
-    if (is_equal && arrival == Arrival::kForwarded) return done(std::nullopt);
+    if (is_equal && arrival == Arrival::kForwarded) return done({});
     return done(
         not_permitted(fmt::format("The user is existed: user {} already exists", change->name)));
   }
@@ -91,9 +91,9 @@ void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by
 void update_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
                  WhenDone done) {
   const auto change = change_of(user);
-  if (!change) return done(change.error());
+  if (!change) return done(std::unexpected(change.error()));
   if (change->is_super.value_or(false) && !by_super) {
-    return done(Refusal{ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)});
+    return done(refuse(ResponseCode::kSystemError, Cause::kNotAllowed, std::string(kOnlySupers)));
   }
   const access::User* const known = find(context, change->name);
   if (known == nullptr) return done(no_such_user(change->name, "The user is not exist"));
@@ -105,7 +105,7 @@ void update_user(BrokerContext& context, const protocol::UserInfo& user, bool by
 void delete_user(BrokerContext& context, std::string_view name, bool by_super, WhenDone done) {
   if (name.empty()) return done(not_permitted("username can not be blank"));
   const access::User* const known = find(context, name);
-  if (known == nullptr) return done(std::nullopt);
+  if (known == nullptr) return done({});
   if (known->is_super && !by_super)
     return done(not_permitted(std::string(kOnlySupers), Cause::kNotAllowed));
   context.storage.proposals().delete_user(name, when_applied(std::move(done)));
@@ -150,7 +150,7 @@ void delete_rules(BrokerContext& context, std::string_view subject, std::string_
   const access::User* const user = find(context, name);
   if (user == nullptr) return done(no_such_user(name));
   if (user->rules.empty()) {
-    if (arrival == Arrival::kForwarded) return done(std::nullopt);
+    if (arrival == Arrival::kForwarded) return done({});
     return done(not_permitted(fmt::format("The acl is not exist. (user {} has no rules)", name)));
   }
   state::RulesChange change{.user = std::string(name)};
@@ -183,7 +183,7 @@ std::expected<protocol::AclInfo, Refusal> rules_of(const BrokerContext& context,
                                                    std::string_view subject) {
   const std::string_view name = access::user_of_subject(subject);
   const access::User* const user = find(context, name);
-  if (user == nullptr) return std::unexpected(no_such_user(name));
+  if (user == nullptr) return no_such_user(name);
   return access::info_of(*user);
 }
 

@@ -78,8 +78,8 @@ bool AccessControl::admit(const RequestTraits& traits, Exchange& exchange) {
     const auto is_signed_with = [&](const std::string& password) {
       return access::is_signed_with(exchange.request(), password);
     };
-    if (auto why = prove(session, {user, address, is_signed_with})) {
-      return refuse(exchange, Cause::kNotAuthenticated, *std::move(why));
+    if (auto ok = authenticate(session, {user, address, is_signed_with}); !ok) {
+      return refuse(exchange, Cause::kNotAuthenticated, ok.error());
     }
   }
   if (!session.is_member && says_it_is_forwarded(exchange.request())) {
@@ -91,34 +91,34 @@ bool AccessControl::admit(const RequestTraits& traits, Exchange& exchange) {
       config.authorization_enabled || !traits.frequent || traits.needs == needs::only_super_users;
   if (!session.is_super && may_be_forbidden && !is_listed(config.authorization_whitelist, code)) {
     find_needs(traits, exchange);
-    if (auto why = forbids(session, needs_, address)) {
-      return refuse(exchange, Cause::kNotAllowed, *std::move(why));
+    if (auto ok = authorize(session, needs_, address); !ok) {
+      return refuse(exchange, Cause::kNotAllowed, ok.error());
     }
   }
   if (!traits.frequent) note_change(traits, exchange, user);
   return true;
 }
 
-std::optional<AccessControl::Denial> AccessControl::refuses(std::string_view call,
-                                                            const Claim& claim,
-                                                            const Needs& needs) {
-  if (!context_.config.authentication_enabled) return std::nullopt;
+std::expected<void, AccessControl::Denial> AccessControl::check(std::string_view call,
+                                                                const Claim& claim,
+                                                                const Needs& needs) {
+  if (!context_.config.authentication_enabled) return {};
   if (is_anonymous(claim.user)) {
     ++stats_.anonymous;
-    return std::nullopt;
+    return {};
   }
   Session session;
-  std::optional<std::string> why = prove(session, claim);
-  const bool is_proved = !why;
+  auto verdict = authenticate(session, claim);
+  const bool is_proved = verdict.has_value();
   if (!is_proved) {
     ++stats_.not_proved;
   } else if (!session.is_super && context_.config.authorization_enabled) {
-    why = forbids(session, needs, claim.address);
-    if (why) ++stats_.not_allowed;
+    verdict = authorize(session, needs, claim.address);
+    if (!verdict) ++stats_.not_allowed;
   }
-  if (!why) return std::nullopt;
-  kLog.warn(refusals_, "{} refused: {} from={}", call, *why, claim.address);
-  return Denial{*std::move(why), is_proved};
+  if (verdict) return {};
+  kLog.warn(refusals_, "{} refused: {} from={}", call, verdict.error(), claim.address);
+  return std::unexpected(Denial{std::move(verdict).error(), is_proved});
 }
 
 void AccessControl::find_needs(const RequestTraits& traits, const Exchange& exchange) {
@@ -126,14 +126,15 @@ void AccessControl::find_needs(const RequestTraits& traits, const Exchange& exch
   traits.needs(exchange.request(), needs_);
 }
 
-std::optional<std::string> AccessControl::prove(Session& session, const Claim& claim) {
+std::expected<void, std::string> AccessControl::authenticate(Session& session, const Claim& claim) {
   const std::string_view name = claim.user;
-  if (name.empty()) return "the request has no credentials: AccessKey and Signature are expected";
+  if (name.empty())
+    return std::unexpected("the request has no credentials: AccessKey and Signature are expected");
   const std::string& address = claim.address;
   const std::int64_t now_us = context_.clock.steady_us();
   if (!logins_.has_tries(address, now_us)) {
-    return fmt::format("too many requests from {} had a wrong signature, try again in a minute",
-                       address);
+    return std::unexpected(fmt::format(
+        "too many requests from {} had a wrong signature, try again in a minute", address));
   }
   session = {.user = std::string(name)};
   const state::UserTable& users = context_.storage.state().users();
@@ -144,11 +145,12 @@ std::optional<std::string> AccessControl::prove(Session& session, const Claim& c
   if (!is_member && !is_first && (known == nullptr || !claim.is_signed_with(known->password))) {
     logins_.failed(address, now_us);
     session = {};
-    return fmt::format("user {} is unknown, or the signature does not match the password", name);
+    return std::unexpected(
+        fmt::format("user {} is unknown, or the signature does not match the password", name));
   }
   if (!is_member && !is_first && !known->enabled) {
     session = {};
-    return fmt::format("user {} is disabled", name);
+    return std::unexpected(fmt::format("user {} is disabled", name));
   }
   session.is_member = is_member;
   session.is_super = is_member || is_first || known->is_super;
@@ -156,34 +158,35 @@ std::optional<std::string> AccessControl::prove(Session& session, const Claim& c
   session.proved_until_us =
       now_us +
       std::int64_t{context_.config.stateful_authentication_cache_expired_second} * 1'000'000;
-  return std::nullopt;
+  return {};
 }
 
-std::optional<std::string> AccessControl::forbids(Session& session, const Needs& needs,
-                                                  const std::string& address) {
+std::expected<void, std::string> AccessControl::authorize(Session& session, const Needs& needs,
+                                                          const std::string& address) {
   const bool has_rules = context_.config.authorization_enabled;
   if (needs.only_super() || (!has_rules && needs.is_privileged())) {
-    return fmt::format("user {} is not a super user, which this request requires", session.user);
+    return std::unexpected(
+        fmt::format("user {} is not a super user, which this request requires", session.user));
   }
-  if (!has_rules) return std::nullopt;
+  if (!has_rules) return {};
   const access::User* const user = context_.storage.state().users().find(session.user);
   if (needs.reads_any_topic() &&
       !TopicRights(*user, address, access::kSub | access::kGet).allow_every_topic()) {
-    return fmt::format("user {} may not read every topic, which this request requires",
-                       session.user);
+    return std::unexpected(
+        fmt::format("user {} may not read every topic, which this request requires", session.user));
   }
   for (const access::Wanted& wanted : needs.all()) {
     if (remembers(session, wanted)) continue;
     const access::Decision decision = access::decide(user->rules, wanted, address);
     if (decision != access::Decision::kAllowed) {
-      return fmt::format(
+      return std::unexpected(fmt::format(
           "user {} may not {} from {}: {}", session.user, text_of(wanted), address,
-          decision == access::Decision::kDenied ? "a rule denies it" : "no rule allows it");
+          decision == access::Decision::kDenied ? "a rule denies it" : "no rule allows it"));
     }
     if (session.allowed.size() == kAllowedMax) session.allowed.erase(session.allowed.begin());
     session.allowed.push_back({wanted.kind, std::string(wanted.name), wanted.actions});
   }
-  return std::nullopt;
+  return {};
 }
 
 bool AccessControl::remembers(const Session& session, const access::Wanted& wanted) const {

@@ -47,7 +47,7 @@ class AccessControl final : private LifecycleListener {
     std::string why;
     bool is_proved;  // the user is who it claims to be, but lacks a right
   };
-  std::optional<Denial> refuses(std::string_view call, const Claim& claim, const Needs& needs);
+  std::expected<void, Denial> check(std::string_view call, const Claim& claim, const Needs& needs);
 
   // Of a request that was admitted. Without access control everybody is one.
   bool is_super(const protocol::CommandView& request) const;
@@ -107,9 +107,9 @@ class AccessControl final : private LifecycleListener {
   std::string_view quota_user(const protocol::CommandView& request) const;
   void find_needs(const RequestTraits& traits, const Exchange& exchange);
   // These return why not.
-  std::optional<std::string> prove(Session& session, const Claim& claim);
-  std::optional<std::string> forbids(Session& session, const Needs& needs,
-                                     const std::string& address);
+  std::expected<void, std::string> authenticate(Session& session, const Claim& claim);
+  std::expected<void, std::string> authorize(Session& session, const Needs& needs,
+                                             const std::string& address);
   bool remembers(const Session& session, const access::Wanted& wanted) const;
   bool is_anonymous(std::string_view user) const;  // and therefore served unchecked
   bool is_super(std::string_view user) const;

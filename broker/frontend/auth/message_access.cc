@@ -97,22 +97,22 @@ std::string readable_records(std::string_view records, const MessageCheck& check
   return readable;
 }
 
-std::optional<Refusal> refuses_records(std::string_view records, const MessageCheck& check) {
+Verdict check_records(std::string_view records, const MessageCheck& check) {
   while (!records.empty()) {
     const auto record = protocol::decode_record(records);
     if (!record) {
-      return Refusal{protocol::ResponseCode::kSystemError, Cause::kUnreadable,
-                     record.error().message};
+      return refuse(protocol::ResponseCode::kSystemError, Cause::kUnreadable,
+                    record.error().message);
     }
     if (!check(*record)) {
-      return Refusal{protocol::ResponseCode::kNoPermission, Cause::kNotAllowed,
-                     fmt::format("the message at offset {} of {} comes from a topic that this "
-                                 "user may not consume",
-                                 record->queue_offset.v, record->topic)};
+      return refuse(protocol::ResponseCode::kNoPermission, Cause::kNotAllowed,
+                    fmt::format("the message at offset {} of {} comes from a topic that this "
+                                "user may not consume",
+                                record->queue_offset.v, record->topic));
     }
     records.remove_prefix(record->total_size);
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace gantry::broker

@@ -42,6 +42,6 @@ class TopicRights {
 
 // `records` are concatenated, and `check` is not empty.
 std::string readable_records(std::string_view records, const MessageCheck& check);
-std::optional<Refusal> refuses_records(std::string_view records, const MessageCheck& check);
+Verdict check_records(std::string_view records, const MessageCheck& check);
 
 }  // namespace gantry::broker

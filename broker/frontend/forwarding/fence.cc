@@ -59,8 +59,8 @@ bool FencingTokens::learn_from(std::string_view set, const protocol::Command& re
   return true;
 }
 
-std::optional<protocol::Command> Fence::rejects(std::string_view text, Term term) {
-  if (text.empty()) return std::nullopt;  // not forwarded, or by an earlier release
+std::expected<void, protocol::Command> Fence::admit(std::string_view text, Term term) {
+  if (text.empty()) return {};  // not forwarded, or by an earlier release
   if (std::exchange(term_, term) != term) epochs_.clear();
   const Token token = parse_token(text);
   std::int64_t highest = token.epoch;
@@ -69,10 +69,11 @@ std::optional<protocol::Command> Fence::rejects(std::string_view text, Term term
   } else if (epochs_.size() < kForwardersMax) {
     epochs_.emplace(token.forwarder, token.epoch);
   }
-  if (token.term == term && token.epoch == highest) return std::nullopt;
-  return remoting::response(protocol::ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                            "service not available now: the forwarded request is outdated")
-      .with(std::string(kFencingToken), Token{term, highest, token.forwarder}.text());
+  if (token.term == term && token.epoch == highest) return {};
+  return std::unexpected(
+      remoting::response(protocol::ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                         "service not available now: the forwarded request is outdated")
+          .with(std::string(kFencingToken), Token{term, highest, token.forwarder}.text()));
 }
 
 }  // namespace gantry::broker

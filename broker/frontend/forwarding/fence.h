@@ -42,7 +42,7 @@ class FencingTokens {
 class Fence {
  public:
   // The response to a request whose token `text` is outdated in `term`; nullopt: serve it.
-  std::optional<protocol::Command> rejects(std::string_view text, Term term);
+  std::expected<void, protocol::Command> admit(std::string_view text, Term term);
 
  private:
   Term term_;

@@ -72,7 +72,7 @@ std::int64_t meant_ms(const Service& service, const Call& call, const Held& held
       service.context.storage.state().pops().find(held.of.group, held.of.topic, held.of.queue_id);
   const std::int64_t delay_ms =
       retry_delay_ms(*group, window->find(held.receipt.delivery.offset)->returns);
-  return check_invisible(delay_ms, 0) ? asked_ms : delay_ms;
+  return check_invisible(delay_ms, 0) ? delay_ms : asked_ms;
 }
 
 // Responds when all are visible again. If leadership moves first, the next leader gets the call.
@@ -138,22 +138,22 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
     if (receipt.expires_ms == 0) to_verify.emplace_back(index, all.back());
   }
   PopService& pops = service.context.messaging.pops;
-  pops.ack(std::move(all), service.guard([&service, &pops, call, to_verify = std::move(to_verify),
-                                          response = std::move(response)](
-                                             const std::optional<Refusal>& refusal) mutable {
-    if (refusal) return service.fail(call, *refusal);
-    for (const auto& [index, one] : to_verify) {
-      if (pops.standing(one.of, one.deliveries.front()) == Standing::kFinished) continue;
-      set(*response.mutable_results(index)->mutable_status(), outdated());
-    }
-    sum_up(response);
-    call->answer(response);
-  }));
+  pops.ack(std::move(all),
+           service.guard([&service, &pops, call, to_verify = std::move(to_verify),
+                          response = std::move(response)](const Verdict& verdict) mutable {
+             if (!verdict) return service.fail(call, verdict.error());
+             for (const auto& [index, one] : to_verify) {
+               if (pops.standing(one.of, one.deliveries.front()) == Standing::kFinished) continue;
+               set(*response.mutable_results(index)->mutable_status(), outdated());
+             }
+             sum_up(response);
+             call->answer(response);
+           }));
 }
 
 void on_hide(Service& service, const CallPtr& call, wire::InvisibleTimeRequest& request) {
   const std::int64_t invisible_ms = to_ms(request.invisible());
-  if (const auto problem = check_invisible(invisible_ms, 0)) return call->refuse(*problem);
+  if (const auto ok = check_invisible(invisible_ms, 0); !ok) return call->refuse(ok.error());
   const auto held = find(service, call, request);
   if (!held) return;
   if (has_expired(service, held->receipt)) return call->refuse(expired());
@@ -189,8 +189,8 @@ void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterReque
 }
 
 void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) {
-  if (const auto problem = check_invisible(request.invisible_ms(), 0))
-    return call->refuse(*problem);
+  if (const auto ok = check_invisible(request.invisible_ms(), 0); !ok)
+    return call->refuse(ok.error());
   const std::string &group = request.group().name(), &topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, call->chosen_set)) return;
   PopService& pops = service.context.messaging.pops;

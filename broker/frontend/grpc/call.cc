@@ -24,19 +24,21 @@ Caller caller_of(const grpc_server::GrpcStream& stream) {
           as_utf8(stream.header("x-mq-date-time")), stream.peer()->address};
 }
 
-std::optional<AccessControl::Denial> deny(AccessControl& control, std::string_view method,
-                                          const Caller& caller, const Needs& needs) {
+std::expected<void, AccessControl::Denial> authorize_call(AccessControl& control,
+                                                          std::string_view method,
+                                                          const Caller& caller,
+                                                          const Needs& needs) {
   if (caller.authorization.size() + caller.date.size() > kProofBytesMax) {
-    return AccessControl::Denial{
+    return std::unexpected(AccessControl::Denial{
         fmt::format("the headers authorization and x-mq-date-time have more than {} bytes",
                     kProofBytesMax),
-        false};
+        false});
   }
   const auto signature = access::CallSignature::parse(caller.authorization);
   const auto is_signed_with = [&](const std::string& password) {
     return signature.is_made_with(password, caller.date);
   };
-  return control.refuses(method, {signature.user, caller.address.host, is_signed_with}, needs);
+  return control.check(method, {signature.user, caller.address.host, is_signed_with}, needs);
 }
 
 Call::Call(const Method& called, Caller who, std::string bytes, CallBytes all)

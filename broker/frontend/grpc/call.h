@@ -31,8 +31,9 @@ struct Caller {
 
 Caller caller_of(const grpc_server::GrpcStream& stream);
 // nullopt: the caller may do what `needs` says.
-std::optional<AccessControl::Denial> deny(AccessControl& control, std::string_view method,
-                                          const Caller& caller, const Needs& needs);
+std::expected<void, AccessControl::Denial> authorize_call(AccessControl& control,
+                                                          std::string_view method,
+                                                          const Caller& caller, const Needs& needs);
 
 // The bytes that all calls hold. Calls may outlive the service.
 using CallBytes = std::shared_ptr<std::size_t>;

@@ -60,9 +60,9 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
   if (session == nullptr) return;
   settings.clear_retries();  // the broker decides about them
   use_stream(service, *call, *session);
-  if (const auto problem =
-          service.clients.set_settings(session, with_topics_of(*session, settings)))
-    return call->refuse(*problem);
+  if (const auto ok = service.clients.set_settings(session, with_topics_of(*session, settings));
+      !ok)
+    return call->refuse(ok.error());
   service.clients.announce(session);
   set_ok(*request.mutable_status());
   if (settings.has_publishing()) {
@@ -147,8 +147,8 @@ void on_heartbeat(Service& service, const CallPtr& call, wire::GroupRequest& req
       !request.group().name().empty()) {
     *settings.mutable_consuming()->mutable_group() = request.group();
   }
-  if (const auto problem = service.clients.set_settings(session, std::move(settings)))
-    return call->refuse(*problem);
+  if (const auto ok = service.clients.set_settings(session, std::move(settings)); !ok)
+    return call->refuse(ok.error());
   service.clients.announce(session);
   call->succeed();
 }
@@ -172,10 +172,10 @@ void on_announcement(Service& service, const CallPtr& call, wire::Announcement& 
     if (request.is_reachable()) clients.reach_via(*session, call->via);
     if (!request.has_settings()) {
       if (!knows_better) clients.note_left(session);
-    } else if (const auto problem = knows_better
-                                        ? clients.note_alive(session)
-                                        : clients.set_settings(session, request.settings())) {
-      return call->refuse(*problem);
+    } else if (const auto ok = knows_better ? clients.note_alive(session)
+                                            : clients.set_settings(session, request.settings());
+               !ok) {
+      return call->refuse(ok.error());
     }
   }
   if (service.relay.stays_here(call, request.topic(), call->chosen_set)) call->succeed();

@@ -27,8 +27,9 @@ constexpr std::size_t kLeftMax = 4096;
 // Clients send a heartbeat every 10 s, Rust's every 30 s.
 constexpr std::int64_t kSilentMaxMs = 75'000;
 
-Problem no_capacity() {
-  return {wire::TOO_MANY_REQUESTS, "the broker's memory budget for gRPC clients is exhausted"};
+std::unexpected<Problem> no_capacity() {
+  return std::unexpected(
+      Problem{wire::TOO_MANY_REQUESTS, "the broker's memory budget for gRPC clients is exhausted"});
 }
 
 std::size_t memory_of(const Caller& caller, const wire::Settings& settings) {
@@ -84,7 +85,7 @@ std::shared_ptr<Session> Clients::find_or_add(Call& call) {
   std::string key = call.caller.key();
   if (auto known = find(key)) return known;
   if (!pressure_limit_.has_capacity(bytes_max_, bytes_)) {
-    call.refuse(no_capacity());
+    call.refuse(no_capacity().error());
     return nullptr;
   }
   auto session =
@@ -95,20 +96,21 @@ std::shared_ptr<Session> Clients::find_or_add(Call& call) {
   return sessions_[std::move(key)] = std::move(session);
 }
 
-std::optional<Problem> Clients::set_settings(const std::shared_ptr<Session>& session,
-                                             wire::Settings settings) {
+std::expected<void, Problem> Clients::set_settings(const std::shared_ptr<Session>& session,
+                                                   wire::Settings settings) {
   if (settings.SerializeAsString() == session->settings.SerializeAsString())
     return note_alive(session);
   if (topics_of(settings).size() > kHeartbeatGroupsMax) {
-    return Problem{wire::BAD_REQUEST,
-                   fmt::format("a client may have {} topics at most", kHeartbeatGroupsMax)};
+    return std::unexpected(
+        Problem{wire::BAD_REQUEST,
+                fmt::format("a client may have {} topics at most", kHeartbeatGroupsMax)});
   }
   // A producer's topics add up over its requests.
   constexpr std::size_t kSettingsBytesMax = 512U << 10;
   if (settings.ByteSizeLong() > kSettingsBytesMax) {
-    return Problem{
+    return std::unexpected(Problem{
         wire::BAD_REQUEST,
-        fmt::format("the settings of a client may have {} bytes at most", kSettingsBytesMax)};
+        fmt::format("the settings of a client may have {} bytes at most", kSettingsBytesMax)});
   }
   const std::size_t memory = memory_of(session->caller, settings);
   if (memory > session->memory && bytes_ + memory > pressure_limit_.of(bytes_max_, bytes_))
@@ -123,7 +125,7 @@ std::optional<Problem> Clients::set_settings(const std::shared_ptr<Session>& ses
   return note_alive(session);
 }
 
-std::optional<Problem> Clients::note_alive(const std::shared_ptr<Session>& session) {
+std::expected<void, Problem> Clients::note_alive(const std::shared_ptr<Session>& session) {
   session->heard_us = service_.context.clock.steady_us();
   ClientChannel channel{.session = session,
                         .id = session->id,
@@ -137,11 +139,11 @@ std::optional<Problem> Clients::note_alive(const std::shared_ptr<Session>& sessi
     return std::ranges::count(session->settings.publishing().topics(), topic,
                               &wire::Resource::name) > 0;
   };
-  const auto refusal = service_.context.messaging.clients.take_heartbeat(
+  const auto verdict = service_.context.messaging.clients.take_heartbeat(
       std::move(channel), service_.quota_user(session->caller), heartbeat_of(*session),
       [](bool) {});
-  if (refusal) return problem_of(*refusal);
-  return std::nullopt;
+  if (!verdict) return std::unexpected(problem_of(verdict.error()));
+  return {};
 }
 
 void Clients::note_publishes(const Call& call, const wire::Resource& topic) {
@@ -151,7 +153,7 @@ void Clients::note_publishes(const Call& call, const wire::Resource& topic) {
   if (std::ranges::count(known, topic.name(), &wire::Resource::name) > 0) return;
   wire::Settings settings = session->settings;
   *settings.mutable_publishing()->add_topics() = topic;
-  if (!set_settings(session, std::move(settings))) announce(session);
+  if (set_settings(session, std::move(settings))) announce(session);
 }
 
 void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& request) {
@@ -172,7 +174,7 @@ void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& reques
       is_new ? *subscriptions.Add() : *std::ranges::find_if(subscriptions, is_it);
   *subscription.mutable_topic() = request.queue().topic();
   *subscription.mutable_filter() = request.filter();
-  if (!set_settings(session, std::move(settings))) announce(session);
+  if (set_settings(session, std::move(settings))) announce(session);
 }
 
 void Clients::remove(const std::shared_ptr<Session>& session) {

@@ -28,9 +28,9 @@ class Clients {
   std::shared_ptr<Session> find_or_add(Call& call);
 
   // Each of these counts as a heartbeat. They return why the client is not registered.
-  std::optional<Problem> set_settings(const std::shared_ptr<Session>& session,
-                                      wire::Settings settings);
-  std::optional<Problem> note_alive(const std::shared_ptr<Session>& session);
+  std::expected<void, Problem> set_settings(const std::shared_ptr<Session>& session,
+                                            wire::Settings settings);
+  std::expected<void, Problem> note_alive(const std::shared_ptr<Session>& session);
   // Clients use topics that their settings do not name, or not yet.
   void note_publishes(const Call& call, const wire::Resource& topic);
   void note_consumes(const Call& call, const wire::ReceiveRequest& request);

@@ -81,17 +81,18 @@ bool is_plain(std::string_view text) {
   return text.find_first_not_of(' ') != std::string_view::npos && !has_control_character(text);
 }
 
-Problem not_plain(wire::Code code, std::string_view what) {
-  return {code, fmt::format("{} is blank or contains a control character", what)};
+std::unexpected<Problem> not_plain(wire::Code code, std::string_view what) {
+  return std::unexpected(
+      Problem{code, fmt::format("{} is blank or contains a control character", what)});
 }
 
-std::optional<Problem> check_system(const wire::SystemProperties& system) {
+std::expected<void, Problem> check_system(const wire::SystemProperties& system) {
   if (!is_plain(system.message_id())) return not_plain(wire::ILLEGAL_MESSAGE_ID, "the message id");
   if (!system.tag().empty() && !is_plain(system.tag()))
     return not_plain(wire::ILLEGAL_MESSAGE_TAG, "the tag");
   if (system.tag().contains('|'))
-    return Problem{wire::ILLEGAL_MESSAGE_TAG,
-                   "the tag contains '|', which separates tags in filters"};
+    return std::unexpected(Problem{wire::ILLEGAL_MESSAGE_TAG,
+                                   "the tag contains '|', which separates tags in filters"});
   const auto is_key = [](const std::string& key) { return key.empty() || is_plain(key); };
   if (!std::ranges::all_of(system.keys(), is_key))
     return not_plain(wire::ILLEGAL_MESSAGE_KEY, "a key");
@@ -99,43 +100,46 @@ std::optional<Problem> check_system(const wire::SystemProperties& system) {
   if (!group.empty() && !is_plain(group))
     return not_plain(wire::ILLEGAL_MESSAGE_GROUP, "the message group");
   if (group.size() > kGroupBytesMax) {
-    return Problem{wire::ILLEGAL_MESSAGE_GROUP,
-                   fmt::format("the message group has {} bytes; at most {} are allowed",
-                               group.size(), kGroupBytesMax)};
+    return std::unexpected(
+        Problem{wire::ILLEGAL_MESSAGE_GROUP,
+                fmt::format("the message group has {} bytes; at most {} are allowed", group.size(),
+                            kGroupBytesMax)});
   }
   if (!system.lite().empty() && !protocol::is_valid_lite_name(system.lite())) {
-    return Problem{wire::ILLEGAL_LITE_TOPIC,
-                   "a lite topic name must have 1 to 64 letters, digits, '-' and '_'"};
+    return std::unexpected(
+        Problem{wire::ILLEGAL_LITE_TOPIC,
+                "a lite topic name must have 1 to 64 letters, digits, '-' and '_'"});
   }
   if (has_control_character(system.born_host()) || has_control_character(system.trace_context())) {
     return not_plain(wire::BAD_REQUEST, "the born host or the trace context");
   }
-  if (system.priority() < 0) return Problem{wire::BAD_REQUEST, "the priority is negative"};
+  if (system.priority() < 0)
+    return std::unexpected(Problem{wire::BAD_REQUEST, "the priority is negative"});
   if (to_ms(system.first_check()) > kFirstCheckMaxMs) {
-    return Problem{wire::BAD_REQUEST,
-                   "the recovery duration of a transaction must be at most one hour"};
+    return std::unexpected(Problem{
+        wire::BAD_REQUEST, "the recovery duration of a transaction must be at most one hour"});
   }
-  return std::nullopt;
+  return {};
 }
 
-std::optional<Problem> check_properties(const wire::Message& message) {
+std::expected<void, Problem> check_properties(const wire::Message& message) {
   std::size_t bytes = message.system().tag().size();
   for (const std::string& key : message.system().keys()) bytes += key.size();
   for (const wire::Property& one : message.properties()) {
     if (is_system_property(one.name()) && one.name() != property::kLiteQueue) {
-      return Problem{wire::ILLEGAL_MESSAGE_PROPERTY_KEY,
-                     fmt::format("the property {} is reserved", one.name())};
+      return std::unexpected(Problem{wire::ILLEGAL_MESSAGE_PROPERTY_KEY,
+                                     fmt::format("the property {} is reserved", one.name())});
     }
     if (!is_plain(one.name()) || has_control_character(one.value()))
       return not_plain(wire::ILLEGAL_MESSAGE_PROPERTY_KEY, "a property");
     bytes += one.name().size() + one.value().size();
   }
-  if (message.properties_size() <= kPropertiesMax && bytes <= kPropertyBytesMax)
-    return std::nullopt;
-  return Problem{wire::MESSAGE_PROPERTIES_TOO_LARGE,
-                 fmt::format("there are {} properties of {} bytes, including tag and keys; at most "
-                             "{} of {} bytes are allowed",
-                             message.properties_size(), bytes, kPropertiesMax, kPropertyBytesMax)};
+  if (message.properties_size() <= kPropertiesMax && bytes <= kPropertyBytesMax) return {};
+  return std::unexpected(
+      Problem{wire::MESSAGE_PROPERTIES_TOO_LARGE,
+              fmt::format("there are {} properties of {} bytes, including tag and keys; at most "
+                          "{} of {} bytes are allowed",
+                          message.properties_size(), bytes, kPropertiesMax, kPropertyBytesMax)});
 }
 
 // 0 if it is none.
@@ -224,14 +228,15 @@ std::span<const wire::MessageType> types_taken_by(const protocol::TopicConfig& t
   return std::span(kTypes).first(kMixed);
 }
 
-std::optional<Problem> check(const wire::Message& message, std::size_t body_bytes_max) {
-  if (message.body().empty()) return Problem{wire::MESSAGE_BODY_EMPTY, "the body is empty"};
+std::expected<void, Problem> check(const wire::Message& message, std::size_t body_bytes_max) {
+  if (message.body().empty())
+    return std::unexpected(Problem{wire::MESSAGE_BODY_EMPTY, "the body is empty"});
   if (message.body().size() > body_bytes_max) {
-    return Problem{wire::MESSAGE_BODY_TOO_LARGE,
-                   fmt::format("the body has {} bytes; maxMessageSize is {}", message.body().size(),
-                               body_bytes_max)};
+    return std::unexpected(Problem{wire::MESSAGE_BODY_TOO_LARGE,
+                                   fmt::format("the body has {} bytes; maxMessageSize is {}",
+                                               message.body().size(), body_bytes_max)});
   }
-  if (auto problem = check_system(message.system())) return problem;
+  GANTRY_TRY(check_system(message.system()));
   return check_properties(message);
 }
 

@@ -17,7 +17,7 @@ wire::MessageType type_of(const wire::SystemProperties& system);
 std::span<const wire::MessageType> types_taken_by(const protocol::TopicConfig& topic);
 
 // Why the message cannot be stored, whatever its topic is.
-std::optional<Problem> check(const wire::Message& message, std::size_t body_bytes_max);
+std::expected<void, Problem> check(const wire::Message& message, std::size_t body_bytes_max);
 // Of a message that has passed check().
 std::string stored_properties(const wire::Message& message);
 

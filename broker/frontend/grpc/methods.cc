@@ -79,23 +79,30 @@ class Names {
     needs_.group(group.name(), access::kSub);
   }
 
-  std::optional<Problem> refuses(const Call& call) const {
+  std::expected<void, Problem> check(const Call& call) const {
     // A broker has checked the user: this one, or another that has proved who it is.
-    if (call.method.kind == Method::Kind::kInternal) return problem_;
+    if (call.method.kind == Method::Kind::kInternal) return valid();
     const Caller& caller = call.caller;
     if (caller.client_id.empty() || caller.client_id.size() > kClientIdBytesMax) {
-      return Problem{wire::CLIENT_ID_REQUIRED,
-                     fmt::format("{}the header x-mq-client-id must have 1 to {} bytes",
-                                 caller.client_id.empty() ? "client id cannot be empty: " : "",
-                                 kClientIdBytesMax)};
+      return std::unexpected(
+          Problem{wire::CLIENT_ID_REQUIRED,
+                  fmt::format("{}the header x-mq-client-id must have 1 to {} bytes",
+                              caller.client_id.empty() ? "client id cannot be empty: " : "",
+                              kClientIdBytesMax)});
     }
-    auto denial = deny(service_.access, call.method.name, caller, needs_);
-    return denial ? Problem{wire::UNAUTHORIZED, std::move(denial->why),
-                            denial->is_proved ? Cause::kNotAllowed : Cause::kNotAuthenticated}
-                  : problem_;
+    const auto allowed = authorize_call(service_.access, call.method.name, caller, needs_);
+    if (allowed) return valid();
+    return std::unexpected(
+        Problem{wire::UNAUTHORIZED, allowed.error().why,
+                allowed.error().is_proved ? Cause::kNotAllowed : Cause::kNotAuthenticated});
   }
 
  private:
+  std::expected<void, Problem> valid() const {
+    if (problem_) return std::unexpected(*problem_);
+    return {};
+  }
+
   const Service& service_;
   Needs needs_;
   std::optional<Problem> problem_;
@@ -149,12 +156,12 @@ bool is_exempt_from_connection_quota(const Method& method) {
 }
 
 // The address of the peer stands for its connection, and differs from all ids of remoting.
-std::optional<Refusal> refuses_connection(Service& service, const Call& call) {
+Verdict admit_connection(Service& service, const Call& call) {
   const std::string_view user = service.quota_user(call.caller);
   if (user.empty() || call.stream == nullptr || is_exempt_from_connection_quota(call.method))
-    return std::nullopt;
+    return {};
   const auto& peer = call.stream->peer();
-  return service.context.messaging.quotas.refuses_connection(
+  return service.context.messaging.quotas.admit_connection(
       user, reinterpret_cast<std::uintptr_t>(peer.get()) | std::uint64_t{1} << 63U,
       [&] { return [peer] { return peer->is_connected; }; });
 }
@@ -183,9 +190,9 @@ void serve(Service& service, const CallPtr& call) {
     call->text_of_refusals = request.receipt();
   Names names(service);
   Name(request, names);
-  if (const auto problem = names.refuses(*call)) return call->refuse(*problem);
-  if (const auto refusal = refuses_connection(service, *call))
-    return call->refuse(problem_of(*refusal));
+  if (const auto ok = names.check(*call); !ok) return call->refuse(ok.error());
+  if (const auto ok = admit_connection(service, *call); !ok)
+    return call->refuse(problem_of(ok.error()));
   Handle(service, call, request);
 }
 

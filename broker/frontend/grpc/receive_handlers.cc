@@ -46,20 +46,20 @@ class LeftOut {
  public:
   WhenDone add() {
     ++state_->open;
-    return [state = state_](std::optional<Refusal> refusal) {
-      if (refusal) state->refusal = std::move(refusal);
-      if (--state->open == 0 && state->then) state->then(state->refusal);
+    return [state = state_](Verdict verdict) {
+      if (!verdict) state->verdict = std::move(verdict);
+      if (--state->open == 0 && state->then) state->then(state->verdict);
     };
   }
   void when_finished(WhenDone then) {
-    if (state_->open == 0) return then(state_->refusal);
+    if (state_->open == 0) return then(state_->verdict);
     state_->then = std::move(then);
   }
 
  private:
   struct State {
     int open = 0;
-    std::optional<Refusal> refusal;
+    Verdict verdict;
     WhenDone then;
   };
   std::shared_ptr<State> state_ = std::make_shared<State>();
@@ -143,11 +143,11 @@ void answer(Service& service, const CallPtr& call, Asked asked, const PopRespons
   std::string frames = frame_of(response);
   LeftOut left_out;
   if (append_messages(service, call->caller, asked, *popped.batch, frames, left_out) == 0) {
-    return left_out.when_finished(
-        service.guard([&service, call](const std::optional<Refusal>& refusal) {
-          if (refusal && service.context.storage.accepting()) return service.fail(call, *refusal);
-          service.relay.again(call, nothing_there());
-        }));
+    return left_out.when_finished(service.guard([&service, call](const Verdict& verdict) {
+      if (!verdict && service.context.storage.accepting())
+        return service.fail(call, verdict.error());
+      service.relay.again(call, nothing_there());
+    }));
   }
   set(*response.mutable_delivered(), service.context.clock.wall_ms());
   append_frame(frames, response);
@@ -221,8 +221,8 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
        may_read = std::move(may_read)](const PopResponse& popped) mutable {
         if (call->is_cancelled()) return false;
         if (may_read && popped.batch != nullptr) {
-          if (const auto refusal = refuses_records(popped.batch->records, may_read)) {
-            call->refuse(problem_of(*refusal));
+          if (const auto ok = check_records(popped.batch->records, may_read); !ok) {
+            call->refuse(problem_of(ok.error()));
             return false;
           }
         }
@@ -250,8 +250,8 @@ void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& req
   const std::int64_t invisible_ms = request.auto_renew()
                                         ? service.context.config.default_invisible_time_ms
                                         : to_ms(request.invisible());
-  if (const auto problem = check_invisible(invisible_ms, kInvisibleMinMs))
-    return call->refuse(*problem);
+  if (const auto ok = check_invisible(invisible_ms, kInvisibleMinMs); !ok)
+    return call->refuse(ok.error());
   if (request.filter().expression().size() > kExpressionBytesMax) {
     return call->refuse({wire::ILLEGAL_FILTER_EXPRESSION,
                          fmt::format("the filter has more than {} bytes", kExpressionBytesMax)});

@@ -56,10 +56,10 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
   if (call->number == 0) call->number = ++calls_;
   const bool is_own = set == context.config.broker_name;
   if (is_own && context.storage.accepting()) {
-    auto rejection = fence_.rejects(call->token, context.storage.raft().term());
-    if (!rejection) return !waits_for_earlier(call, set, {});
+    auto passed = fence_.admit(call->token, context.storage.raft().term());
+    if (passed) return !waits_for_earlier(call, set, {});
     note_rare<"a forwarded call is fenced">();
-    call->reject(*std::move(rejection));
+    call->reject(std::move(passed).error());
     return false;
   }
   // Its client may have sent it again elsewhere, and newer messages after it.

@@ -97,33 +97,32 @@ std::optional<Place> place_for(Service& service, const CallPtr& call, const wire
   return place;
 }
 
-std::optional<Problem> check_all(const config::BrokerConfig& config,
-                                 const wire::SendRequest& request) {
+std::expected<void, Problem> check_all(const config::BrokerConfig& config,
+                                       const wire::SendRequest& request) {
   if (request.messages().empty() || request.messages_size() > kMessagesMax) {
-    return Problem{wire::MESSAGE_CORRUPTED,
-                   fmt::format("the request has {} messages; expected 1 to {}",
-                               request.messages_size(), kMessagesMax)};
+    return std::unexpected(Problem{wire::MESSAGE_CORRUPTED,
+                                   fmt::format("the request has {} messages; expected 1 to {}",
+                                               request.messages_size(), kMessagesMax)});
   }
   const wire::Message& first = request.messages(0);
   for (const wire::Message& message : request.messages()) {
     if (message.topic().name() != first.topic().name() || order_key(message) != order_key(first)) {
-      return Problem{
+      return std::unexpected(Problem{
           wire::MESSAGE_CORRUPTED,
-          "the messages of a request must have the same topic, message group and lite topic"};
+          "the messages of a request must have the same topic, message group and lite topic"});
     }
-    if (auto problem = check(message, static_cast<std::size_t>(config.max_message_size)))
-      return problem;
+    GANTRY_TRY(check(message, static_cast<std::size_t>(config.max_message_size)));
   }
-  return std::nullopt;
+  return {};
 }
 
 // What only the leader checks. Bodies are unpacked as far as maxMessageSize allows, because
 // remoting clients cannot read gzip.
-std::optional<Problem> prepare(const HandlerContext& context, wire::SendRequest& request) {
+std::expected<void, Problem> prepare(const HandlerContext& context, wire::SendRequest& request) {
   const config::BrokerConfig& config = context.config;
   const std::string& name = request.messages(0).topic().name();
   const auto queue = resolve_queue(context, name);
-  if (!queue || queue->is_linked()) return no_topic(name);
+  if (!queue || queue->is_linked()) return std::unexpected(no_topic(name));
   const protocol::TopicConfig* const topic = &queue->config;
   auto room = static_cast<std::size_t>(config.max_message_size);
   for (wire::Message& message : *request.mutable_messages()) {
@@ -131,19 +130,20 @@ std::optional<Problem> prepare(const HandlerContext& context, wire::SendRequest&
     const wire::MessageType type = type_of(system);
     if (config.enable_topic_message_type_check &&
         std::ranges::count(types_taken_by(*topic), type) == 0) {
-      return Problem{
+      return std::unexpected(Problem{
           wire::MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
           fmt::format(
               "TopicMessageType validate failed, the expected type is {0}, but actual type is {1} "
               "(the message has the type {1}, which the message.type of {2} does not allow)",
               topic->message_type().empty() ? "UNSPECIFIED" : topic->message_type(),
-              wire::MessageType_Name(type), name)};
+              wire::MessageType_Name(type), name)});
     }
     if (system.has_due() &&
         (to_ms(system.due()) - context.clock.wall_ms()) / 1000 > config.timer_max_delay_sec) {
-      return Problem{wire::ILLEGAL_DELIVERY_TIME,
-                     fmt::format("the delivery time is more than timerMaxDelaySec ({}) ahead",
-                                 config.timer_max_delay_sec)};
+      return std::unexpected(
+          Problem{wire::ILLEGAL_DELIVERY_TIME,
+                  fmt::format("the delivery time is more than timerMaxDelaySec ({}) ahead",
+                              config.timer_max_delay_sec)});
     }
     if (system.encoding() != wire::GZIP) continue;
     auto plain = protocol::decompress(protocol::Compression::kZlib, message.body(), room);
@@ -151,12 +151,12 @@ std::optional<Problem> prepare(const HandlerContext& context, wire::SendRequest&
       room = 0;  // it is stored as it is, and so are those behind it
       continue;
     }
-    if (!plain) return Problem{wire::MESSAGE_CORRUPTED, plain.error().message};
+    if (!plain) return std::unexpected(Problem{wire::MESSAGE_CORRUPTED, plain.error().message});
     room -= plain->size();
     message.mutable_system()->set_encoding(wire::IDENTITY);
     message.set_body(*std::move(plain));
   }
-  return std::nullopt;
+  return {};
 }
 
 SendRequest send_of(const HandlerContext& context, const wire::Message& message,
@@ -171,16 +171,17 @@ SendRequest send_of(const HandlerContext& context, const wire::Message& message,
 }
 
 // Clients treat a request as failed if one of its messages is refused, so none may be stored then.
-std::optional<SendRefusal> refuses_any(HandlerContext& context, const wire::SendRequest& request,
-                                       const SendRequest& send) {
-  if (request.messages_size() == 1) return std::nullopt;
+std::expected<void, SendRefusal> check_sends(HandlerContext& context,
+                                             const wire::SendRequest& request,
+                                             const SendRequest& send) {
+  if (request.messages_size() == 1) return {};
   std::deque<std::string> properties;
   std::vector<SendRequest> all;
   for (const wire::Message& message : request.messages()) {
     all.push_back(
         send_of(context, message, properties.emplace_back(stored_properties(message)), send));
   }
-  return context.messaging.sender.refuses(all);
+  return context.messaging.sender.check(all);
 }
 
 std::expected<Sent, SendRefusal> store(HandlerContext& context, const wire::Message& message,
@@ -226,7 +227,7 @@ void answer_when_committed(Service& service, const CallPtr& call, LogPosition en
 
 void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) {
   HandlerContext& context = service.context;
-  if (const auto problem = check_all(context.config, request)) return call->refuse(*problem);
+  if (const auto ok = check_all(context.config, request); !ok) return call->refuse(ok.error());
   const wire::Message& first = request.messages(0);
   if (!order_key(first).empty()) call->order = first.topic().name() + ' ' + order_key(first);
   const auto place = place_for(service, call, first);
@@ -234,7 +235,7 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
   if (first.system().type() == wire::TRANSACTION)
     service.clients.note_publishes(*call, first.topic());
   if (!service.relay.stays_here(call, first.topic().name(), place->set, place->queue_id)) return;
-  if (const auto problem = prepare(context, request)) return call->refuse(*problem);
+  if (const auto ok = prepare(context, request); !ok) return call->refuse(ok.error());
 
   SendRequest send;
   send.user = service.quota_user(call->caller);
@@ -248,11 +249,12 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
   wire::SendResponse response;
   std::optional<LogPosition> end;
   std::int64_t due_us = 0;
-  std::optional<SendRefusal> refusal = refuses_any(context, request, send);
+  auto verdict = check_sends(context, request, send);
   for (const wire::Message& message : request.messages()) {
     wire::SendResult& result = *response.add_results();
     result.set_message_id(message.system().message_id());
-    const auto stored = refusal ? std::unexpected(*refusal) : store(context, message, send, result);
+    const auto stored =
+        !verdict ? std::unexpected(verdict.error()) : store(context, message, send, result);
     if (stored) {
       end = stored->end;
       due_us = stored->due_us;
@@ -261,13 +263,13 @@ void on_send(Service& service, const CallPtr& call, wire::SendRequest& request) 
       return context.storage.log().fetch(missing->position, missing->size,
                                          service.guard([&service, call] { service.serve(call); }));
     } else {
-      refusal = stored.error();
-      set(*result.mutable_status(), problem_of(*refusal));
+      verdict = std::unexpected(stored.error());
+      set(*result.mutable_status(), problem_of(verdict.error()));
     }
   }
   sum_up(response);
   if (end) return answer_when_committed(service, call, *end, due_us, response);
-  if (refusal->code == ResponseCode::kServiceNotAvailable) service.relay.avoid(place->set);
+  if (verdict.error().code == ResponseCode::kServiceNotAvailable) service.relay.avoid(place->set);
   call->answer(response);
 }
 

@@ -134,8 +134,8 @@ void Service::fail(const CallPtr& call, const Refusal& refusal) {
 }
 
 WhenDone Service::answer_later(const CallPtr& call) {
-  return guard([this, call](const std::optional<Refusal>& refusal) {
-    refusal ? fail(call, *refusal) : call->succeed();
+  return guard([this, call](const Verdict& verdict) {
+    verdict ? call->succeed() : fail(call, verdict.error());
   });
 }
 

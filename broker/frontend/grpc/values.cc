@@ -136,14 +136,14 @@ void set(wire::Time& time, std::int64_t ms) {
   time.set_nanos(static_cast<std::int32_t>(ms % 1000 * 1'000'000));
 }
 
-std::optional<Problem> check_invisible(std::int64_t ms, std::int64_t ms_min) {
+std::expected<void, Problem> check_invisible(std::int64_t ms, std::int64_t ms_min) {
   constexpr std::int64_t kMsMax = std::int64_t{12} * 3'600'000;
-  if (ms >= ms_min && ms <= kMsMax) return std::nullopt;
-  return Problem{
+  if (ms >= ms_min && ms <= kMsMax) return {};
+  return std::unexpected(Problem{
       wire::ILLEGAL_INVISIBLE_TIME,
       ms < ms_min
           ? fmt::format("the invisibleTime is too small. min is {} ms, not {}", ms_min, ms)
-          : fmt::format("the invisibleTime is too large. max is {} ms, not {}", kMsMax, ms)};
+          : fmt::format("the invisibleTime is too large. max is {} ms, not {}", kMsMax, ms)});
 }
 
 std::string as_utf8(std::string_view text) {

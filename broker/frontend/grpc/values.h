@@ -26,7 +26,7 @@ void set_ok(wire::Status& status);
 std::int64_t to_ms(const wire::Time& time);
 void set(wire::Time& time, std::int64_t ms);
 
-std::optional<Problem> check_invisible(std::int64_t ms, std::int64_t ms_min);
+std::expected<void, Problem> check_invisible(std::int64_t ms, std::int64_t ms_min);
 
 // Bytes that are not UTF-8 become '?'. Clients would reject the whole answer because of them.
 std::string as_utf8(std::string_view text);

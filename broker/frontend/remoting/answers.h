@@ -26,9 +26,9 @@ inline void reply(remoting::Exchange& exchange, Refusal refusal) {
 
 // `body`: the answer's, if it is done.
 inline WhenDone reply_later(const remoting::Exchange& exchange, std::string body = {}) {
-  return [late = exchange.late(), body = std::move(body)](std::optional<Refusal> refusal) mutable {
-    if (!refusal) return late.reply(remoting::body_response(std::move(body)));
-    late.reply(response_of(std::move(*refusal)));
+  return [late = exchange.late(), body = std::move(body)](Verdict verdict) mutable {
+    if (verdict) return late.reply(remoting::body_response(std::move(body)));
+    late.reply(response_of(std::move(verdict).error()));
   };
 }
 

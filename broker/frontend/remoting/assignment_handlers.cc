@@ -120,7 +120,7 @@ void on_query_assignment(RemotingContext& context, Exchange& exchange) {
                           asked.error().message);
   const auto queue = resolve_queue(context, asked->topic);
   if (queue && queue->is_linked()) {  // it has no route
-    if (auto refusal = refuses_direct_consumer(*queue)) return reply(exchange, *std::move(refusal));
+    if (auto ok = check_direct_consumer(*queue); !ok) return reply(exchange, ok.error());
     return exchange.reply(
         body_response(assign(context, *asked, {{asked->topic, context.config.broker_name, 0}})));
   }
@@ -146,7 +146,7 @@ void on_set_mode(RemotingContext& context, Exchange& exchange) {
     return exchange.reply(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                           fmt::format("topic[{}] not exist", mode->topic));
   }
-  if (auto refusal = refuses_direct_consumer(*queue)) return reply(exchange, *std::move(refusal));
+  if (auto ok = check_direct_consumer(*queue); !ok) return reply(exchange, ok.error());
   if ((queue->is_linked() || protocol::has_light_prefix(mode->consumer_group)) &&
       context.storage.proposals().feature_level() < state::kLightModesLevel) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kOldMember,

@@ -42,7 +42,7 @@ void on_heartbeat(RemotingContext& context, Exchange& exchange) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           data.error().message);
   const net::Connection& connection = exchange.connection();
-  if (connection_quota_refusal(context, exchange)) {
+  if (!check_connection_quota(context, exchange)) {
     suspend_consumers(context.messaging.clients, connection.id(), *data);
   }
   ClientChannel client{.session = std::make_shared<RemotingSession>(
@@ -53,14 +53,14 @@ void on_heartbeat(RemotingContext& context, Exchange& exchange) {
                        .version = request.version,
                        .address = connection.peer().text(),
                        .may = context.access.topic_check(exchange)};
-  auto refusal = context.messaging.clients.take_heartbeat(
+  auto verdict = context.messaging.clients.take_heartbeat(
       std::move(client), context.access.quota_user(exchange), *std::move(data),
       [late = exchange.late()](bool subscription_changed) {
         late.reply(protocol::Command::response(0)
                        .with("IS_SUPPORT_HEART_BEAT_V2", "true")
                        .with("IS_SUB_CHANGE", subscription_changed ? "true" : "false"));
       });
-  if (refusal) reply(exchange, *std::move(refusal));
+  if (!verdict) reply(exchange, std::move(verdict).error());
 }
 
 void on_unregister(RemotingContext& context, Exchange& exchange,

@@ -12,16 +12,15 @@
 
 namespace gantry::broker {
 
-inline std::optional<Refusal> refuses_deletion_list(std::string_view what, std::size_t names) {
+inline Verdict check_deletion_list(std::string_view what, std::size_t names) {
   constexpr std::size_t kNamesMax = 1000;
   if (names == 0) {
-    return Refusal{protocol::ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
-                   fmt::format("The specified {} list is blank.", what)};
+    return refuse(protocol::ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
+                  fmt::format("The specified {} list is blank.", what));
   }
-  if (names <= kNamesMax) return std::nullopt;
-  return Refusal{
-      protocol::ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
-      fmt::format("the {} list has {} entries; the limit is {}", what, names, kNamesMax)};
+  if (names <= kNamesMax) return {};
+  return refuse(protocol::ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
+                fmt::format("the {} list has {} entries; the limit is {}", what, names, kNamesMax));
 }
 
 }  // namespace gantry::broker

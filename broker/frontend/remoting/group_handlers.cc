@@ -52,8 +52,8 @@ void on_delete_group(RemotingContext& context, Exchange& exchange,
 
 void on_delete_group_list(RemotingContext& context, Exchange& exchange) {
   const auto list = protocol::GroupDeletionList::from_json(exchange.request().body);
-  if (auto refusal = refuses_deletion_list("group name", list ? list->groups.size() : 0)) {
-    return reply(exchange, *std::move(refusal));
+  if (auto ok = check_deletion_list("group name", list ? list->groups.size() : 0); !ok) {
+    return reply(exchange, ok.error());
   }
   delete_groups(context, list->groups,
                 list->clean_offsets ? state::CleanOffsets::kYes : state::CleanOffsets::kNo,

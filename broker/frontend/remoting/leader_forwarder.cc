@@ -143,9 +143,9 @@ bool LeaderForwarder::admit(const Row& row, Exchange& exchange) {
   if (!waiting_.empty()) settle_waiting();  // what came first goes first
   if (is_served_here(row)) return true;
   if (context_.storage.accepting()) {
-    auto rejection = fenced_off(request);
-    if (!rejection) return true;
-    exchange.reply(*std::move(rejection));
+    auto passed = check_fence(request);
+    if (passed) return true;
+    exchange.reply(std::move(passed).error());
     return false;
   }
   const std::string leader = route_.address();
@@ -200,9 +200,10 @@ bool LeaderForwarder::may_forward(const std::string& leader, std::int64_t hops) 
 }
 
 // Access control lets only members send kForwardHops.
-std::optional<protocol::Command> LeaderForwarder::fenced_off(const protocol::CommandView& request) {
-  if (!request.ext.find(kForwardHops)) return std::nullopt;
-  return fence_.rejects(request.ext.get(kFencingToken), context_.storage.raft().term());
+std::expected<void, protocol::Command> LeaderForwarder::check_fence(
+    const protocol::CommandView& request) {
+  if (!request.ext.find(kForwardHops)) return {};
+  return fence_.admit(request.ext.get(kFencingToken), context_.storage.raft().term());
 }
 
 LeaderForwarder::Waiting LeaderForwarder::entry_for(const Row& row, Exchange& exchange) const {
@@ -241,7 +242,7 @@ void LeaderForwarder::settle(Waiting entry, const std::string& leader) {
 
 void LeaderForwarder::serve(const Waiting& entry) {
   const protocol::CommandView request = protocol::to_view(entry.request);
-  if (auto rejection = fenced_off(request)) return entry.late.reply(*std::move(rejection));
+  if (auto ok = check_fence(request); !ok) return entry.late.reply(ok.error());
   net::Connection* connection = entry.late.connection();
   if (connection != nullptr) return serve_(*connection, request);
   // A client that needs no answer may leave at once, as consumers do after their last commit.

@@ -76,7 +76,7 @@ class LeaderForwarder final : private LifecycleListener {
   bool may_forward(const std::string& leader, std::int64_t hops) const;
   Waiting entry_for(const Row& row, Exchange& exchange) const;
   void wait(Waiting entry);
-  std::optional<protocol::Command> fenced_off(const protocol::CommandView& request);
+  std::expected<void, protocol::Command> check_fence(const protocol::CommandView& request);
   void settle_waiting();
   void settle(Waiting entry, const std::string& leader);
   void serve(const Waiting& entry);

@@ -61,31 +61,31 @@ bool write_lite_pop(const LateReply& late, std::int64_t invisible_ms, const PopR
   return true;
 }
 
-std::optional<Refusal> refuses_pop(const RemotingContext& context,
-                                   const protocol::PopLiteHeader& header) {
+Verdict check_lite_pop(const RemotingContext& context, const protocol::PopLiteHeader& header) {
   if (has_client_given_up(context.clock.wall_ms(), header.born_ms, header.poll_ms)) {
-    return Refusal{ResponseCode::kPollingTimeout, Cause::kBusy,
-                   "the request expired before the broker could handle it"};
+    return refuse(ResponseCode::kPollingTimeout, Cause::kBusy,
+                  "the request expired before the broker could handle it");
   }
   if (header.messages_max < 1 || header.messages_max > kPopMessagesMax) {
-    return Refusal{
+    return refuse(
         ResponseCode::kInvalidParameter, Cause::kMalformedRequest,
-        fmt::format("maxMsgNum {}: 1 to {} is expected", header.messages_max, kPopMessagesMax)};
+        fmt::format("maxMsgNum {}: 1 to {} is expected", header.messages_max, kPopMessagesMax));
   }
   if (!resolve_queue(context, header.topic)) {
-    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
-                   fmt::format("topic [{}] not exist, apply first please!", header.topic)};
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("topic [{}] not exist, apply first please!", header.topic));
   }
-  if (const auto topic = find_lite_parent(context, header.topic); !topic) return topic.error();
+  if (const auto topic = find_lite_parent(context, header.topic); !topic)
+    return std::unexpected(topic.error());
   if (const auto group = find_lite_group(context, header.group, header.topic); !group) {
-    return group.error();
+    return std::unexpected(group.error());
   }
-  return std::nullopt;
+  return {};
 }
 
 void on_lite_pop(RemotingContext& context, Exchange& exchange,
                  const protocol::PopLiteHeader& header) {
-  if (auto refusal = refuses_pop(context, header)) return reply(exchange, *std::move(refusal));
+  if (auto ok = check_lite_pop(context, header); !ok) return reply(exchange, ok.error());
   const auto* const group = context.storage.proposals().find_group(header.group);
   context.messaging.lite_subscribing.note_alive(
       {std::string(header.group), std::string(header.client_id)});

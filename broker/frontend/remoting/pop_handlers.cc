@@ -134,10 +134,10 @@ OnPopped if_readable(const RemotingContext& context, Exchange& exchange, std::st
   if (!may_read) return popped;
   return [popped = std::move(popped), late = exchange.late(),
           may_read = std::move(may_read)](const PopResponse& answer) mutable {
-    auto refusal =
-        answer.batch == nullptr ? std::nullopt : refuses_records(answer.batch->records, may_read);
-    if (!refusal) return popped(answer);
-    late.reply(response_of(*std::move(refusal)));
+    auto verdict =
+        answer.batch == nullptr ? Verdict() : check_records(answer.batch->records, may_read);
+    if (verdict) return popped(answer);
+    late.reply(response_of(std::move(verdict).error()));
     return false;
   };
 }
@@ -242,26 +242,25 @@ void on_polling_info(RemotingContext& context, Exchange& exchange,
 
 // --- acknowledging -------------------------------------------------------------------------------
 
-std::optional<Refusal> check_queue(const RemotingContext& context, const state::QueueKey& of,
-                                   QueueOffset offset) {
+Verdict check_queue(const RemotingContext& context, const state::QueueKey& of, QueueOffset offset) {
   const auto topic = resolve_queue(context, of.topic);
   if (!topic) {
-    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
-                   fmt::format("topic[{}] not exist, apply first please!", of.topic)};
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("topic[{}] not exist, apply first please!", of.topic));
   }
   const auto queue = queue_bounds(context, of.topic, of.queue_id);
   const std::int32_t queues = topic->config.read_queue_nums;
   if (of.queue_id < 0 || (of.queue_id >= queues && !queue)) {
-    return Refusal{ResponseCode::kMessageIllegal, Cause::kNoQueue,
-                   fmt::format("queueId[{}] is illegal, topic:[{}] topicConfig.readQueueNums:[{}]",
-                               of.queue_id, of.topic, queues)};
+    return refuse(ResponseCode::kMessageIllegal, Cause::kNoQueue,
+                  fmt::format("queueId[{}] is illegal, topic:[{}] topicConfig.readQueueNums:[{}]",
+                              of.queue_id, of.topic, queues));
   }
   const QueueBounds bounds = queue.value_or(QueueBounds{});
   const QueueOffset min = bounds.min, max = bounds.max;
-  if (offset >= min && offset < max) return std::nullopt;
-  return Refusal{ResponseCode::kNoMessage, Cause::kBadOffset,
-                 fmt::format("offset is illegal, key:{}@{}, commit:{}, store:{}~{}", of.topic,
-                             of.queue_id, offset.v, min.v, max.v)};
+  if (offset >= min && offset < max) return {};
+  return refuse(ResponseCode::kNoMessage, Cause::kBadOffset,
+                fmt::format("offset is illegal, key:{}@{}, commit:{}, store:{}~{}", of.topic,
+                            of.queue_id, offset.v, min.v, max.v));
 }
 
 state::QueueKey queue_of(const protocol::AckHeader& header) {
@@ -280,7 +279,7 @@ void on_ack(RemotingContext& context, Exchange& exchange, const protocol::AckHea
                           receipt.error().message);
   state::QueueKey of = queue_of(header);
   const QueueOffset offset(header.offset);
-  if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
+  if (auto ok = check_queue(context, of, offset); !ok) return reply(exchange, ok.error());
   std::vector<PopService::Acks> one;  // a list in braces would be copied
   one.push_back({std::move(of), {{offset, receipt->popped_ms}}});
   context.messaging.pops.ack(std::move(one), reply_later(exchange));
@@ -329,7 +328,7 @@ void on_change_invisible_time(RemotingContext& context, Exchange& exchange,
                           receipt.error().message);
   const state::QueueKey of = queue_of(header.ack);
   const QueueOffset offset(header.ack.offset);
-  if (auto refusal = check_queue(context, of, offset)) return reply(exchange, *std::move(refusal));
+  if (auto ok = check_queue(context, of, offset); !ok) return reply(exchange, ok.error());
   const std::int64_t invisible_ms =
       std::clamp<std::int64_t>(header.invisible_ms, 0, kInvisibleMaxMs);
   context.messaging.pops.change_invisible_time(

@@ -67,9 +67,9 @@ OnPulled with_message_check(OnPulled pulled, const LateReply& late, MessageCheck
                             bool is_tool) {
   return [pulled = std::move(pulled), late, may_read = std::move(may_read),
           is_tool](const PullResponse& answer) mutable {
-    auto refusal = refuses_records(answer.result.records, may_read);
-    if (!refusal) return pulled(answer);
-    if (!is_tool) return late.reply(response_of(*std::move(refusal)));
+    auto verdict = check_records(answer.result.records, may_read);
+    if (verdict) return pulled(answer);
+    if (!is_tool) return late.reply(response_of(std::move(verdict).error()));
     const std::string readable = readable_records(answer.result.records, may_read);
     PullResponse part = answer;
     part.result.records = readable;

@@ -67,7 +67,7 @@ void on_query(RemotingContext& context, Exchange& exchange,
   const auto done = [late = exchange.late()](const FoundMessages& found) { answer(late, found); };
   const MessageCheck may_read =
       context.access.message_check(exchange, header.topic, access::kSub | access::kGet);
-  auto refusal = type == protocol::kIndexTag
+  auto verdict = type == protocol::kIndexTag
                      ? context.messaging.tags.find({.topic = std::string(header.topic),
                                                     .tag = std::string(header.key),
                                                     .max = max,
@@ -84,7 +84,7 @@ void on_query(RemotingContext& context, Exchange& exchange,
                                     .end_ms = header.end_ms,
                                     .below = below},
                                    may_read, done);
-  if (refusal) reply(exchange, *std::move(refusal));
+  if (!verdict) reply(exchange, std::move(verdict).error());
 }
 
 void on_view(RemotingContext& context, Exchange& exchange,

@@ -52,9 +52,9 @@ bool is_exempt_from_connection_quota(protocol::RequestCode code) {
 
 bool within_connection_quota(RemotingContext& context, const Row& row, Exchange& exchange) {
   if (!context.access.has_user_quotas() || is_exempt_from_connection_quota(row.code)) return true;
-  auto refusal = connection_quota_refusal(context, exchange);
-  if (!refusal) return true;
-  reply(exchange, *std::move(refusal));
+  auto verdict = check_connection_quota(context, exchange);
+  if (verdict) return true;
+  reply(exchange, std::move(verdict).error());
   return false;
 }
 
@@ -70,13 +70,13 @@ constexpr std::array<RequestTable::Filter, 5> kFilters = {
 std::span<const RequestTable::Filter> request_filters() { return kFilters; }
 
 // A forwarded request has been counted where its client is connected.
-std::optional<Refusal> connection_quota_refusal(RemotingContext& context, Exchange& exchange) {
+Verdict check_connection_quota(RemotingContext& context, Exchange& exchange) {
   const std::string_view user = context.access.quota_user(exchange);
   if (user.empty() || exchange.request().ext.find(kForwardedUser)) {
-    return std::nullopt;
+    return {};
   }
   const net::ConnectionId id = exchange.connection().id();
-  return context.messaging.quotas.refuses_connection(user, id, [&] {
+  return context.messaging.quotas.admit_connection(user, id, [&] {
     return [&connections = context.connections, id] { return connections.find(id) != nullptr; };
   });
 }

@@ -13,6 +13,6 @@ namespace gantry::broker {
 std::span<const RequestTable::Filter> request_filters();
 
 // Counts the connection for its user. nullopt: it is within the user's limit.
-std::optional<Refusal> connection_quota_refusal(RemotingContext& context, Exchange& exchange);
+Verdict check_connection_quota(RemotingContext& context, Exchange& exchange);
 
 }  // namespace gantry::broker

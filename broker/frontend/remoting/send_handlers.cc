@@ -139,7 +139,7 @@ void SendHandlers::on_reply(Exchange& exchange) {
   replies_.send(*reply,
                 [&config = context_.config, late = exchange.late()](ReplySent sent) mutable {
                   protocol::Command answer =
-                      sent.undelivered ? response_of(*sent.undelivered) : body_response({});
+                      sent.delivered ? body_response({}) : response_of(sent.delivered.error());
                   late.reply(std::move(answer)
                                  .with("MSG_REGION", config.region_id)
                                  .with("TRACE_ON", config.trace_on ? "true" : "false")

@@ -27,10 +27,10 @@ void on_skip_corrupt(RemotingContext& context, Exchange& exchange) {
   WhenDone done = reply_later(exchange);
   if (repair.accept_loss() > 0) return done({});
   const std::string problem = repair.problem();
-  done(Refusal{protocol::ResponseCode::kSystemError,
-               problem.empty() ? Cause::kNotFound : Cause::kDamagedLog,
-               problem.empty() ? "the leader knows of no corrupt records"
-                               : "nothing is lost yet: " + problem});
+  done(refuse(protocol::ResponseCode::kSystemError,
+              problem.empty() ? Cause::kNotFound : Cause::kDamagedLog,
+              problem.empty() ? "the leader knows of no corrupt records"
+                              : "nothing is lost yet: " + problem));
 }
 
 constexpr auto kRows = std::to_array<Row>({

@@ -92,8 +92,8 @@ void on_purge_topic(RemotingContext& context, Exchange& exchange,
 
 void on_delete_topic_list(RemotingContext& context, Exchange& exchange) {
   auto list = protocol::TopicDeletionList::from_json(exchange.request().body);
-  if (auto refusal = refuses_deletion_list("topic", list ? list->topics.size() : 0)) {
-    return reply(exchange, *std::move(refusal));
+  if (auto ok = check_deletion_list("topic", list ? list->topics.size() : 0); !ok) {
+    return reply(exchange, ok.error());
   }
   delete_topics(context, std::move(list->topics), reply_later(exchange));
 }

@@ -39,9 +39,7 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config, std:
     return refuse(ResponseCode::kTopicNotExist, Cause::kBadName,
                   fmt::format("topic[{}] not exist: its name has a '/' or over 255 bytes", name));
   }
-  if (auto refusal = creations_.refuses(user, protocol::QuotaKind::kTopic, {&name, 1})) {
-    return std::unexpected(*std::move(refusal));
-  }
+  GANTRY_TRY(creations_.check(user, protocol::QuotaKind::kTopic, {&name, 1}));
   if (is_preview_) return &drafts_.emplace_back(std::move(config));
   kLog.info("creating topic {} read_queues={} write_queues={} perm={}", name,
             config.read_queue_nums, config.write_queue_nums, config.perm);

@@ -180,10 +180,10 @@ std::vector<std::string> ClientManager::groups_subscribing(std::string_view topi
   return result;
 }
 
-std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client, std::string_view user,
-                                                     protocol::HeartbeatData data, WhenTaken done) {
+Verdict ClientManager::take_heartbeat(ClientChannel client, std::string_view user,
+                                      protocol::HeartbeatData data, WhenTaken done) {
   if (std::string why = too_much(data); !why.empty()) {
-    return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge, std::move(why)};
+    return refuse(ResponseCode::kSystemError, Cause::kRequestTooLarge, std::move(why));
   }
   drop_repeated_groups(data.consumers);
   client.last_heartbeat_ms = now_ms();
@@ -194,14 +194,14 @@ std::optional<Refusal> ClientManager::take_heartbeat(ClientChannel client, std::
   heartbeat.subscription_changed = heartbeat.data.heartbeat_fingerprint == 0;
   if (const auto admitted = admit(heartbeat); !admitted) {
     keep_alive(heartbeat);
-    return refusal_of(admitted.error());
+    return std::unexpected(refusal_of(admitted.error()));
   }
-  if (take_part(heartbeat)) return std::nullopt;
+  if (take_part(heartbeat)) return {};
   bytes_ += heartbeat.growth;
   waiting_bytes_ += heartbeat.bytes;
   long_heartbeats_.push_back(std::move(heartbeat));
   if (long_heartbeats_.size() == 1) go_on_with_heartbeats();
-  return std::nullopt;
+  return {};
 }
 
 Result<void> ClientManager::admit(Heartbeat& heartbeat) {

@@ -82,8 +82,8 @@ class ClientManager final : private LifecycleListener {
   // `done`: whether the broker knew other subscriptions of the client. Runs at once or later,
   // unless this returns why the heartbeat is not taken.
   using WhenTaken = std::move_only_function<void(bool subscription_changed)>;
-  std::optional<Refusal> take_heartbeat(ClientChannel client, std::string_view user,
-                                        protocol::HeartbeatData data, WhenTaken done);
+  Verdict take_heartbeat(ClientChannel client, std::string_view user, protocol::HeartbeatData data,
+                         WhenTaken done);
   // The client leaves the groups. An empty name is none.
   void unregister(SessionId session, const std::string& producer_group,
                   const std::string& consumer_group);

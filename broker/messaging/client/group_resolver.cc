@@ -35,24 +35,24 @@ const protocol::SubscriptionGroupConfig* GroupResolver::preview(std::string_view
   const bool is_refused =
       context_.storage.leading() &&
       (!proposals.admit({&defaults, 1}) ||
-       creations_.refuses(user, protocol::QuotaKind::kGroup, {&defaults.group_name, 1}));
+       !creations_.check(user, protocol::QuotaKind::kGroup, {&defaults.group_name, 1}));
   return is_refused ? nullptr : &defaults;
 }
 
-std::optional<Refusal> GroupResolver::create(std::span<const std::string> names,
-                                             std::string_view user) {
-  if (names.empty()) return std::nullopt;
+Verdict GroupResolver::create(std::span<const std::string> names, std::string_view user) {
+  if (names.empty()) return {};
   state::Proposals& proposals = context_.storage.proposals();
   std::vector<protocol::SubscriptionGroupConfig> groups;
   for (const std::string& name : names) groups.push_back(default_group(name));
-  if (const auto admitted = proposals.admit(groups); !admitted) return refusal_of(admitted.error());
-  if (auto refusal = creations_.refuses(user, protocol::QuotaKind::kGroup, names)) return refusal;
+  if (const auto admitted = proposals.admit(groups); !admitted)
+    return std::unexpected(refusal_of(admitted.error()));
+  GANTRY_TRY(creations_.check(user, protocol::QuotaKind::kGroup, names));
   for (const std::string& name : names) kLog.info("creating subscription group {}", name);
   proposals.put_groups(std::move(groups), [name = names.front()](Result<void> done) {
     if (!done) kLog.warn("creating group {} failed: {}", name, done.error().message);
   });
   creations_.note(user, protocol::QuotaKind::kGroup, names);
-  return std::nullopt;
+  return {};
 }
 
 const protocol::SubscriptionGroupConfig* GroupResolver::find_or_create(std::string_view group,
@@ -62,7 +62,7 @@ const protocol::SubscriptionGroupConfig* GroupResolver::find_or_create(std::stri
   // Only the leader creates groups; until its one arrives the defaults count.
   if (!context_.storage.leading()) return preview(group, user);
   const std::string name(group);
-  if (!is_created_on_use(context_, group) || create({&name, 1}, user)) return nullptr;
+  if (!is_created_on_use(context_, group) || !create({&name, 1}, user)) return nullptr;
   return proposals.find_group(group);
 }
 
@@ -75,10 +75,11 @@ Refusal GroupResolver::not_found(std::string_view group, std::string_view user,
   if (const auto admitted = context_.storage.proposals().admit({&config, 1}); !admitted) {
     refusal.cause = Cause::kNoCapacity;
     refusal.remark += ": " + admitted.error().message;
-  } else if (const auto by_quota =
-                 creations_.refuses(user, protocol::QuotaKind::kGroup, {&config.group_name, 1})) {
-    refusal.cause = by_quota->cause;
-    refusal.remark += ": " + by_quota->remark;
+  } else if (const auto ok =
+                 creations_.check(user, protocol::QuotaKind::kGroup, {&config.group_name, 1});
+             !ok) {
+    refusal.cause = ok.error().cause;
+    refusal.remark += ": " + ok.error().remark;
   }
   return refusal;
 }

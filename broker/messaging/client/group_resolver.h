@@ -27,7 +27,7 @@ class GroupResolver {
   // checks. The pointer is also invalid after the next call.
   const protocol::SubscriptionGroupConfig* preview(std::string_view group, std::string_view user);
   // Creates all of these groups, which have been previewed and do not exist, or none of them.
-  std::optional<Refusal> create(std::span<const std::string> names, std::string_view user);
+  Verdict create(std::span<const std::string> names, std::string_view user);
   // What the client hears when that has returned null: `remark`, and why if there was no room.
   Refusal not_found(std::string_view group, std::string_view user, std::string remark);
 

@@ -122,7 +122,7 @@ std::expected<PullPermit, PullRefusal> PullRules::may_pull(const PullRequest& pu
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("topic[{}] not exist, apply first please!", pull.topic));
   }
-  if (auto refusal = refuses_direct_consumer(*queue)) return std::unexpected(*std::move(refusal));
+  GANTRY_TRY(check_direct_consumer(*queue));
   const protocol::TopicConfig* const topic = &queue->config;
   if ((topic->perm & protocol::kPermRead) == 0) {
     return forbid(Forbidden::kTopic,

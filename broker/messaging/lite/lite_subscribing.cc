@@ -58,13 +58,13 @@ std::size_t subscriptions_touched(const MessagingContext& context,
 }
 
 // A short entry can touch many subscriptions, and a request can repeat it.
-std::optional<Refusal> refuse_size(const MessagingContext& context,
-                                   const std::vector<protocol::LiteSubscription>& wanted) {
+Verdict check_size(const MessagingContext& context,
+                   const std::vector<protocol::LiteSubscription>& wanted) {
   constexpr std::size_t kEntriesMax = 1000, kNameBytesMax = 512;
   constexpr std::size_t kPlanBytesMax = 64U << 20, kBytesPerSubscription = 100;
   const auto too_much = [](std::string_view what, std::size_t count, std::size_t max) {
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
-                   fmt::format("{} {}, at most {} are allowed", count, what, max)};
+    return refuse(ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
+                  fmt::format("{} {}, at most {} are allowed", count, what, max));
   };
   if (wanted.size() > kEntriesMax)
     return too_much("entries in subscriptionSet", wanted.size(), kEntriesMax);
@@ -77,7 +77,7 @@ std::optional<Refusal> refuse_size(const MessagingContext& context,
     if (plan_bytes > kPlanBytesMax)
       return too_much("bytes of subscriptions that the request touches", plan_bytes, kPlanBytesMax);
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
@@ -107,16 +107,16 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
                              const std::shared_ptr<ClientSession>& session, std::string_view user,
                              WhenDone done) {
   if (wanted.empty()) {
-    return done(Refusal{ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
-                        "subscriptionSet is empty"});
+    return done(refuse(ResponseCode::kIllegalOperation, Cause::kMalformedRequest,
+                       "subscriptionSet is empty"));
   }
-  if (auto refusal = refuse_size(context_, wanted)) return done(std::move(refusal));
+  if (auto ok = check_size(context_, wanted); !ok) return done(ok);
   Plan plan;
   plan.user = user;
   for (const protocol::LiteSubscription& entry : wanted) {
     if (entry.client_id.empty() || entry.group.empty() || entry.topic.empty()) continue;
-    if (auto refusal = refuse_consumer(entry)) return done(std::move(refusal));
-    if (auto refusal = this->plan(entry, plan)) return done(std::move(refusal));
+    if (auto ok = admit_consumer(entry); !ok) return done(ok);
+    if (auto ok = this->plan(entry, plan); !ok) return done(ok);
     const LiteConsumer client{entry.group, entry.client_id};
     if (entry.action == LiteAction::kRemoveAll) {
       alive_.erase(client);
@@ -130,67 +130,66 @@ void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& want
       static_cast<std::size_t>(context_.config.max_lite_subscription_count),
       subscription_pressure_limit_.of(lites_max(runtime::process_limits().memory_bytes), now));
   if (plan.added > 0 && now + plan.added > max) {
-    return done(Refusal{ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
-                        fmt::format("{} subscriptions to lite topics and {} new ones: at most {} "
-                                    "are allowed (maxLiteSubscriptionCount)",
-                                    now, plan.added, max)});
+    return done(refuse(ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
+                       fmt::format("{} subscriptions to lite topics and {} new ones: at most {} "
+                                   "are allowed (maxLiteSubscriptionCount)",
+                                   now, plan.added, max)));
   }
   if (const auto admitted = context_.storage.offsets().admit(plan.offsets); !admitted) {
-    return done(refusal_of(admitted.error()));
+    return done(std::unexpected(refusal_of(admitted.error())));
   }
   const std::vector<std::string> new_groups(plan.new_groups.begin(), plan.new_groups.end());
-  if (auto refusal = groups_.create(new_groups, plan.user)) return done(std::move(refusal));
+  if (auto ok = groups_.create(new_groups, plan.user); !ok) return done(ok);
   carry_out(std::move(plan), std::move(done));
 }
 
-std::optional<Refusal> LiteSubscribing::refuse_consumer(
-    const protocol::LiteSubscription& wanted) const {
+Verdict LiteSubscribing::admit_consumer(const protocol::LiteSubscription& wanted) const {
   constexpr std::size_t kLitesPerConsumer = 16;
   static const std::size_t max =
       lites_max(runtime::process_limits().memory_bytes) / kLitesPerConsumer;
   if (consumer_pressure_limit_.has_capacity(max, alive_.size()) ||
       wanted.action == LiteAction::kRemoveAll ||
       alive_.contains({wanted.group, wanted.client_id})) {
-    return std::nullopt;
+    return {};
   }
-  return Refusal{
+  return refuse(
       ResponseCode::kLiteSubscriptionQuotaExceeded, Cause::kTooManyLiteTopics,
-      fmt::format("{} consumers subscribe to lite topics, which is the limit", alive_.size())};
+      fmt::format("{} consumers subscribe to lite topics, which is the limit", alive_.size()));
 }
 
-std::optional<Refusal> LiteSubscribing::plan(const protocol::LiteSubscription& wanted, Plan& plan) {
+Verdict LiteSubscribing::plan(const protocol::LiteSubscription& wanted, Plan& plan) {
   const bool adds = wanted.action == LiteAction::kAdd || wanted.action == LiteAction::kReplaceAll;
   const auto* const group = adds ? groups_.preview(wanted.group, plan.user)
                                  : context_.storage.proposals().find_group(wanted.group);
   if (adds && (group == nullptr || !group->consume_enable)) {
-    return Refusal{
+    return refuse(
         ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
-        fmt::format("group {} does not exist or is not allowed to consume", wanted.group)};
+        fmt::format("group {} does not exist or is not allowed to consume", wanted.group));
   }
-  if (group == nullptr) return std::nullopt;
+  if (group == nullptr) return {};
   if (context_.storage.proposals().find_group(wanted.group) == nullptr)
     plan.new_groups.insert(wanted.group);
   if (wanted.offset && wanted.offset->type == protocol::LiteOffsetType::kTimestamp) {
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kUnsupportedRequest,
-                   "offsetOption TIMESTAMP is not supported: POLICY, OFFSET or TAIL_N is expected"};
+    return refuse(ResponseCode::kInvalidParameter, Cause::kUnsupportedRequest,
+                  "offsetOption TIMESTAMP is not supported: POLICY, OFFSET or TAIL_N is expected");
   }
   for (const std::string& lite : wanted.lites) {
     if (protocol::is_valid_lite_name(lite)) continue;
-    return Refusal{ResponseCode::kInvalidParameter, Cause::kBadName,
-                   fmt::format("lite topic '{}': 1 to {} letters, digits, '-' and '_' are expected",
-                               lite.substr(0, 200), protocol::kLiteNameBytesMax)};
+    return refuse(ResponseCode::kInvalidParameter, Cause::kBadName,
+                  fmt::format("lite topic '{}': 1 to {} letters, digits, '-' and '_' are expected",
+                              lite.substr(0, 200), protocol::kLiteNameBytesMax));
   }
   switch (wanted.action) {
     case LiteAction::kAdd:
       if (has_all_lites(*group)) {
-        return Refusal{ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
-                       fmt::format("group {} consumes all lite topics", wanted.group)};
+        return refuse(ResponseCode::kIllegalOperation, Cause::kWrongLiteGroup,
+                      fmt::format("group {} consumes all lite topics", wanted.group));
       }
       plan_adding(wanted, *group, plan);
-      return std::nullopt;
+      return {};
     case LiteAction::kReplaceAll:
       plan_replacing(wanted, *group, plan);
-      return std::nullopt;
+      return {};
     case LiteAction::kRemove:
       plan.changes.push_back(
           {wanted.group, wanted.client_id, wanted.topic, {}, wanted.lites, false});
@@ -200,12 +199,12 @@ std::optional<Refusal> LiteSubscribing::plan(const protocol::LiteSubscription& w
         plan.offsets.push_back(
             {wanted.group, protocol::lite_queue(wanted.topic, lite), 0, QueueOffset(0)});
       }
-      return std::nullopt;
+      return {};
     case LiteAction::kRemoveAll:
       plan.changes.push_back({wanted.group, wanted.client_id, wanted.topic, {}, {}, true});
-      return std::nullopt;
+      return {};
   }
-  return std::nullopt;
+  return {};
 }
 
 void LiteSubscribing::plan_adding(const protocol::LiteSubscription& wanted,
@@ -275,23 +274,23 @@ void LiteSubscribing::take_over(const protocol::LiteSubscription& wanted, const 
 }
 
 void LiteSubscribing::carry_out(Plan plan, WhenDone done) {
-  if (plan.changes.empty() && plan.offsets.empty()) return done(std::nullopt);
-  auto finish = when_applied(lifetime_.guard(
-      [this, losses = std::move(plan.losses), look_again = std::move(plan.look_again),
-       done = std::move(done)](std::optional<Refusal> refusal) mutable {
-        if (!refusal) {
-          for (const LiteConsumer& consumer : look_again) {
-            events_.look_everywhere(consumer);
-            events_.wake(consumer);
-          }
-          for (const Plan::Loss& loss : losses) {
-            const auto client = alive_.find(loss.client);
-            if (client == alive_.end() || client->second.session == nullptr) continue;
-            client->second.session->tell_lite_taken(loss.client.group, loss.client.name, loss.lite);
-          }
-        }
-        done(std::move(refusal));
-      }));
+  if (plan.changes.empty() && plan.offsets.empty()) return done({});
+  auto finish = when_applied(lifetime_.guard([this, losses = std::move(plan.losses),
+                                              look_again = std::move(plan.look_again),
+                                              done = std::move(done)](Verdict verdict) mutable {
+    if (verdict) {
+      for (const LiteConsumer& consumer : look_again) {
+        events_.look_everywhere(consumer);
+        events_.wake(consumer);
+      }
+      for (const Plan::Loss& loss : losses) {
+        const auto client = alive_.find(loss.client);
+        if (client == alive_.end() || client->second.session == nullptr) continue;
+        client->second.session->tell_lite_taken(loss.client.group, loss.client.name, loss.lite);
+      }
+    }
+    done(std::move(verdict));
+  }));
   state::Proposals& proposals = context_.storage.proposals();
   if (plan.offsets.empty()) {
     return proposals.change_lite_subscriptions(plan.changes, std::move(finish));

@@ -41,8 +41,8 @@ class LiteSubscribing final : private LifecycleListener {
     std::shared_ptr<ClientSession> session;
   };
   struct Plan;
-  std::optional<Refusal> refuse_consumer(const protocol::LiteSubscription& wanted) const;
-  std::optional<Refusal> plan(const protocol::LiteSubscription& wanted, Plan& plan);
+  Verdict admit_consumer(const protocol::LiteSubscription& wanted) const;
+  Verdict plan(const protocol::LiteSubscription& wanted, Plan& plan);
   void plan_adding(const protocol::LiteSubscription& wanted,
                    const protocol::SubscriptionGroupConfig& group, Plan& plan);
   void plan_replacing(const protocol::LiteSubscription& wanted,

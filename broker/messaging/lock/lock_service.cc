@@ -14,26 +14,26 @@ using protocol::ResponseCode;
 // One call may ask for more than a consumer ever has, but not for any number.
 constexpr std::size_t kQueuesMax = 5000;
 
-std::optional<Refusal> too_many(const QueuesOfClient& asked) {
-  if (asked.queues.size() <= kQueuesMax) return std::nullopt;
-  return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge,
-                 fmt::format("the request has {} queues, at most {} are allowed at a time",
-                             asked.queues.size(), kQueuesMax)};
+Verdict check_queue_count(const QueuesOfClient& asked) {
+  if (asked.queues.size() <= kQueuesMax) return {};
+  return refuse(ResponseCode::kSystemError, Cause::kRequestTooLarge,
+                fmt::format("the request has {} queues, at most {} are allowed at a time",
+                            asked.queues.size(), kQueuesMax));
 }
 
 // Each lock keeps its names, so their length is part of the limit of all locks.
-std::optional<Refusal> too_long(const QueuesOfClient& asked) {
+Verdict check_name_lengths(const QueuesOfClient& asked) {
   constexpr std::size_t kNameBytesMax = 640;
   for (const protocol::MessageQueue& queue : asked.queues) {
     const std::size_t bytes =
         asked.group.size() + asked.client.size() + queue.topic.size() + queue.broker_name.size();
     if (bytes <= kNameBytesMax) continue;
-    return Refusal{ResponseCode::kSystemError, Cause::kRequestTooLarge,
-                   fmt::format("the names of group, client, topic and broker have {} bytes "
-                               "together, at most {} are allowed for a lock",
-                               bytes, kNameBytesMax)};
+    return refuse(ResponseCode::kSystemError, Cause::kRequestTooLarge,
+                  fmt::format("the names of group, client, topic and broker have {} bytes "
+                              "together, at most {} are allowed for a lock",
+                              bytes, kNameBytesMax));
   }
-  return std::nullopt;
+  return {};
 }
 
 std::vector<state::LockedQueue> locked_queues(const std::vector<protocol::MessageQueue>& queues) {
@@ -46,8 +46,8 @@ std::vector<state::LockedQueue> locked_queues(const std::vector<protocol::Messag
 }  // namespace
 
 void LockService::lock(const QueuesOfClient& wanted, WhenLocked done) {
-  if (auto refusal = too_many(wanted)) return done(std::unexpected(*std::move(refusal)));
-  if (auto refusal = too_long(wanted)) return done(std::unexpected(*std::move(refusal)));
+  if (auto ok = check_queue_count(wanted); !ok) return done(std::unexpected(ok.error()));
+  if (auto ok = check_name_lengths(wanted); !ok) return done(std::unexpected(ok.error()));
   const std::int64_t at_ms = now_ms();
   const std::int64_t stamp_ms = locks_.next_stamp(context_.storage.log().store_time_ms());
   auto held = locks_.lock(wanted.group, wanted.client, wanted.queues, at_ms);
@@ -63,14 +63,14 @@ void LockService::lock(const QueuesOfClient& wanted, WhenLocked done) {
 }
 
 void LockService::unlock(const QueuesOfClient& held, WhenDone done) {
-  if (auto refusal = too_many(held)) return done(std::move(refusal));
+  if (auto ok = check_queue_count(held); !ok) return done(ok);
   locks_.unlock(held.group, held.client, held.queues);
   context_.storage.proposals().unlock_queues(
       held.group, held.client, locked_queues(held.queues),
       [done = std::move(done)](const Result<void>& committed) mutable {
-        if (committed) return done(std::nullopt);
-        done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                     committed.error().message});
+        if (committed) return done({});
+        done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                    committed.error().message));
       });
 }
 

@@ -123,7 +123,7 @@ std::expected<Committed, Refusal> ConsumerOffsets::commit(const GroupQueue& queu
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("Topic {} not exist!", topic));
   }
-  if (auto refusal = refuses_direct_consumer(*named)) return std::unexpected(*std::move(refusal));
+  GANTRY_TRY(check_direct_consumer(*named));
   if (!queue_exists(*named, queue_id)) {
     return refuse(ResponseCode::kSystemError, Cause::kNoQueue,
                   fmt::format("topic {} has no queue {}", topic, queue_id));

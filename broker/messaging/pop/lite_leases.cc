@@ -99,15 +99,14 @@ void LiteLeases::go_on(Round round) {
     if (record->position >= round.limit || (!round.topic.empty() && record->topic != round.topic))
       return go_on_later(std::move(round));
   }
-  WhenDone then =
-      lifetime_.guard([this, round = std::move(round)](const std::optional<Refusal>&) mutable {
-        go_on_later(std::move(round));  // after a refusal the lease stays, and keeps its file
-      });
+  WhenDone then = lifetime_.guard([this, round = std::move(round)](const Verdict&) mutable {
+    go_on_later(std::move(round));  // after a refusal the lease stays, and keeps its file
+  });
   if (is_gone) return pops_.ack({{next.of, {delivery}}}, std::move(then));
   relocator_.relocate(next.of, record->position, lease->returns,
-                      lifetime_.guard([this, of = next.of, delivery, then = std::move(then)](
-                                          std::optional<Refusal> refusal) mutable {
-                        if (refusal) return then(std::move(refusal));
+                      lifetime_.guard([this, of = next.of, delivery,
+                                       then = std::move(then)](Verdict verdict) mutable {
+                        if (!verdict) return then(std::move(verdict));
                         pops_.ack({{of, {delivery}}}, std::move(then));
                       }));
 }

@@ -403,7 +403,7 @@ void PopService::ack(std::vector<Acks> all, WhenDone done) {
     queues.push_back(finished.of);
     steps.push_back({std::move(finished.of), state::PopFinish{std::move(finished.deliveries)}});
   }
-  if (steps.empty()) return done(std::nullopt);
+  if (steps.empty()) return done({});
   std::ranges::sort(queues);
   queues.erase(std::ranges::unique(queues).begin(), queues.end());
   log_.add(std::move(steps),
@@ -455,12 +455,12 @@ void PopService::dead_letter(const state::QueueKey& of, state::PopFinish::Delive
   // The position comes from the consumer.
   auto is_its_topic = [own = std::string(lite ? lite->topic : of.topic)](
                           std::string_view topic, access::Actions) { return topic == own; };
-  retries_.dead_letter(of.group, position, std::move(is_its_topic),
-                       lifetime_.guard([this, of, delivery, done = std::move(done)](
-                                           std::optional<Refusal> refusal) mutable {
-                         if (refusal) return done(std::move(refusal));
-                         ack({{of, {delivery}}}, std::move(done));
-                       }));
+  retries_.dead_letter(
+      of.group, position, std::move(is_its_topic),
+      lifetime_.guard([this, of, delivery, done = std::move(done)](Verdict verdict) mutable {
+        if (!verdict) return done(std::move(verdict));
+        ack({{of, {delivery}}}, std::move(done));
+      }));
 }
 
 PopService::Standing PopService::standing(const state::QueueKey& of,

@@ -167,13 +167,13 @@ void StaleLeaseMover::move(Round round, WhenMoved done) {
   relocator_.relocate(
       one.of, *one.position, one.returns,
       lifetime_.guard([this, one, round = std::move(round),
-                       done = std::move(done)](const std::optional<Refusal>& refusal) mutable {
-        if (!refusal) return ack(one, std::move(round), std::move(done));
+                       done = std::move(done)](const Verdict& verdict) mutable {
+        if (verdict) return ack(one, std::move(round), std::move(done));
         static RateLimit limit(10000);
         kLog.warn(
             limit,
             "a message that group {} has not acknowledged cannot be moved and stays in {}: {}",
-            one.of.group, one.of.topic, refusal->remark);
+            one.of.group, one.of.topic, verdict.error().remark);
         round.stuck_groups.insert(one.of.group);
         move(std::move(round), std::move(done));
       }));
@@ -191,9 +191,9 @@ void StaleLeaseMover::ack(const StaleLease& moved, Round round, WhenMoved done) 
   const state::PopLease* const lease = lease_of(moved);
   if (lease == nullptr) return move(std::move(round), std::move(done));
   pops_.ack({{moved.of, {{moved.offset, lease->popped_ms}}}},
-            lifetime_.guard([this, moved, round = std::move(round), done = std::move(done)](
-                                const std::optional<Refusal>& refusal) mutable {
-              if (refusal || lease_of(moved) != nullptr) round.stuck_groups.insert(moved.of.group);
+            lifetime_.guard([this, moved, round = std::move(round),
+                             done = std::move(done)](const Verdict& verdict) mutable {
+              if (!verdict || lease_of(moved) != nullptr) round.stuck_groups.insert(moved.of.group);
               move(std::move(round), std::move(done));
             }));
 }

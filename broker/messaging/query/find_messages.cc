@@ -117,12 +117,11 @@ void read_matches(MessagingContext& context, tier::MessageQuery query,
   });
 }
 
-std::optional<Refusal> find_by_key(MessagingContext& context, const index::KeyQuery& query,
-                                   std::function<bool(const protocol::RecordView&)> may_read,
-                                   WhenFound done) {
+Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
+                    std::function<bool(const protocol::RecordView&)> may_read, WhenFound done) {
   if (context.storage.index() == nullptr) {
-    return Refusal{ResponseCode::kSystemError, Cause::kSwitchedOff,
-                   "the key index is not available"};
+    return refuse(ResponseCode::kSystemError, Cause::kSwitchedOff,
+                  "the key index is not available");
   }
   const tier::MessageQuery wanted{.topic = std::string(query.topic),
                                   .word = std::string(query.key),
@@ -132,10 +131,10 @@ std::optional<Refusal> find_by_key(MessagingContext& context, const index::KeyQu
                                   .below = query.below};
   const auto started = search_key_page(
       context, std::make_shared<KeySearch>(wanted, std::move(may_read), std::move(done)));
-  if (started) return std::nullopt;
-  return Refusal{
+  if (started) return {};
+  return refuse(
       ResponseCode::kSystemBusy, Cause::kBusy,
-      "[OVERLOAD]system busy, start flow control for a while: " + started.error().message};
+      "[OVERLOAD]system busy, start flow control for a while: " + started.error().message);
 }
 
 void find_at(MessagingContext& context, LogPosition position, WhenFound done) {

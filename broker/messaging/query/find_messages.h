@@ -22,9 +22,9 @@ struct FoundMessages {
 };
 
 // `done` runs later, unless this returns why not. An empty `may_read` allows every message.
-std::optional<Refusal> find_by_key(MessagingContext& context, const index::KeyQuery& query,
-                                   std::function<bool(const protocol::RecordView&)> may_read,
-                                   std::move_only_function<void(const FoundMessages&)> done);
+Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
+                    std::function<bool(const protocol::RecordView&)> may_read,
+                    std::move_only_function<void(const FoundMessages&)> done);
 
 // Finds one record, or none.
 void find_at(MessagingContext& context, LogPosition position,

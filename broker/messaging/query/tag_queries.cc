@@ -24,12 +24,12 @@ TagQueries::~TagQueries() {
   lifetime_.end();
 }
 
-std::optional<Refusal> TagQueries::find(TagQuery query, WhenFound done) {
+Verdict TagQueries::find(TagQuery query, WhenFound done) {
   if (searches_.size() == kSearchesMax) {
-    return Refusal{protocol::ResponseCode::kSystemBusy, Cause::kBusy,
-                   fmt::format("[OVERLOAD]system busy, start flow control for a while: {} queries "
-                               "by tag are waiting",
-                               kSearchesMax)};
+    return refuse(protocol::ResponseCode::kSystemBusy, Cause::kBusy,
+                  fmt::format("[OVERLOAD]system busy, start flow control for a while: {} queries "
+                              "by tag are waiting",
+                              kSearchesMax));
   }
   const Id id = ++last_id_;
   searches_.emplace(id, Search{std::move(query), std::move(done)});
@@ -40,7 +40,7 @@ std::optional<Refusal> TagQueries::find(TagQuery query, WhenFound done) {
     search.range = range;
     search_queues(id);
   }));
-  return std::nullopt;
+  return {};
 }
 
 // Store times follow the positions in the log, so one queue tells for all of them where a time

@@ -42,7 +42,7 @@ class TagQueries {
   TagQueries& operator=(const TagQueries&) = delete;
 
   // `done` runs later, unless this returns why not.
-  std::optional<Refusal> find(TagQuery query, WhenFound done);
+  Verdict find(TagQuery query, WhenFound done);
 
  private:
   struct Search {

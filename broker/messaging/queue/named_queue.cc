@@ -23,11 +23,11 @@ std::optional<NamedQueue> resolve_queue(const MessagingContext& context, std::st
   return NamedQueue{context, name, QueueKind::kLiteTopic, kLinked};
 }
 
-std::optional<Refusal> refuses_direct_consumer(const NamedQueue& queue) {
-  if (queue.kind != QueueKind::kLiteTopic) return std::nullopt;
-  return Refusal{protocol::ResponseCode::kTopicNotExist, Cause::kNoTopic,
-                 fmt::format("{} is a lite topic: subscribe to it with a lite consumer of {}",
-                             queue.name, queue.subjects().topic)};
+Verdict check_direct_consumer(const NamedQueue& queue) {
+  if (queue.kind != QueueKind::kLiteTopic) return {};
+  return refuse(protocol::ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                fmt::format("{} is a lite topic: subscribe to it with a lite consumer of {}",
+                            queue.name, queue.subjects().topic));
 }
 
 void delete_linked_queue(const NamedQueue& queue, WhenDone done) {

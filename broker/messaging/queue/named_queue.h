@@ -40,7 +40,7 @@ struct NamedQueue {
 std::optional<NamedQueue> resolve_queue(const MessagingContext& context, std::string_view name);
 
 // Lite topics are consumed by subscription, so a request to consume cannot name one.
-std::optional<Refusal> refuses_direct_consumer(const NamedQueue& queue);
+Verdict check_direct_consumer(const NamedQueue& queue);
 
 // Removes a linked queue with all messages that it has so far, and with its consumer offsets.
 void delete_linked_queue(const NamedQueue& queue, WhenDone done);

@@ -79,8 +79,8 @@ std::int64_t CreationQuota::named_like(const protocol::Quota& quota,
   return count;
 }
 
-std::optional<Refusal> CreationQuota::refuses(std::string_view user, QuotaKind kind,
-                                              std::span<const std::string> names) {
+Verdict CreationQuota::check(std::string_view user, QuotaKind kind,
+                             std::span<const std::string> names) {
   const protocol::QuotaLimit limit = count_limit(kind);
   std::set<const protocol::Quota*> checked;
   std::int64_t wanted = 0;
@@ -90,16 +90,17 @@ std::optional<Refusal> CreationQuota::refuses(std::string_view user, QuotaKind k
     const protocol::Quota* const quota = limiting(kind, name, kind);
     if (quota != nullptr && checked.insert(quota).second &&
         named_like(*quota, names) > quota->limit(limit)) {
-      return accounts_.find(kind, name)->refusal(protocol::ResponseCode::kNoPermission, limit);
+      return std::unexpected(
+          accounts_.find(kind, name)->refusal(protocol::ResponseCode::kNoPermission, limit));
     }
   }
   const protocol::Quota* const quota = limiting(QuotaKind::kUser, user, kind);
   if (quota == nullptr || wanted == 0 ||
       created_by(user, *quota, kind) + wanted <= quota->limit(limit)) {
-    return std::nullopt;
+    return {};
   }
-  return accounts_.find(QuotaKind::kUser, user)
-      ->refusal(protocol::ResponseCode::kNoPermission, limit);
+  return std::unexpected(accounts_.find(QuotaKind::kUser, user)
+                             ->refusal(protocol::ResponseCode::kNoPermission, limit));
 }
 
 // Without a user the command changes nothing, but it tells when the names are committed.

@@ -20,8 +20,8 @@ class CreationQuota {
   ~CreationQuota() { lifetime_.end(); }
 
   // `kind`: kTopic or kGroup. None of `names` exists yet.
-  std::optional<Refusal> refuses(std::string_view user, protocol::QuotaKind kind,
-                                 std::span<const std::string> names);
+  Verdict check(std::string_view user, protocol::QuotaKind kind,
+                std::span<const std::string> names);
   // After their creation has been proposed.
   void note(std::string_view user, protocol::QuotaKind kind, std::span<const std::string> names);
 

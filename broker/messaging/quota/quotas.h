@@ -26,15 +26,14 @@ class Quotas {
 
   // For each request of the user that comes directly from its client. `make_is_open()` returns a
   // function that says whether the connection is still open.
-  std::optional<Refusal> refuses_connection(std::string_view user, std::uint64_t id,
-                                            const auto& make_is_open) {
+  Verdict admit_connection(std::string_view user, std::uint64_t id, const auto& make_is_open) {
     constexpr auto kLimit = protocol::QuotaLimit::kConnections;
     const auto account = accounts.find(protocol::QuotaKind::kUser, user);
     if (!account || account->quota().limit(kLimit) == 0 || account->knows_connection(id) ||
         account->add_connection(id, make_is_open())) {
-      return std::nullopt;
+      return {};
     }
-    return account->refusal(protocol::ResponseCode::kFlowControl, kLimit);
+    return std::unexpected(account->refusal(protocol::ResponseCode::kFlowControl, kLimit));
   }
 
   QuotaAccounts accounts;

@@ -28,8 +28,7 @@ SendQuota::Payers SendQuota::payers(std::string_view user, std::string_view topi
           accounts_.find(protocol::QuotaKind::kTopic, topic)};
 }
 
-std::optional<Refusal> SendQuota::refuses(const Payers& payers,
-                                          const protocol::RecordHost& sender) const {
+Verdict SendQuota::check(const Payers& payers, const protocol::RecordHost& sender) const {
   const std::int64_t now_us = context_.clock.steady_us();
   for (const auto& payer : payers) {
     for (const protocol::QuotaLimit limit : kSendLimits) {
@@ -38,11 +37,11 @@ std::optional<Refusal> SendQuota::refuses(const Payers& payers,
       // A flood keeps the debt at that limit. The rest is reserved for senders that owe nothing.
       if (debt_us >= kSendDelayMaxUs ||
           repaid_us_.value_or(sender_key(payer.get(), sender), 0) > now_us) {
-        return payer->refusal(protocol::ResponseCode::kFlowControl, limit);
+        return std::unexpected(payer->refusal(protocol::ResponseCode::kFlowControl, limit));
       }
     }
   }
-  return std::nullopt;
+  return {};
 }
 
 std::int64_t SendQuota::charge(const Payers& payers, const protocol::RecordHost& sender,

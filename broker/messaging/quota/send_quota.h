@@ -21,7 +21,7 @@ class SendQuota final : private LifecycleListener {
       : LifecycleListener(context.lifecycle), context_(context), accounts_(accounts) {}
 
   Payers payers(std::string_view user, std::string_view topic);
-  std::optional<Refusal> refuses(const Payers& payers, const protocol::RecordHost& sender) const;
+  Verdict check(const Payers& payers, const protocol::RecordHost& sender) const;
   // Returns when the response is due, by the monotonic clock; 0: at once.
   std::int64_t charge(const Payers& payers, const protocol::RecordHost& sender,
                       std::int64_t messages, std::int64_t bytes);

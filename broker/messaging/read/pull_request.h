@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/types.h"
-#include "broker/messaging/client/client_session.h"
+#include "broker/common/session_id.h"
 
 namespace gantry::broker {
 

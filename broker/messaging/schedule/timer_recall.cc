@@ -23,24 +23,24 @@ std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
   return saturating_sub(handle.deliver_ms, 1);
 }
 
-std::optional<Refusal> refuses_all(const MessagingContext& context, std::string_view topic) {
+Verdict check_accepting(const MessagingContext& context, std::string_view topic) {
   const config::BrokerConfig& config = context.config;
   if (!config.recall_message_enable) {
-    return Refusal{ResponseCode::kNoPermission, Cause::kSwitchedOff,
-                   "recall failed, operation is forbidden"};
+    return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
+                  "recall failed, operation is forbidden");
   }
   if (context.refuses_messages ||
       context.clock.wall_ms() < config.start_accept_send_request_time_stamp ||
       (config.broker_permission & protocol::kPermWrite) == 0) {
-    return Refusal{ResponseCode::kServiceNotAvailable,
-                   context.refuses_messages ? Cause::kNotServing : Cause::kNotWritable,
-                   "recall failed, broker service not available"};
+    return refuse(ResponseCode::kServiceNotAvailable,
+                  context.refuses_messages ? Cause::kNotServing : Cause::kNotWritable,
+                  "recall failed, broker service not available");
   }
   if (context.storage.proposals().find_topic(std::string(topic)) == nullptr) {
-    return Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic,
-                   fmt::format("recall failed, the topic[{}] not exist", topic)};
+    return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
+                  fmt::format("recall failed, the topic[{}] not exist", topic));
   }
-  return std::nullopt;
+  return {};
 }
 
 std::expected<protocol::RecallHandle, Refusal> read_handle(const MessagingContext& context,
@@ -66,8 +66,7 @@ std::expected<protocol::RecallHandle, Refusal> read_handle(const MessagingContex
 }  // namespace
 
 void TimerDelivery::recall(std::string_view topic, std::string_view text, WhenRecalled done) {
-  if (auto refusal = refuses_all(context_, topic))
-    return done(std::unexpected(*std::move(refusal)));
+  if (auto ok = check_accepting(context_, topic); !ok) return done(std::unexpected(ok.error()));
   auto handle = read_handle(context_, *this, topic, text);
   if (!handle) return done(std::unexpected(handle.error()));
   const std::int64_t out_ms = out_ms_of(*handle);

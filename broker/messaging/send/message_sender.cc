@@ -34,15 +34,15 @@ void edit(std::string& properties, const auto& change) {
 
 // The broker adds properties when it delivers a timer, or a message to its lite topic. A message
 // without room for them would stop all that wait behind it.
-std::optional<Refusal> refuses_for_capacity(std::string_view properties, std::size_t name_bytes) {
+Verdict check_spare_bytes(std::string_view properties, std::size_t name_bytes) {
   constexpr std::size_t kAddedBytes = 256;
   constexpr std::size_t kRoom = protocol::kPropertiesBytesMax - kAddedBytes;
   const std::size_t most = kRoom - std::min(name_bytes, kRoom);
-  if (properties.size() <= most) return std::nullopt;
-  return Refusal{ResponseCode::kMessageIllegal, Cause::kBadMessage,
-                 fmt::format("the properties have {} bytes including the broker's own, but a "
-                             "message that is delivered later may have only {}",
-                             properties.size(), most)};
+  if (properties.size() <= most) return {};
+  return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                fmt::format("the properties have {} bytes including the broker's own, but a "
+                            "message that is delivered later may have only {}",
+                            properties.size(), most));
 }
 
 // nullopt: it is stored in any case. A consumer sends a message again with its first id.
@@ -82,51 +82,49 @@ std::int32_t MessageSender::choose_queue(const SendRequest& send,
                                    static_cast<std::uint32_t>(std::max(1, topic.write_queue_nums)));
 }
 
-std::optional<Refusal> MessageSender::refuses_all() const {
+Verdict MessageSender::check_accepting() const {
   const std::int64_t opens_ms = context_.config.start_accept_send_request_time_stamp;
   if (opens_ms > 0 && context_.clock.wall_ms() < opens_ms) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNotWritable,
-                   fmt::format("broker unable to service, until {}", opens_ms)};
+    return refuse(ResponseCode::kSystemError, Cause::kNotWritable,
+                  fmt::format("broker unable to service, until {}", opens_ms));
   }
   if (context_.refuses_messages) {
-    return Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,
-                   "service not available now: this broker is in maintenance"};
+    return refuse(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                  "service not available now: this broker is in maintenance");
   }
-  return std::nullopt;
+  return {};
 }
 
 std::expected<Sent, SendRefusal> MessageSender::send(const SendRequest& send) {
-  if (auto refusal = refuses_all()) return std::unexpected(*std::move(refusal));
+  GANTRY_TRY(check_accepting());
   const protocol::TopicConfig* const known = context_.storage.proposals().find_topic(send.topic);
   if (known != nullptr && !state::is_retry_topic(send.topic) &&
       !state::is_forbidden_send_target(send.topic)) {
     return send_to(send, *known);
   }
   // This send may create topics and a group.
-  if (auto refusal = refuses({&send, 1})) return std::unexpected(*std::move(refusal));
+  GANTRY_TRY(check({&send, 1}));
   const auto topic = topics_.for_send(send);
   if (!topic) return std::unexpected(topic.error());
   return send_to(send, **topic);
 }
 
-std::optional<SendRefusal> MessageSender::refuses(std::span<const SendRequest> sends) {
-  if (auto refusal = refuses_all()) return SendRefusal(*std::move(refusal));
+std::expected<void, SendRefusal> MessageSender::check(std::span<const SendRequest> sends) {
+  GANTRY_TRY(check_accepting());
   DryRun& run = dry_run_.emplace(DryRun{topics_.preview()});
-  std::optional<SendRefusal> refusal;
-  for (const SendRequest& send : sends) {
-    if (const auto topic = run.topics.for_send(send); !topic) {
-      refusal.emplace(topic.error());
-    } else if (auto sent = send_to(send, **topic); !sent) {
-      refusal = std::move(sent).error();
+  auto verdict = [&]() -> std::expected<void, SendRefusal> {
+    for (const SendRequest& send : sends) {
+      const auto topic = run.topics.for_send(send);
+      if (!topic) return std::unexpected(topic.error());
+      GANTRY_TRY(send_to(send, **topic));
     }
-    if (refusal) break;
-  }
-  if (!refusal && run.total > run.largest) {
+    if (run.total <= run.largest) return {};
     const auto admitted = appender_.ensure_capacity(run.largest, run.total);
-    if (!admitted) refusal.emplace(put_failure(admitted.error()));
-  }
+    if (!admitted) return std::unexpected(put_failure(admitted.error()));
+    return {};
+  }();
   dry_run_.reset();
-  return refusal;
+  return verdict;
 }
 
 std::expected<Sent, SendRefusal> MessageSender::send_to(const SendRequest& send,
@@ -158,8 +156,7 @@ std::expected<Sent, SendRefusal> MessageSender::send_within_quota(
   SendQuota& quota = quotas_.sends;
   const SendQuota::Payers payers = quota.payers(send.user, send.topic);
   if (!send.continues_request) {
-    if (auto refusal = quota.refuses(payers, send.born_host))
-      return std::unexpected(*std::move(refusal));
+    GANTRY_TRY(quota.check(payers, send.born_host));
   }
   auto sent = send.batch ? send_batch(send, topic) : send_single(send, topic);
   const auto light_payers = std::exchange(light_payers_, {});
@@ -197,52 +194,50 @@ std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
   return true;
 }
 
-std::optional<Refusal> MessageSender::refuses_half() const {
+Verdict MessageSender::admit_half() const {
   if (context_.config.reject_transaction_message) {
-    return Refusal{ResponseCode::kNoPermission, Cause::kSwitchedOff,
-                   fmt::format("the broker[{}] sending transaction message is forbidden",
-                               context_.config.broker_ip1)};
+    return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
+                  fmt::format("the broker[{}] sending transaction message is forbidden",
+                              context_.config.broker_ip1));
   }
   const std::int32_t level = context_.storage.proposals().feature_level();
   if (level < state::kTransactionsLevel) {
-    return Refusal{
+    return refuse(
         ResponseCode::kSystemError, Cause::kOldMember,
         fmt::format("transactional messages need feature level {}, the broker set is at level "
                     "{}: a member runs an older release or is not connected",
-                    state::kTransactionsLevel, level)};
+                    state::kTransactionsLevel, level));
   }
   const std::size_t open = context_.storage.state().transactions().all().size();
   if (!transaction_pressure_limit_.has_capacity(open_transactions_max_, open)) {
-    return Refusal{ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
-                   fmt::format("{} transactions are open, which is the limit", open)};
+    return refuse(ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
+                  fmt::format("{} transactions are open, which is the limit", open));
   }
-  return std::nullopt;
+  return {};
 }
 
-std::optional<Refusal> MessageSender::refuses_lite(std::string_view topic,
-                                                   std::string_view lite) const {
+Verdict MessageSender::admit_lite(std::string_view topic, std::string_view lite) const {
   if (!protocol::is_valid_lite_name(lite)) {
-    return Refusal{
+    return refuse(
         ResponseCode::kMessageIllegal, Cause::kBadName,
         fmt::format("__LITE_TOPIC '{}': 1 to {} letters, digits, '-' and '_' are expected",
-                    lite.substr(0, 200), protocol::kLiteNameBytesMax)};
+                    lite.substr(0, 200), protocol::kLiteNameBytesMax));
   }
   const std::int32_t level = context_.storage.proposals().feature_level();
   if (level < state::kLiteLevel) {
-    return Refusal{
-        ResponseCode::kSystemError, Cause::kOldMember,
-        fmt::format("lite topics need feature level {}, the broker set is at level {}: a "
-                    "member runs an older release or is not connected",
-                    state::kLiteLevel, level)};
+    return refuse(ResponseCode::kSystemError, Cause::kOldMember,
+                  fmt::format("lite topics need feature level {}, the broker set is at level {}: a "
+                              "member runs an older release or is not connected",
+                              state::kLiteLevel, level));
   }
   const state::LiteTable& lites = context_.storage.state().lites();
   if (lite_pressure_limit_.has_capacity(lites_max_, lites.size()) ||
       lites.find(topic, lite) != nullptr)
-    return std::nullopt;
-  return Refusal{ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
-                 fmt::format("there are {} lite topics, which exhausts the broker's memory budget "
-                             "for them; see lite.topic.expiration",
-                             lites.size())};
+    return {};
+  return refuse(ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
+                fmt::format("there are {} lite topics, which exhausts the broker's memory budget "
+                            "for them; see lite.topic.expiration",
+                            lites.size()));
 }
 
 std::expected<std::string, Refusal> MessageSender::light_queues_of(
@@ -287,9 +282,9 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
     }
     if (quotas_.any()) {
       SendQuota& quota = quotas_.sends;
-      auto refusal =
-          quota.refuses(light_payers_.emplace_back(quota.payers({}, name)), send.born_host);
-      if (refusal && !send.continues_request) return std::unexpected(*std::move(refusal));
+      auto verdict =
+          quota.check(light_payers_.emplace_back(quota.payers({}, name)), send.born_host);
+      if (!verdict && !send.continues_request) return std::unexpected(std::move(verdict).error());
     }
     list.append(list.empty() ? "" : ",").append(name);
   }
@@ -345,9 +340,7 @@ std::expected<Sent, SendRefusal> MessageSender::store_single(
   if (!topic.has_lites() || dead) {
     properties.lite = {};
   } else if (!properties.lite.empty()) {
-    if (auto refusal = refuses_lite(send.topic, properties.lite)) {
-      return std::unexpected(*std::move(refusal));
-    }
+    GANTRY_TRY(admit_lite(send.topic, properties.lite));
   }
   const auto light_queues = light_queues_of(send, properties);
   if (!light_queues) return std::unexpected(light_queues.error());
@@ -359,7 +352,7 @@ std::expected<Sent, SendRefusal> MessageSender::store_single(
   // Of a transaction: not what a consumer gives back, and not what is dead already.
   const bool half = properties.transaction && !dead && (send.reconsume_times <= 0 || !delayed);
   if (half) {
-    if (auto refusal = refuses_half()) return std::unexpected(*std::move(refusal));
+    GANTRY_TRY(admit_half());
     if (properties.timer.waits()) {
       return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
                     "a transactional message cannot have a delivery time (TIMER_*)");
@@ -404,8 +397,7 @@ std::expected<Sent, SendRefusal> MessageSender::store_single(
     protocol::append_property(properties_, protocol::property::kLiteQueue, *light_queues);
   }
   if (out_ms > 0 || (waits && lite_bytes > 0)) {
-    if (auto refusal = refuses_for_capacity(properties_, send.topic.size() + lite_bytes))
-      return std::unexpected(*std::move(refusal));
+    GANTRY_TRY(check_spare_bytes(properties_, send.topic.size() + lite_bytes));
   }
   const auto appended =
       waits ? append(send, target, send.flag, send.body, {}, {}, out_ms)
@@ -463,7 +455,7 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
   if (!items)
     return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage, items.error().message);
   if (may_fail_midway(send, topic, *items) && !dry_run_) {
-    if (auto refusal = refuses({&send, 1})) return std::unexpected(*std::move(refusal));
+    GANTRY_TRY(check({&send, 1}));
   }
   const std::string topic_name = topic.topic_name;
   Target target{topic_name, choose_queue(send, topic)};
@@ -503,8 +495,7 @@ std::expected<Sent, SendRefusal> MessageSender::send_item(
   if (digest) digest->append_to(properties_);
   if (!topic.has_lites()) properties.lite = {};
   if (!properties.lite.empty()) {
-    if (auto refusal = refuses_lite(target.topic, properties.lite))
-      return std::unexpected(*std::move(refusal));
+    GANTRY_TRY(admit_lite(target.topic, properties.lite));
   }
   const auto light_queues = light_queues_of(send, properties);
   if (!light_queues) return std::unexpected(light_queues.error());

@@ -52,11 +52,11 @@ class MessageSender {
   // A refused send stores and creates nothing.
   std::expected<Sent, SendRefusal> send(const SendRequest& send);
   // The refusal that one of these sends would meet if all were made now. Changes nothing.
-  std::optional<SendRefusal> refuses(std::span<const SendRequest> sends);
+  std::expected<void, SendRefusal> check(std::span<const SendRequest> sends);
   const Deduplicator& deduplicator() const { return deduplicator_; }
 
  private:
-  // refuses() runs the code of a send with this in place of the log and the topic table.
+  // check() runs the code of a send with this in place of the log and the topic table.
   struct DryRun {
     TopicResolver topics;
     std::size_t largest = 0, total = 0;  // bytes of records
@@ -66,7 +66,7 @@ class MessageSender {
   // A cheap test that spares most batches their dry run. Fills digests_.
   bool may_fail_midway(const SendRequest& send, const protocol::TopicConfig& topic,
                        std::span<const protocol::BatchItem> items);
-  std::optional<Refusal> refuses_all() const;
+  Verdict check_accepting() const;
   std::expected<Sent, SendRefusal> send_within_quota(const SendRequest& send,
                                                      const protocol::TopicConfig& topic);
   std::expected<Sent, SendRefusal> send_single(const SendRequest& send,
@@ -88,7 +88,7 @@ class MessageSender {
   // it is dead then.
   std::expected<bool, Refusal> is_dead(const SendRequest& send);
   // Why no transaction may begin; nullopt: one may.
-  std::optional<Refusal> refuses_half() const;
+  Verdict admit_half() const;
   // When a message is due that waits for its time; 0: it does not.
   std::expected<std::int64_t, Refusal> timer_out_ms(const TimerProperties& timer) const;
   // `out_ms`: see timer_out_ms().
@@ -100,7 +100,7 @@ class MessageSender {
   std::expected<std::string, Refusal> light_queues_of(const SendRequest& send,
                                                       const ClientProperties& properties);
   // Why the message may not go to its lite topic; nullopt: it may.
-  std::optional<Refusal> refuses_lite(std::string_view topic, std::string_view lite) const;
+  Verdict admit_lite(std::string_view topic, std::string_view lite) const;
   std::int32_t choose_queue(const SendRequest& send, const protocol::TopicConfig& topic);
   const BrokerProperties& broker_properties();
 

@@ -17,8 +17,8 @@ namespace property = protocol::property;
 using protocol::ResponseCode;
 constexpr Logger kLog("send");
 
-Refusal undelivered(std::string why) {
-  return {ResponseCode::kSystemError, Cause::kReplyNotDelivered, std::move(why)};
+Verdict undelivered(std::string why) {
+  return refuse(ResponseCode::kSystemError, Cause::kReplyNotDelivered, std::move(why));
 }
 
 }  // namespace
@@ -37,12 +37,12 @@ void ReplyService::deliver(const SendRequest& reply, ReplySent sent,
                            std::move_only_function<void(ReplySent)> done) {
   const auto client_id = protocol::find_property(reply.properties, property::kReplyToClient);
   if (!client_id) {
-    sent.undelivered = undelivered("reply message properties[REPLY_TO_CLIENT] is null");
+    sent.delivered = undelivered("reply message properties[REPLY_TO_CLIENT] is null");
     return done(std::move(sent));
   }
   const std::shared_ptr<ClientSession> client = clients_.producer_of(*client_id);
   if (client == nullptr) {
-    sent.undelivered =
+    sent.delivered =
         undelivered(fmt::format("push reply message fail, channel of <{}> not found.", *client_id));
     return done(std::move(sent));
   }
@@ -54,7 +54,7 @@ void ReplyService::deliver(const SendRequest& reply, ReplySent sent,
                      [sent = std::move(sent), client_id = std::string(*client_id),
                       done = std::move(done)](const Result<void>& taken) mutable {
                        if (!taken) {
-                         sent.undelivered =
+                         sent.delivered =
                              undelivered(fmt::format("push reply message to {} fail: {}", client_id,
                                                      taken.error().message));
                        }
@@ -68,8 +68,8 @@ void ReplyService::send(const SendRequest& reply, std::move_only_function<void(R
   SendQuota& quota = quotas_.sends;
   const SendQuota::Payers payers =
       quotas_.any() ? quota.payers(reply.user, reply.topic) : SendQuota::Payers();
-  sent.undelivered = quota.refuses(payers, reply.born_host);
-  if (sent.undelivered) return done(std::move(sent));
+  sent.delivered = quota.check(payers, reply.born_host);
+  if (!sent.delivered) return done(std::move(sent));
   const std::optional<Sent> stored = store(reply);
   if (stored) {
     sent.message_id = stored->message_ids;

@@ -18,7 +18,7 @@
 namespace gantry::broker {
 
 struct ReplySent {
-  std::optional<Refusal> undelivered;  // nullopt: the client has it
+  Verdict delivered;
   // Where it is stored; as RocketMQ says it if it is not.
   std::string message_id = "0";
   std::int32_t queue_id = 0;

@@ -84,29 +84,30 @@ std::expected<RetryService::Rules, Refusal> RetryService::rules_for(const SendBa
   return rules;
 }
 
-std::optional<Refusal> RetryService::create_for(const SendBackRequest& message, const Rules& rules,
-                                                bool is_dead, const OutgoingMessage& again) {
+Verdict RetryService::create_for(const SendBackRequest& message, const Rules& rules, bool is_dead,
+                                 const OutgoingMessage& again) {
   if (const auto fits = appender_.check(again); !fits) {
-    return Refusal{ResponseCode::kSystemError, cause_of(fits.error()), fits.error().message};
+    return refuse(ResponseCode::kSystemError, cause_of(fits.error()), fits.error().message);
   }
   TopicResolver preview = topics_.preview();
   for (TopicResolver* const topics : {&preview, &topics_}) {
     if (rules.creates) {
-      if (const auto found = rules_for(message, *topics); !found) return found.error();
+      if (const auto found = rules_for(message, *topics); !found)
+        return std::unexpected(found.error());
     }
     if (!is_dead) continue;
     const auto dlq = topics->dlq_topic(message.group);
-    if (!dlq) return Refusal{ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark};
+    if (!dlq) return refuse(ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark);
   }
   if (rules.creates) groups_.find_or_create(message.group, message.user);
-  return std::nullopt;
+  return {};
 }
 
 void RetryService::take(SendBackRequest message, WhenDone done) {
   TopicResolver preview = topics_.preview();
   auto rules = rules_for(message, preview);
-  if (!rules) return done(rules.error());
-  if (rules->queues <= 0) return done(std::nullopt);
+  if (!rules) return done(std::unexpected(rules.error()));
+  if (rules->queues <= 0) return done({});
   read_and_store(std::move(message), *std::move(rules), std::move(done));
 }
 
@@ -122,20 +123,20 @@ void RetryService::dead_letter(std::string group, LogPosition position, TopicChe
 void RetryService::read_and_store(SendBackRequest message, Rules rules, WhenDone done) {
   look_up_messages(context_, [this, message = std::move(message), rules = std::move(rules),
                               done = std::move(done)](LogLookup& lookup) mutable {
-    if (lookup.failure()) return done(history_failure(*lookup.failure()));
+    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
     const auto stored = lookup.record(message.position);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
     if (record && ((message.check && !message.check(record->topic, access::kSub)) ||
                    (message.may_read && !message.may_read(*record)))) {
-      return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
-                          "the message belongs to a topic that this user may not consume"});
+      return done(refuse(ResponseCode::kNoPermission, Cause::kNotAllowed,
+                         "the message belongs to a topic that this user may not consume"));
     }
     if (record && is_in_its_queue(context_, *record, message.position)) {
       return store(message, rules, *record, std::move(done));
     }
-    done(Refusal{ResponseCode::kSystemError, Cause::kNoMessage,
-                 fmt::format("look message by offset failed, {}", message.position.v)});
+    done(refuse(ResponseCode::kSystemError, Cause::kNoMessage,
+                fmt::format("look message by offset failed, {}", message.position.v)));
   });
 }
 
@@ -186,21 +187,21 @@ void RetryService::store(const SendBackRequest& message, const Rules& rules,
   if (message.relocates) again.kind = replog::AppendKind::kRelocated;
   again.reconsume_times = saturating_add(again.reconsume_times, message.returns + 1);
   if (rules.creates || dead) {
-    if (auto refusal = create_for(message, rules, dead, again)) return done(std::move(refusal));
+    if (auto ok = create_for(message, rules, dead, again); !ok) return done(ok);
   }
   const auto appended = appender_.append(again);
   if (!appended)
     return done(
-        Refusal{ResponseCode::kSystemError, cause_of(appended.error()), appended.error().message});
+        refuse(ResponseCode::kSystemError, cause_of(appended.error()), appended.error().message));
   GroupTopicStats& stats = context_.stats.group_topic(record.topic, message.group);
   ++stats.send_back_messages;
   if (dead) ++stats.dead_letters;
   appender_.when_committed(
       appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
-        if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
-        done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
-                     outcome == MessageAppender::Outcome::kFlushTimeout ? "FLUSH_DISK_TIMEOUT"
-                                                                        : "SERVICE_NOT_AVAILABLE"});
+        if (outcome == MessageAppender::Outcome::kCommitted) return done({});
+        done(refuse(ResponseCode::kSystemError, Cause::kMaybeStored,
+                    outcome == MessageAppender::Outcome::kFlushTimeout ? "FLUSH_DISK_TIMEOUT"
+                                                                       : "SERVICE_NOT_AVAILABLE"));
       });
 }
 

@@ -66,8 +66,8 @@ class RetryService {
   };
   std::expected<Rules, Refusal> rules_for(const SendBackRequest& message, TopicResolver& topics);
   // Creates the group and the topics, unless something would refuse `again`.
-  std::optional<Refusal> create_for(const SendBackRequest& message, const Rules& rules,
-                                    bool is_dead, const OutgoingMessage& again);
+  Verdict create_for(const SendBackRequest& message, const Rules& rules, bool is_dead,
+                     const OutgoingMessage& again);
   void read_and_store(SendBackRequest message, Rules rules, WhenDone done);
   void store(const SendBackRequest& message, const Rules& rules, const protocol::RecordView& record,
              WhenDone done);

@@ -135,8 +135,8 @@ void Tiering::drop_segment(const std::string& upload, WhenDone done) {
   const auto& segments = context_.storage.state().tier().segments();
   const auto segment = std::ranges::find(segments, upload, &state::Segment::upload);
   if (segment == segments.end()) {
-    return done(Refusal{protocol::ResponseCode::kSystemError, Cause::kNotFound,
-                        "this broker set has no such segment"});
+    return done(refuse(protocol::ResponseCode::kSystemError, Cause::kNotFound,
+                       "this broker set has no such segment"));
   }
   kLog.warn("the messages between {} and {} are given up with the segment {}", segment->from.v,
             segment->to.v, upload);

@@ -35,8 +35,8 @@ bool names_another_message(const EndRequest& request, const protocol::RecordView
 
 void EndRequests::take(EndRequest request, WhenDone done) {
   if (context_.refuses_messages) {
-    return done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNotServing,
-                        "service not available now: this broker is in maintenance"});
+    return done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
+                       "service not available now: this broker is in maintenance"));
   }
   const replog::Log& log = context_.storage.log();
   if (request.half < log.committed() || request.half >= log.end()) {
@@ -48,8 +48,8 @@ void EndRequests::take(EndRequest request, WhenDone done) {
     if (outcome == MessageAppender::Outcome::kCommitted) {
       return find_half(std::move(request), std::move(done));
     }
-    done(Refusal{ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                 "service not available now: the half message is not committed"});
+    done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                "service not available now: the half message is not committed"));
   });
 }
 
@@ -59,20 +59,19 @@ void EndRequests::find_half(EndRequest request, WhenDone done) {
     const auto bytes = lookup.record(context_.storage.state().transactions().current(request.half));
     if (!lookup.complete()) return;
     const auto half = bytes ? protocol::decode_record(*bytes) : std::unexpected(bytes.error());
-    if (!half) return done(Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound});
+    if (!half) return done(refuse(ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound));
     end(request, *half, std::move(done));
   });
 }
 
-std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
-                                            const protocol::RecordView& half) const {
+Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView& half) const {
   if (half.topic != state::kTransHalfTopic || half.queue_id != storage::kTransactionQueue) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound};
+    return refuse(ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound);
   }
   const auto topic = protocol::find_property(half.properties, protocol::property::kRealTopic);
   if (request.check && !request.check(topic.value_or(""), access::kPub)) {
-    return Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
-                   "the message is for a topic to which this user may not send"};
+    return refuse(ResponseCode::kNoPermission, Cause::kNotAllowed,
+                  "the message is for a topic to which this user may not send");
   }
   const state::OpenTransaction* const open = ender_.find(half.position);
   // Beyond the time that the producer has asked for, only answers to checks count.
@@ -82,62 +81,62 @@ std::optional<Refusal> EndRequests::refusal(const EndRequest& request,
                      open != nullptr ? open->born_ms : half.born_timestamp_ms);
   if (!request.from_check && immunity >= 0 && age_ms > immunity &&
       !ender_.awaits_retry(half.position)) {
-    return Refusal{
+    return refuse(
         ResponseCode::kIllegalOperation, Cause::kNoTransaction,
         fmt::format(
             "the message is {} ms old and its {} has passed: wait for the transaction check",
-            age_ms, protocol::property::kCheckImmunityTime)};
+            age_ms, protocol::property::kCheckImmunityTime));
   }
   const auto group = protocol::find_property(half.properties, protocol::property::kProducerGroup);
   if (!group || *group != request.producer_group) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction, "The producer group wrong"};
+    return refuse(ResponseCode::kSystemError, Cause::kNoTransaction, "The producer group wrong");
   }
   const bool has_moved =
       open != nullptr &&
       std::ranges::count(open->former, state::HalfPlace{request.half, request.half_offset}) > 0;
   if (!has_moved && half.queue_offset != request.half_offset) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
-                   "The transaction state table offset wrong"};
+    return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
+                  "The transaction state table offset wrong");
   }
   if (!has_moved && half.position != request.half) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
-                   "The commit log offset wrong"};
+    return refuse(ResponseCode::kSystemError, Cause::kNoTransaction, "The commit log offset wrong");
   }
   // After a fork, the position may have been that of a lost transaction.
   if (!context_.storage.state().forks().forks().empty() && names_another_message(request, half)) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
-                   fmt::format("{}: the message at this position has another id", kNotFound)};
+    return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
+                  fmt::format("{}: the message at this position has another id", kNotFound));
   }
   if (open == nullptr) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
-                   fmt::format("{}: the transaction has already ended", kNotFound)};
+    return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
+                  fmt::format("{}: the transaction has already ended", kNotFound));
   }
-  return std::nullopt;
+  return {};
 }
 
 void EndRequests::end(const EndRequest& request, const protocol::RecordView& half, WhenDone done) {
-  auto refused = refusal(request, half);
-  if (!refused) {
+  auto verdict = check(request, half);
+  if (verdict) {
     const auto appended = ender_.end(half, request.how);
     if (appended) {
       return appender_.when_committed(
           appended->end, [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
-            if (outcome == MessageAppender::Outcome::kCommitted) return done(std::nullopt);
-            done(Refusal{outcome == MessageAppender::Outcome::kFlushTimeout
-                             ? ResponseCode::kFlushDiskTimeout
-                             : ResponseCode::kServiceNotAvailable,
-                         Cause::kMaybeStored,
-                         "it is unknown whether the outcome of the transaction was stored"});
+            if (outcome == MessageAppender::Outcome::kCommitted) return done({});
+            done(refuse(outcome == MessageAppender::Outcome::kFlushTimeout
+                            ? ResponseCode::kFlushDiskTimeout
+                            : ResponseCode::kServiceNotAvailable,
+                        Cause::kMaybeStored,
+                        "it is unknown whether the outcome of the transaction was stored"));
           });
     }
-    refused = appended.error().code == ErrorCode::kNotFound
-                  ? Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic, appended.error().message}
-                  : put_failure(appended.error());
+    verdict = std::unexpected(
+        appended.error().code == ErrorCode::kNotFound
+            ? Refusal{ResponseCode::kTopicNotExist, Cause::kNoTopic, appended.error().message}
+            : put_failure(appended.error()));
   }
   static RateLimit limit(10000);
   kLog.warn(limit, "the outcome of a transaction was rejected half={} group={} message={}: {}",
-            request.half.v, request.producer_group, request.message_id, refused->remark);
-  done(std::move(refused));
+            request.half.v, request.producer_group, request.message_id, verdict.error().remark);
+  done(std::move(verdict));
 }
 
 }  // namespace gantry::broker

@@ -36,7 +36,7 @@ class EndRequests {
   void find_half(EndRequest request, WhenDone done);
   void end(const EndRequest& request, const protocol::RecordView& half, WhenDone done);
   // Why the request must not end that half message; nullopt: it may.
-  std::optional<Refusal> refusal(const EndRequest& request, const protocol::RecordView& half) const;
+  Verdict check(const EndRequest& request, const protocol::RecordView& half) const;
 
   MessagingContext& context_;
   MessageAppender& appender_;

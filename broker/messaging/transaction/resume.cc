@@ -22,12 +22,11 @@ std::string original_properties(const protocol::RecordView& record) {
   return properties.text();
 }
 
-std::optional<Refusal> store_half(MessageAppender& appender, const protocol::RecordView& record,
-                                  WhenDone& done) {
+Verdict store_half(MessageAppender& appender, const protocol::RecordView& record, WhenDone& done) {
   if (record.topic != state::kTransCheckMaxTimeTopic) {
-    return Refusal{ResponseCode::kSystemError, Cause::kNoTransaction,
-                   fmt::format("the message at {} is in topic {}, not in {}", record.position.v,
-                               record.topic, state::kTransCheckMaxTimeTopic)};
+    return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
+                  fmt::format("the message at {} is in topic {}, not in {}", record.position.v,
+                              record.topic, state::kTransCheckMaxTimeTopic));
   }
   const std::string properties = original_properties(record);
   OutgoingMessage half = written_again(record);
@@ -36,15 +35,14 @@ std::optional<Refusal> store_half(MessageAppender& appender, const protocol::Rec
   half.properties = properties;
   half.type = MessageType::kTransaction;
   const auto appended = appender.append(half);
-  if (!appended) return put_failure(appended.error());
+  if (!appended) return std::unexpected(put_failure(appended.error()));
   appender.when_committed(appended->end,
                           [done = std::move(done)](MessageAppender::Outcome outcome) mutable {
-                            if (outcome == MessageAppender::Outcome::kCommitted)
-                              return done(std::nullopt);
-                            done(Refusal{ResponseCode::kSystemError, Cause::kMaybeStored,
-                                         "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed."});
+                            if (outcome == MessageAppender::Outcome::kCommitted) return done({});
+                            done(refuse(ResponseCode::kSystemError, Cause::kMaybeStored,
+                                        "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed."));
                           });
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace
@@ -52,20 +50,20 @@ std::optional<Refusal> store_half(MessageAppender& appender, const protocol::Rec
 void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done) {
   look_up_messages(context_, [this, given_up, check = std::move(check),
                               done = std::move(done)](LogLookup& lookup) mutable {
-    if (lookup.failure()) return done(history_failure(*lookup.failure()));
+    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
     const auto stored = lookup.record(given_up);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());
     if (!record || !is_in_its_queue(context_, *record, given_up)) {
-      return done(Refusal{ResponseCode::kSystemError, Cause::kNoMessage,
-                          fmt::format("there is no message at {}", given_up.v)});
+      return done(refuse(ResponseCode::kSystemError, Cause::kNoMessage,
+                         fmt::format("there is no message at {}", given_up.v)));
     }
     const auto topic = protocol::find_property(record->properties, protocol::property::kRealTopic);
     if (check && !check(topic.value_or(record->topic), access::kUpdate)) {
-      return done(Refusal{ResponseCode::kNoPermission, Cause::kNotAllowed,
-                          "the message is for a topic that this user may not update"});
+      return done(refuse(ResponseCode::kNoPermission, Cause::kNotAllowed,
+                         "the message is for a topic that this user may not update"));
     }
-    if (auto refusal = store_half(appender_, *record, done)) done(std::move(refusal));
+    if (auto ok = store_half(appender_, *record, done); !ok) done(ok);
   });
 }
 

@@ -158,9 +158,9 @@ MISTAKES = [
     ),
     Mistake(
         "a new leader knows no queue locks",
-        "broker/messaging/messaging.cc",
-        "locks_.load(context_.storage.state().locks(), context_.clock.steady_us() / 1000);",
-        "locks_.load({}, context_.clock.steady_us() / 1000);",
+        "broker/messaging/lock/lock_service.h",
+        "locks_.load(context_.storage.state().locks(), now_ms());",
+        "locks_.load({}, now_ms());",
     ),
     Mistake(
         "a pull skips what is not in memory",

@@ -191,10 +191,11 @@ void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& str
     needs.begin(method->resource);
     needs.cluster(method->action);
     if (method->add_needs != nullptr) method->add_needs(request, needs);
-    if (const auto denial = deny(messaging.access, method->name, caller_of(*stream), needs)) {
+    if (const auto ok = authorize_call(messaging.access, method->name, caller_of(*stream), needs);
+        !ok) {
       return stream->finish(
-          denial->is_proved ? GrpcStatus::kPermissionDenied : GrpcStatus::kUnauthenticated,
-          denial->why);
+          ok.error().is_proved ? GrpcStatus::kPermissionDenied : GrpcStatus::kUnauthenticated,
+          ok.error().why);
     }
     method->serve(*this, {method->name, stream}, request);
   });
