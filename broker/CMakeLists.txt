@@ -183,6 +183,7 @@ gantry_library(NAME broker_app
     messaging/schedule/timer_recall.cc
     messaging/schedule/timer_times.cc
     messaging/schedule/timer_window.cc
+    messaging/send/classification.cc
     messaging/send/deduplicator.cc
     messaging/send/message_sender.cc
     messaging/send/reply_service.cc

@@ -9,15 +9,11 @@
 
 #include "base/rare_branch.h"
 #include "broker/common/memory_budgets.h"
-#include "broker/common/retry_topics.h"
 #include "broker/messaging/queue/light_queues.h"
-#include "broker/messaging/schedule/timer_times.h"
 #include "protocol/batch.h"
-#include "protocol/lite.h"
 #include "protocol/properties.h"
 #include "protocol/recall_handle.h"
 #include "runtime/process_limits.h"
-#include "state/commands.h"
 #include "state/name_rules.h"
 #include "storage/record_facts.h"
 
@@ -170,250 +166,116 @@ std::expected<Sent, SendRefusal> MessageSender::send_within_quota(
   return sent;
 }
 
-std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
-  const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
-  // A POP retry topic, to which the mirror sends. POP dead-letters when it delivers.
-  const state::Proposals& tables = context_.storage.proposals();
-  if (tables.find_group(group) == nullptr && send.max_reconsume_times == INT32_MAX &&
-      retry_topic_has_group(tables, send.topic)) {
-    return false;
-  }
-  const auto* config =
-      dry_run_ ? groups_.preview(group, send.user) : groups_.find_or_create(group, send.user);
-  if (config == nullptr) {
-    return std::unexpected(groups_.not_found(
-        group, send.user, fmt::format("subscription group not exist, {}", group)));
-  }
-  if (send.reconsume_times <= send.max_reconsume_times.value_or(config->retry_max_times) &&
-      !locks_.any_held(group)) {
-    return false;
-  }
-  const auto dlq = (dry_run_ ? dry_run_->topics : topics_).dlq_topic(group);
-  if (!dlq) return refuse(ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark);
-  dlq_topic_ = (*dlq)->topic_name;
-  return true;
-}
-
-Verdict MessageSender::admit_half() const {
-  if (context_.config.reject_transaction_message) {
-    return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
-                  fmt::format("the broker[{}] sending transaction message is forbidden",
-                              context_.config.broker_ip1));
-  }
-  const std::int32_t level = context_.storage.proposals().feature_level();
-  if (level < state::kTransactionsLevel) {
-    return refuse(
-        ResponseCode::kSystemError, Cause::kOldMember,
-        fmt::format("transactional messages need feature level {}, the broker set is at level "
-                    "{}: a member runs an older release or is not connected",
-                    state::kTransactionsLevel, level));
-  }
-  const std::size_t open = context_.storage.state().transactions().all().size();
-  if (!transaction_pressure_limit_.has_capacity(open_transactions_max_, open)) {
-    return refuse(ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
-                  fmt::format("{} transactions are open, which is the limit", open));
-  }
-  return {};
-}
-
-Verdict MessageSender::admit_lite(std::string_view topic, std::string_view lite) const {
-  if (!protocol::is_valid_lite_name(lite)) {
-    return refuse(
-        ResponseCode::kMessageIllegal, Cause::kBadName,
-        fmt::format("__LITE_TOPIC '{}': 1 to {} letters, digits, '-' and '_' are expected",
-                    lite.substr(0, 200), protocol::kLiteNameBytesMax));
-  }
-  const std::int32_t level = context_.storage.proposals().feature_level();
-  if (level < state::kLiteLevel) {
-    return refuse(ResponseCode::kSystemError, Cause::kOldMember,
-                  fmt::format("lite topics need feature level {}, the broker set is at level {}: a "
-                              "member runs an older release or is not connected",
-                              state::kLiteLevel, level));
-  }
-  const state::LiteTable& lites = context_.storage.state().lites();
-  if (lite_pressure_limit_.has_capacity(lites_max_, lites.size()) ||
-      lites.find(topic, lite) != nullptr)
-    return {};
-  return refuse(ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
-                fmt::format("there are {} lite topics, which exhausts the broker's memory budget "
-                            "for them; see lite.topic.expiration",
-                            lites.size()));
-}
-
-std::expected<std::string, Refusal> MessageSender::light_queues_of(
-    const SendRequest& send, const ClientProperties& properties) {
-  if (properties.light_queues.empty() || !properties.lite.empty() ||
-      !dispatches_to_light_queues(context_, send.topic)) {
-    return {};
-  }
-  const auto names = protocol::light_queue_names(properties.light_queues);
-  if (names.size() > protocol::kLightQueuesPerMessageMax) {
-    return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
-                  fmt::format("INNER_MULTI_DISPATCH names more than {} queues",
-                              protocol::kLightQueuesPerMessageMax));
-  }
-  const std::int32_t level = context_.storage.proposals().feature_level();
-  if (!names.empty() && level < state::kLightQueuesLevel) {
-    return refuse(ResponseCode::kSystemError, Cause::kOldMember,
-                  fmt::format("light message queues need feature level {}, the broker set is at "
-                              "level {}: a member runs an older release or is not connected",
-                              state::kLightQueuesLevel, level));
-  }
-  const state::LiteTable& lites = context_.storage.state().lites();
-  std::string list;
-  for (const std::string_view name : names) {
-    if (!is_light_queue(context_, name)) {
-      return refuse(
-          ResponseCode::kMessageIllegal, Cause::kBadName,
-          fmt::format("INNER_MULTI_DISPATCH '{}': expected a name that begins with %LMQ%, "
-                      "has at most {} bytes and no control character, and is no topic",
-                      name.substr(0, 200), protocol::kLightQueueNameBytesMax));
-    }
-    if (send.check && !send.check(name, access::kPub)) {
-      return refuse(ResponseCode::kNoPermission, Cause::kNotAllowed,
-                    fmt::format("the user may not publish to Topic:{}", name));
-    }
-    if (lites.find_queue(name) == nullptr &&
-        !lite_pressure_limit_.has_capacity(lites_max_, lites.size())) {
-      return refuse(ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
-                    fmt::format("there are {} light message queues and lite topics, which exhausts "
-                                "the broker's memory budget for them",
-                                lites.size()));
-    }
-    if (quotas_.any()) {
-      SendQuota& quota = quotas_.sends;
-      auto verdict =
-          quota.check(light_payers_.emplace_back(quota.payers({}, name)), send.born_host);
-      if (!verdict && !send.continues_request) return std::unexpected(std::move(verdict).error());
-    }
-    list.append(list.empty() ? "" : ",").append(name);
-  }
-  return list;
-}
-
-std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
-    const TimerProperties& timer) const {
-  // Store time may be some milliseconds behind the wall clock, and it is what the record will show.
-  const replog::Log& log = context_.storage.log();
-  const std::int64_t now_ms =
-      timer.deliver_ms.empty() ? 0
-                               : std::min(log.store_clock().time_of_day_ms(), log.store_time_ms());
-  const auto wait = wait_ms(context_.config, timer, now_ms);
-  if (!wait || *wait == 0) return wait;
-  const std::int32_t level = context_.storage.proposals().feature_level();
-  if (level >= state::kTimersLevel) return timers_.out_ms_in(*wait);
-  return refuse(
-      ResponseCode::kSystemError, Cause::kOldMember,
-      fmt::format("messages with a delivery time need feature level {}, the broker set is "
-                  "at level {}: a member runs an older release or is not connected",
-                  state::kTimersLevel, level));
-}
-
 std::expected<Sent, SendRefusal> MessageSender::send_single(const SendRequest& send,
                                                             const protocol::TopicConfig& topic) {
   const protocol::BatchItem message{send.flag, send.body, send.properties};
   const auto digest = digest_for(send, topic, message);
   if (digest) deduplicator_.prefetch(*digest);
-  ClientProperties properties =
-      rewrite_properties(send.properties, broker_properties(), ids_, context_.clock, properties_);
   message_ids_.clear();
+  return send_message(send, topic, nullptr, message, digest);
+}
+
+std::expected<Sent, SendRefusal> MessageSender::send_message(
+    const SendRequest& send, const protocol::TopicConfig& topic, const Target* batch_target,
+    const protocol::BatchItem& message, const std::optional<MessageDigest>& digest) {
+  ClientProperties properties = rewrite_properties(message.properties, broker_properties(), ids_,
+                                                   context_.clock, properties_);
   if (digest) {
     const auto original = deduplicator_.find(send.topic, message, *digest);
     if (!original) return std::unexpected(original.error());
     if (*original) return sent_before(**original);
   }
-  return store_single(send, topic, properties, digest);
-}
-
-std::expected<Sent, SendRefusal> MessageSender::store_single(
-    const SendRequest& send, const protocol::TopicConfig& topic, ClientProperties& properties,
-    const std::optional<MessageDigest>& digest) {
-  Target target{topic.topic_name, choose_queue(send, topic)};
-  const std::int32_t last_queue = std::max(1, topic.write_queue_nums) - 1;
-  bool dead = false;
-  if (state::is_retry_topic(send.topic)) {
-    const auto found = is_dead(send);
-    if (!found) return std::unexpected(found.error());
-    dead = *found;
-    if (dead) target = {dlq_topic_, 0};
+  Placement placement{batch_target != nullptr
+                          ? *batch_target
+                          : Target{topic.topic_name, choose_queue(send, topic)}};
+  GANTRY_TRY(classify(send, topic, properties, placement));
+  const std::int32_t queue_id = placement.target.queue_id;
+  if (digest || placement.delivery != Delivery::kImmediate) {
+    properties.uniq_key = uniq_key_.assign(properties.uniq_key);  // properties_ is about to change
+    if (digest) digest->append_to(properties_);
+    GANTRY_TRY(redirect(properties, placement));
   }
-  if (!topic.has_lites() || dead) {
-    properties.lite = {};
-  } else if (!properties.lite.empty()) {
-    GANTRY_TRY(admit_lite(send.topic, properties.lite));
-  }
-  const auto light_queues = light_queues_of(send, properties);
-  if (!light_queues) return std::unexpected(light_queues.error());
-  if (properties.priority && !dead) {
-    target.queue_id = std::min(*properties.priority, last_queue);
-  }
-  const std::int32_t queue_id = target.queue_id;
-  const bool delayed = properties.delay_level > 0;
-  // Of a transaction: not what a consumer gives back, and not what is dead already.
-  const bool half = properties.transaction && !dead && (send.reconsume_times <= 0 || !delayed);
-  if (half) {
-    GANTRY_TRY(admit_half());
-    if (properties.timer.waits()) {
-      return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
-                    "a transactional message cannot have a delivery time (TIMER_*)");
-    }
-  }
-  std::int64_t out_ms = 0;
-  if (!delayed && !dead && properties.timer.waits()) {
-    const auto timer = timer_out_ms(properties.timer);
-    if (!timer) return std::unexpected(timer.error());
-    out_ms = *timer;
-  }
-  // Each queue adds an offset and a position to the properties.
-  constexpr std::size_t kLightQueueBytes = 40;
-  const std::size_t lite_bytes =
-      light_queues->empty() ? properties.lite.size()
-                            : kLightQueueBytes * protocol::light_queue_names(*light_queues).size();
-  if (properties.sharding) target.type = MessageType::kFifo;
-  if (delayed || dead || half || out_ms > 0 || digest) {
-    uniq_key_ = properties.uniq_key;  // it points into what is edited now
-    properties.uniq_key = uniq_key_;
-  }
-  if (digest) digest->append_to(properties_);
-  if (dead) {
-    edit(properties_, [](auto& p) { p.set(protocol::property::kDelay, "-1"); });
-  } else if (half) {
-    // A delay level has no effect, as in RocketMQ's clients.
-    if (delayed) edit(properties_, [](auto& p) { p.erase(protocol::property::kDelay); });
-    if (!protocol::find_property(properties_, protocol::property::kTransactionId)) {
-      protocol::append_property(properties_, protocol::property::kTransactionId, uniq_key_);
-    }
-    keep_half(target, properties_);
-  } else if (delayed) {
-    delay(context_.storage, properties.delay_level, target, properties_);
-  } else if (out_ms > 0) {
-    recall_handle_ = protocol::encode_recall_handle(target.topic, context_.config.broker_name,
-                                                    out_ms + 1, properties.uniq_key);
-    wait_for_time(out_ms, target, properties_);
-  }
-  // What has to wait goes there when its time has come.
-  const bool waits = delayed || half || out_ms > 0;
-  if (waits && !light_queues->empty()) {
-    protocol::append_property(properties_, protocol::property::kLiteQueue, *light_queues);
-  }
-  if (out_ms > 0 || (waits && lite_bytes > 0)) {
-    GANTRY_TRY(check_spare_bytes(properties_, send.topic.size() + lite_bytes));
-  }
-  const auto appended =
-      waits ? append(send, target, send.flag, send.body, {}, {}, out_ms)
-            : append(send, target, send.flag, send.body, properties.lite, *light_queues);
-  if (!appended) return std::unexpected(appended.error());
+  const auto appended = append(send, message, placement);
+  if (!appended) return std::unexpected(put_failure(appended.error()));
   if (dry_run_) return Sent();
-  if (dead) {
+  if (placement.delivery == Delivery::kDead) {
     ++context_.stats.group_topic(send.topic, send.topic.substr(state::kRetryTopicPrefix.size()))
           .dead_letters;
   }
   if (digest) deduplicator_.add(*digest, *appended);
   protocol::append_message_id(message_ids_, context_.store_host, appended->position);
-  Sent sent{appended->end, queue_id, appended->queue_offset, message_ids_, properties.uniq_key};
-  if (out_ms > 0) sent.recall_handle = recall_handle_;
-  sent.wait = properties.wait;
-  return sent;
+  return Sent{appended->end,
+              queue_id,
+              appended->queue_offset,
+              message_ids_,
+              properties.uniq_key,
+              placement.delivery == Delivery::kTimer ? recall_handle_ : std::string_view(),
+              properties.wait};
+}
+
+Verdict MessageSender::redirect(const ClientProperties& properties, Placement& placement) {
+  Target& target = placement.target;
+  const std::string_view topic = target.topic;
+  switch (placement.delivery) {
+    case Delivery::kImmediate:
+      return {};
+    case Delivery::kDead:
+      edit(properties_, [](auto& p) { p.set(protocol::property::kDelay, "-1"); });
+      return {};
+    case Delivery::kHalf:
+      // A delay level has no effect, as in RocketMQ's clients.
+      if (properties.delay_level > 0)
+        edit(properties_, [](auto& p) { p.erase(protocol::property::kDelay); });
+      if (!protocol::find_property(properties_, protocol::property::kTransactionId)) {
+        protocol::append_property(properties_, protocol::property::kTransactionId, uniq_key_);
+      }
+      keep_half(target, properties_);
+      break;
+    case Delivery::kDelayed:
+      delay(context_.storage, properties.delay_level, target, properties_);
+      break;
+    case Delivery::kTimer:
+      recall_handle_ = protocol::encode_recall_handle(topic, context_.config.broker_name,
+                                                      placement.out_ms + 1, uniq_key_);
+      wait_for_time(placement.out_ms, target, properties_);
+      break;
+  }
+  // A pending message joins its lite topic or light message queues only when it is delivered.
+  std::size_t link_bytes = std::exchange(placement.lite, {}).size();
+  if (const std::string queues = std::exchange(placement.light_queues, {}); !queues.empty()) {
+    constexpr std::size_t kLightQueueBytes = 40;  // an offset and a position
+    protocol::append_property(properties_, protocol::property::kLiteQueue, queues);
+    link_bytes = kLightQueueBytes * protocol::light_queue_names(queues).size();
+  }
+  if (placement.delivery != Delivery::kTimer && link_bytes == 0) return {};
+  return check_spare_bytes(properties_, topic.size() + link_bytes);
+}
+
+Result<Appended> MessageSender::append(const SendRequest& send, const protocol::BatchItem& item,
+                                       const Placement& placement) {
+  const OutgoingMessage message{.topic = placement.target.topic,
+                                .queue_id = placement.target.queue_id,
+                                .flag = item.flag,
+                                .sys_flag = send.sys_flag & protocol::sys_flag::kClientMask &
+                                            ~protocol::sys_flag::kTransactionMask,
+                                .born_timestamp_ms = send.born_timestamp_ms,
+                                .born_host = send.born_host,
+                                .reconsume_times = send.reconsume_times,
+                                .body = item.body,
+                                .properties = properties_,
+                                .type = placement.target.type,
+                                .lite = placement.lite,
+                                .light_queues = placement.light_queues,
+                                .store_ms = placement.target.store_ms};
+  if (dry_run_) {
+    const auto size = appender_.check(message);
+    if (!size) return std::unexpected(size.error());
+    dry_run_->largest = std::max(dry_run_->largest, *size);
+    dry_run_->total += *size;
+    return Appended();
+  }
+  if (placement.delivery == Delivery::kTimer) return timers_.append(message, placement.out_ms);
+  return appender_.append(message);
 }
 
 bool MessageSender::may_fail_midway(const SendRequest& send, const protocol::TopicConfig& topic,
@@ -467,7 +329,7 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
     const bool is_first = i == 0;
     if (!is_first) message_ids_.push_back(',');
     const auto one =
-        send_item(send, topic, target, (*items)[i], digests_.empty() ? kNoDigest : digests_[i]);
+        send_message(send, topic, &target, (*items)[i], digests_.empty() ? kNoDigest : digests_[i]);
     if (!one) return one;
     if (is_first) {
       sent.queue_id = one->queue_id;
@@ -479,32 +341,6 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
   }
   sent.message_ids = message_ids_;
   sent.messages = std::ssize(*items);
-  return sent;
-}
-
-std::expected<Sent, SendRefusal> MessageSender::send_item(
-    const SendRequest& send, const protocol::TopicConfig& topic, const Target& target,
-    const protocol::BatchItem& item, const std::optional<MessageDigest>& digest) {
-  ClientProperties properties =
-      rewrite_properties(item.properties, broker_properties(), ids_, context_.clock, properties_);
-  if (digest) {
-    const auto original = deduplicator_.find(send.topic, item, *digest);
-    if (!original) return std::unexpected(original.error());
-    if (*original) return sent_before(**original);
-  }
-  if (digest) digest->append_to(properties_);
-  if (!topic.has_lites()) properties.lite = {};
-  if (!properties.lite.empty()) {
-    GANTRY_TRY(admit_lite(target.topic, properties.lite));
-  }
-  const auto light_queues = light_queues_of(send, properties);
-  if (!light_queues) return std::unexpected(light_queues.error());
-  const auto appended = append(send, target, item.flag, item.body, properties.lite, *light_queues);
-  if (!appended) return std::unexpected(appended.error());
-  if (digest && !dry_run_) deduplicator_.add(*digest, *appended);
-  protocol::append_message_id(message_ids_, context_.store_host, appended->position);
-  Sent sent{appended->end, target.queue_id, appended->queue_offset, {}, {}};
-  sent.wait = properties.wait;
   return sent;
 }
 
@@ -526,37 +362,6 @@ Sent MessageSender::sent_before(const protocol::RecordView& original) {
   }
   sent.is_duplicate = true;
   return sent;
-}
-
-std::expected<Appended, Refusal> MessageSender::append(const SendRequest& send,
-                                                       const Target& target, std::int32_t flag,
-                                                       std::string_view body, std::string_view lite,
-                                                       std::string_view light_queues,
-                                                       std::int64_t out_ms) {
-  const OutgoingMessage message{.topic = target.topic,
-                                .queue_id = target.queue_id,
-                                .flag = flag,
-                                .sys_flag = send.sys_flag & protocol::sys_flag::kClientMask &
-                                            ~protocol::sys_flag::kTransactionMask,
-                                .born_timestamp_ms = send.born_timestamp_ms,
-                                .born_host = send.born_host,
-                                .reconsume_times = send.reconsume_times,
-                                .body = body,
-                                .properties = properties_,
-                                .type = target.type,
-                                .lite = lite,
-                                .light_queues = light_queues,
-                                .store_ms = target.store_ms};
-  if (dry_run_) {
-    const auto size = appender_.check(message);
-    if (!size) return std::unexpected(put_failure(size.error()));
-    dry_run_->largest = std::max(dry_run_->largest, *size);
-    dry_run_->total += *size;
-    return Appended();
-  }
-  const auto appended = out_ms > 0 ? timers_.append(message, out_ms) : appender_.append(message);
-  if (!appended) return std::unexpected(put_failure(appended.error()));
-  return *appended;
 }
 
 }  // namespace gantry::broker

@@ -61,6 +61,16 @@ class MessageSender {
     TopicResolver topics;
     std::size_t largest = 0, total = 0;  // bytes of records
   };
+  enum class Delivery : std::uint8_t { kImmediate, kDelayed, kTimer, kHalf, kDead };
+  // How and where one message is stored.
+  struct Placement {
+    Target target;
+    Delivery delivery = Delivery::kImmediate;
+    std::int64_t out_ms = 0;  // when a timer is due
+    std::string_view lite{};
+    std::string light_queues{};  // separated by commas
+  };
+
   std::expected<Sent, SendRefusal> send_to(const SendRequest& send,
                                            const protocol::TopicConfig& config);
   // A cheap test that spares most batches their dry run. Fills digests_.
@@ -71,17 +81,22 @@ class MessageSender {
                                                      const protocol::TopicConfig& topic);
   std::expected<Sent, SendRefusal> send_single(const SendRequest& send,
                                                const protocol::TopicConfig& topic);
-  std::expected<Sent, SendRefusal> store_single(const SendRequest& send,
-                                                const protocol::TopicConfig& topic,
-                                                ClientProperties& properties,
-                                                const std::optional<MessageDigest>& digest);
   std::expected<Sent, SendRefusal> send_batch(const SendRequest& send,
                                               const protocol::TopicConfig& topic);
-  // Appends the item's id to message_ids_.
-  std::expected<Sent, SendRefusal> send_item(const SendRequest& send,
-                                             const protocol::TopicConfig& topic,
-                                             const Target& target, const protocol::BatchItem& item,
-                                             const std::optional<MessageDigest>& digest);
+  // Deduplicates, classifies and stores one message, and appends its id to message_ids_.
+  // `batch_target` is null for a single send.
+  std::expected<Sent, SendRefusal> send_message(const SendRequest& send,
+                                                const protocol::TopicConfig& topic,
+                                                const Target* batch_target,
+                                                const protocol::BatchItem& message,
+                                                const std::optional<MessageDigest>& digest);
+  // Completes `placement`, which begins as an immediate delivery to the requested queue.
+  Verdict classify(const SendRequest& send, const protocol::TopicConfig& topic,
+                   const ClientProperties& properties, Placement& placement);
+  // Points a pending message to its system topic, and records its real target in properties_.
+  Verdict redirect(const ClientProperties& properties, Placement& placement);
+  Result<Appended> append(const SendRequest& send, const protocol::BatchItem& item,
+                          const Placement& placement);
   // The result of the attempt that stored it. Appends its id to message_ids_.
   Sent sent_before(const protocol::RecordView& original);
   // Whether a message that a consumer sends back to %RETRY%group has been delivered often enough:
@@ -91,11 +106,6 @@ class MessageSender {
   Verdict admit_half() const;
   // When a message is due that waits for its time; 0: it does not.
   std::expected<std::int64_t, Refusal> timer_out_ms(const TimerProperties& timer) const;
-  // `out_ms`: see timer_out_ms().
-  std::expected<Appended, Refusal> append(const SendRequest& send, const Target& target,
-                                          std::int32_t flag, std::string_view body,
-                                          std::string_view lite, std::string_view light_queues,
-                                          std::int64_t out_ms = 0);
   // The checked list of the light message queues that the message goes to; empty: none.
   std::expected<std::string, Refusal> light_queues_of(const SendRequest& send,
                                                       const ClientProperties& properties);

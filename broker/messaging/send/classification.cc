@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of MessageSender that decides how a message is stored, or refuses it. It appends no
+// message.
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/common/retry_topics.h"
+#include "broker/messaging/queue/light_queues.h"
+#include "broker/messaging/schedule/timer_times.h"
+#include "broker/messaging/send/message_sender.h"
+#include "protocol/lite.h"
+#include "state/commands.h"
+#include "state/name_rules.h"
+
+namespace gantry::broker {
+namespace {
+
+using protocol::ResponseCode;
+
+Verdict check_level(const MessagingContext& context, std::int32_t needed,
+                    std::string_view feature) {
+  const std::int32_t level = context.storage.proposals().feature_level();
+  if (level >= needed) return {};
+  return refuse(ResponseCode::kSystemError, Cause::kOldMember,
+                fmt::format("{} need feature level {}, the broker set is at level {}: a member "
+                            "runs an older release or is not connected",
+                            feature, needed, level));
+}
+
+}  // namespace
+
+Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicConfig& topic,
+                                const ClientProperties& properties, Placement& placement) {
+  Target& target = placement.target;
+  if (!send.batch && properties.sharding) target.type = MessageType::kFifo;
+  if (state::is_retry_topic(send.topic)) {
+    const auto dead = is_dead(send);
+    if (!dead) return std::unexpected(dead.error());
+    if (*dead) {
+      placement = {{dlq_topic_, 0, target.type}, Delivery::kDead};
+      return {};
+    }
+  }
+  if (!properties.lite.empty() && topic.has_lites()) {
+    GANTRY_TRY(admit_lite(send.topic, properties.lite));
+    placement.lite = properties.lite;
+  } else if (!properties.light_queues.empty() && dispatches_to_light_queues(context_, send.topic)) {
+    auto light_queues = light_queues_of(send, properties);
+    if (!light_queues) return std::unexpected(light_queues.error());
+    placement.light_queues = *std::move(light_queues);
+  }
+  if (send.batch) return {};  // a batch is delivered at once, and stays in one queue
+
+  if (properties.priority)
+    target.queue_id = std::min(*properties.priority, std::max(1, topic.write_queue_nums) - 1);
+  const bool has_delay_level = properties.delay_level > 0;
+  // A consumer's retry of a transactional message begins no new transaction.
+  if (properties.transaction && (send.reconsume_times <= 0 || !has_delay_level)) {
+    GANTRY_TRY(admit_half());
+    if (properties.timer.waits()) {
+      return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                    "a transactional message cannot have a delivery time (TIMER_*)");
+    }
+    placement.delivery = Delivery::kHalf;
+  } else if (has_delay_level) {
+    placement.delivery = Delivery::kDelayed;
+  } else if (properties.timer.waits()) {
+    const auto out_ms = timer_out_ms(properties.timer);
+    if (!out_ms) return std::unexpected(out_ms.error());
+    placement.out_ms = *out_ms;
+    if (*out_ms > 0) placement.delivery = Delivery::kTimer;
+  }
+  return {};
+}
+
+std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
+  const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
+  // A POP retry topic, to which the mirror sends. POP dead-letters when it delivers.
+  const state::Proposals& tables = context_.storage.proposals();
+  if (tables.find_group(group) == nullptr && send.max_reconsume_times == INT32_MAX &&
+      retry_topic_has_group(tables, send.topic)) {
+    return false;
+  }
+  const auto* config =
+      dry_run_ ? groups_.preview(group, send.user) : groups_.find_or_create(group, send.user);
+  if (config == nullptr) {
+    return std::unexpected(groups_.not_found(
+        group, send.user, fmt::format("subscription group not exist, {}", group)));
+  }
+  if (send.reconsume_times <= send.max_reconsume_times.value_or(config->retry_max_times) &&
+      !locks_.any_held(group)) {
+    return false;
+  }
+  const auto dlq = (dry_run_ ? dry_run_->topics : topics_).dlq_topic(group);
+  if (!dlq) return refuse(ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark);
+  dlq_topic_ = (*dlq)->topic_name;
+  return true;
+}
+
+Verdict MessageSender::admit_half() const {
+  if (context_.config.reject_transaction_message) {
+    return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
+                  fmt::format("the broker[{}] sending transaction message is forbidden",
+                              context_.config.broker_ip1));
+  }
+  GANTRY_TRY(check_level(context_, state::kTransactionsLevel, "transactional messages"));
+  const std::size_t open = context_.storage.state().transactions().all().size();
+  if (!transaction_pressure_limit_.has_capacity(open_transactions_max_, open)) {
+    return refuse(ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
+                  fmt::format("{} transactions are open, which is the limit", open));
+  }
+  return {};
+}
+
+Verdict MessageSender::admit_lite(std::string_view topic, std::string_view lite) const {
+  if (!protocol::is_valid_lite_name(lite)) {
+    return refuse(
+        ResponseCode::kMessageIllegal, Cause::kBadName,
+        fmt::format("__LITE_TOPIC '{}': 1 to {} letters, digits, '-' and '_' are expected",
+                    lite.substr(0, 200), protocol::kLiteNameBytesMax));
+  }
+  GANTRY_TRY(check_level(context_, state::kLiteLevel, "lite topics"));
+  const state::LiteTable& lites = context_.storage.state().lites();
+  if (lite_pressure_limit_.has_capacity(lites_max_, lites.size()) ||
+      lites.find(topic, lite) != nullptr)
+    return {};
+  return refuse(ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
+                fmt::format("there are {} lite topics, which exhausts the broker's memory budget "
+                            "for them; see lite.topic.expiration",
+                            lites.size()));
+}
+
+std::expected<std::string, Refusal> MessageSender::light_queues_of(
+    const SendRequest& send, const ClientProperties& properties) {
+  const auto names = protocol::light_queue_names(properties.light_queues);
+  if (names.size() > protocol::kLightQueuesPerMessageMax) {
+    return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
+                  fmt::format("INNER_MULTI_DISPATCH names more than {} queues",
+                              protocol::kLightQueuesPerMessageMax));
+  }
+  if (!names.empty())
+    GANTRY_TRY(check_level(context_, state::kLightQueuesLevel, "light message queues"));
+  const state::LiteTable& lites = context_.storage.state().lites();
+  std::string list;
+  for (const std::string_view name : names) {
+    if (!is_light_queue(context_, name)) {
+      return refuse(
+          ResponseCode::kMessageIllegal, Cause::kBadName,
+          fmt::format("INNER_MULTI_DISPATCH '{}': expected a name that begins with %LMQ%, "
+                      "has at most {} bytes and no control character, and is no topic",
+                      name.substr(0, 200), protocol::kLightQueueNameBytesMax));
+    }
+    if (send.check && !send.check(name, access::kPub)) {
+      return refuse(ResponseCode::kNoPermission, Cause::kNotAllowed,
+                    fmt::format("the user may not publish to Topic:{}", name));
+    }
+    if (lites.find_queue(name) == nullptr &&
+        !lite_pressure_limit_.has_capacity(lites_max_, lites.size())) {
+      return refuse(ResponseCode::kLmqQuotaExceeded, Cause::kTooManyLiteTopics,
+                    fmt::format("there are {} light message queues and lite topics, which exhausts "
+                                "the broker's memory budget for them",
+                                lites.size()));
+    }
+    if (quotas_.any()) {
+      SendQuota& quota = quotas_.sends;
+      auto verdict =
+          quota.check(light_payers_.emplace_back(quota.payers({}, name)), send.born_host);
+      if (!verdict && !send.continues_request) return std::unexpected(std::move(verdict).error());
+    }
+    list.append(list.empty() ? "" : ",").append(name);
+  }
+  return list;
+}
+
+std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
+    const TimerProperties& timer) const {
+  // Store time may be some milliseconds behind the wall clock, and it is what the record will show.
+  const replog::Log& log = context_.storage.log();
+  const std::int64_t now_ms =
+      timer.deliver_ms.empty() ? 0
+                               : std::min(log.store_clock().time_of_day_ms(), log.store_time_ms());
+  const auto wait = wait_ms(context_.config, timer, now_ms);
+  if (!wait || *wait == 0) return wait;
+  GANTRY_TRY(check_level(context_, state::kTimersLevel, "messages with a delivery time"));
+  return timers_.out_ms_in(*wait);
+}
+
+}  // namespace gantry::broker
