@@ -14,9 +14,12 @@ gantry_precompile(NAME gantry_headers HEADERS ${GANTRY_COMMON_HEADERS} LINK fmt:
 add_subdirectory(libs)
 add_subdirectory(namesrv)
 add_subdirectory(broker)
+add_subdirectory(cli)
+if(GANTRY_MINIMAL)
+  return()
+endif()
 add_subdirectory(sidecar)
 add_subdirectory(operator)
-add_subdirectory(cli)
 # What people run, without the tests.
 set(products gantry gantry-broker gantry-namesrv gantry-operator gantry-cluster-operator gantry-sidecar gantry-compat)
 add_custom_target(products DEPENDS ${products})

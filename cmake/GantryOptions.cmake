@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Language, warnings, sanitizers, compiler cache and linker, for every target of the project.
 option(GANTRY_TESTS "Build the unit, script and simulation tests" ON)
+option(GANTRY_MINIMAL "Configure only what the program gantry needs: no operators, sidecar or tests" OFF)
 option(GANTRY_FUZZ "Build the fuzzers (needs clang)" OFF)
 option(GANTRY_BENCH "Build the micro benchmarks (needs Google Benchmark)" OFF)
 option(GANTRY_WERROR "Treat warnings as errors, as the presets do" OFF)
@@ -23,6 +24,14 @@ endif()
 find_program(GANTRY_MOLD mold)
 if(GANTRY_MOLD)
   add_link_options(-fuse-ld=mold)
+endif()
+
+# g++ spends much of a large unit's time on its garbage collector. Where memory allows, it starts only at 1.5 GB.
+cmake_host_system_information(RESULT host_mib QUERY TOTAL_PHYSICAL_MEMORY)
+cmake_host_system_information(RESULT host_cpus QUERY NUMBER_OF_LOGICAL_CORES)
+math(EXPR mib_per_job "${host_mib} / (${host_cpus} + 1)")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND mib_per_job GREATER 4000)
+  add_compile_options(--param=ggc-min-heapsize=1500000 --param=ggc-min-expand=30)
 endif()
 
 # Invariants are checked in every build: a member that goes on with a broken one can spread the damage.

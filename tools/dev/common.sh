@@ -65,7 +65,7 @@ build() { # PRESET TARGET...
   local preset=$1
   shift
   [ "$preset" != dev ] || install_packages "${clang_packages[@]}"
-  if [ ! "build/$preset/build.ninja" -nt CMakePresets.json ]; then
+  if [ ! "build/$preset/build.ninja" -nt CMakePresets.json ] || grep -qs MINIMAL:BOOL=ON "build/$preset/CMakeCache.txt"; then
     cmake --preset "$preset" >&2 || return
   fi
   ninja -C "build/$preset" "$@" >&2

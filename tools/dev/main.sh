@@ -47,8 +47,10 @@ case "${1:-help}" in
     if ! is_supported_system && [ -z "${GANTRY_NATIVE:-}" ] && command -v docker > /dev/null; then
       exec "$here/container.sh" "$data" "$@"
     fi
-    install_packages "${build_packages[@]}" "${test_libraries[@]}"
-    build release gantry
+    install_packages "${run_packages[@]}"
+    # Later commands configure the rest of this tree, and reuse its objects.
+    [ build/release/build.ninja -nt CMakePresets.json ] || cmake --preset release -DGANTRY_MINIMAL=ON >&2
+    ninja -C build/release gantry >&2
     exec build/release/bin/gantry up --data "$data" "$@"
     ;;
   build)

@@ -19,9 +19,9 @@ Result<void> put(Result<T> read, T& to) {
 }
 
 Result<raft_transport::Secrets> read_raft_secrets(const std::string& path) {
-  constexpr std::size_t kFileBytesMax = 64 << 10;
+  constexpr std::size_t kSecretBytesMax = 64 << 10;
   secrets::forbid_core_files();
-  const auto text = io::read_file(io::posix_file_system(), path, kFileBytesMax);
+  const auto text = io::read_file(io::posix_file_system(), path, kSecretBytesMax);
   if (!text) return make_error(text.error().code, "raftSecretFile: " + text.error().message);
   auto parsed = raft_transport::Secrets::parse(*text);
   if (!parsed) parsed.error().message.insert(0, "raftSecretFile: " + path + ": ");

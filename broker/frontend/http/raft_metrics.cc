@@ -74,7 +74,7 @@ void collect_raft(const storage::StoreView& storage, Sink& sink) {
                                        .help = "Leader changes seen by this member"};
   static constexpr MetricSpec kMatch{.name = "gantry_raft_match_position",
                                      .help = "Written position of a member, known to the leader"};
-  static constexpr MetricSpec kLag{
+  static constexpr MetricSpec kMemberLag{
       .name = "gantry_raft_lag_bytes",
       .help = "Replication lag of a member behind the end of the leader's log"};
   static constexpr MetricSpec kMemberInfo{.name = "gantry_raft_member_info",
@@ -94,7 +94,7 @@ void collect_raft(const storage::StoreView& storage, Sink& sink) {
   if (!status.is_elected()) return;
   for (const auto& follower : status.followers()) {
     sink.sample(kMatch, {{"member", follower.id}}, bytes_of(follower.written));
-    sink.sample(kLag, {{"member", follower.id}}, static_cast<double>(follower.lag_bytes));
+    sink.sample(kMemberLag, {{"member", follower.id}}, static_cast<double>(follower.lag_bytes));
   }
 }
 
