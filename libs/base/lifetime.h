@@ -3,6 +3,7 @@
 //
 //   loop_.post(lifetime_.guard([this] { go_on(); }));
 //
+// CONTRIBUTING.md says which callbacks need this.
 // An owner whose destructor runs pending functions must end its lifetime first.
 #pragma once
 

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The CommitLog of one member. It keeps bytes; what they mean to the group (who may append, what is
-// committed, what has to be cut) is decided by its driver, the Replica. The leader's way of a
-// record:
+// The CommitLog of one member. It only stores bytes: the Replica decides who may append, what is
+// committed and what is truncated. On the leader, a record takes these steps:
 //
-//   reserve() -> encode in place -> publish()          during a turn, many records
-//   turn end: one pwritev per file                      = written
+//   reserve() -> encode in place -> publish()          many records per loop iteration
+//   iteration end: one pwritev per file                = written
 //   worker: fdatasync                                   = durable
 //   LogDriver: written, durable -> commit_to()
 //   LogListener::apply() for each committed record, then on_committed()
 //
-// A follower's way begins with accept() instead. Nothing uncommitted is visible outside. Everything
-// here runs on the log shard.
+// A follower begins with accept() instead. Readers never see uncommitted records. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -53,28 +51,26 @@ namespace gantry::replog {
 
 class LogRepair;
 
-// Who applies committed records: queues, index, state. Owned by the broker, outlives the log.
+// Applies committed records to the queues, the index and the state. It outlives the log.
 class LogListener {
  public:
   virtual ~LogListener() = default;
-  // Every committed record once, in order; also during recovery. The views are valid during the
-  // call. An error means this member cannot go on (a command above its feature level): the process
-  // ends with it as the last line.
+  // Receives each committed record once, in order, also during recovery. The views are valid during
+  // the call. An error, such as a command above this member's feature level, ends the process.
   virtual Result<void> apply(const protocol::RecordView& record) = 0;
   // After a batch of apply(): everything below `committed` is committed and applied.
   virtual void on_committed(LogPosition committed) = 0;
 };
 
-// Who decides about the log: told at the end of a turn what is in the files, and what is on disk.
-// Owns or outlives the log.
+// Hears of the log's progress, and decides what to commit. It owns or outlives the log.
 class LogDriver {
  public:
   virtual ~LogDriver() = default;
   virtual void on_written(LogPosition written) = 0;
   virtual void on_durable(LogPosition durable) = 0;
-  // Everything below is applied and visible.
+  // All records below `applied` are visible to readers.
   virtual void on_applied(LogPosition applied) = 0;
-  // Retention removed the log below.
+  // Retention has deleted the log below `begin`.
   virtual void on_trimmed(LogPosition begin) = 0;
 };
 
@@ -82,12 +78,12 @@ struct LogOptions {
   std::string commit_log_directory;
   std::string raft_directory;  // hard state and checkpoint
   std::int64_t file_bytes = 1LL << 30;
-  FlushMode flush_mode = FlushMode::kAsync;       // what a term that this member begins will say
+  FlushMode flush_mode = FlushMode::kAsync;       // for the terms that this member leads
   std::chrono::milliseconds flush_interval{500};  // ASYNC_FLUSH
   std::size_t tail_cache_bytes = 128U << 20;
   std::size_t block_cache_bytes = 16U << 20;
   std::int64_t uncommitted_bytes_max = 64 << 20;
-  std::int64_t record_bytes_max = 8 << 20;  // of new records
+  std::int64_t record_bytes_max = 8 << 20;  // limits only new records
   // Stored records may date from a higher limit, or come from a leader that has one.
   std::int64_t stored_bytes_max() const {
     return std::max<std::int64_t>(record_bytes_max, 17 << 20);
@@ -95,13 +91,13 @@ struct LogOptions {
   bool recreates_files = false;  // see LogFiles::Options
   // A single member does not start if it has lost stored records after this position.
   LogPosition accepted_loss_end{INT64_MAX};
-  std::string new_member_uuid = make_member_uuid();  // of a store that is new
-  // Called with the last words when the process must not go on (a failed write or sync of the log,
-  // a record that cannot be applied); must not return. Default: logs and exits with 70.
+  std::string new_member_uuid = make_member_uuid();  // used only if the store is new
+  // Ends the process after a failed write or sync, or a record that cannot be applied. It must not
+  // return. The default logs the message and exits with status 70.
   std::function<void(const std::string&)> fatal;
 };
 
-// What recover() found. Records up to `committed` have been applied.
+// The result of recover(). Records up to `committed` have been applied.
 struct RecoveredLog {
   ScanResult scan;
   LogPosition committed;
@@ -113,7 +109,7 @@ struct RecoveredLog {
 enum class AppendKind : std::uint8_t {
   kMessage,
   kStoredAgain,  // accepted earlier, possibly under a higher size limit
-  kRelocated,    // the same, so that its file can be deleted: also after set_disk_full(true)
+  kRelocated,    // moved so that its file can be deleted; allowed even if the disk is full
   kInternal,     // may use the reserve file
 };
 
@@ -134,25 +130,24 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<void> open();
   bool created() const { return created_; }  // the store was empty of Gantry's files
   const std::optional<Checkpoint>& last_checkpoint() const { return checkpoint_->value(); }
-  // After the checkpoint of a clean stop.
+  // Call it after the checkpoint of a clean stop.
   void remove_write_mark() { mark_.remove(fs_); }
   TruncatedTail& truncated_tail() { return truncated_tail_; }
-  // Verifies [from, end of the log), cuts a torn tail, and replays to `listener` what is committed:
-  // everything below `known_committed`, and all that was written while this member was the only
-  // voter. `epochs` and `membership`: as known from the state snapshot, or the membership that the
-  // group began with. A range that is damaged but
-  // followed by valid records is reported; a member that has others to ask is cut there.
-  // The state and the queues have all records before `indexed`, so readers notice damage there.
+  // Verifies the log from `from` on, truncates a torn tail, and replays the committed records to
+  // `listener`. Those are the records below `known_committed`, and all that this member wrote as
+  // the only voter. `epochs` and `membership` come from the snapshot, or from the set's formation.
+  // Damage that valid records follow is reported, and a member with peers truncates there. Records
+  // before `indexed` are already in the state and the queues, so readers notice damage in them.
   Result<RecoveredLog> recover(LogPosition from, EpochTable epochs,
                                raft::MembershipLog::Entry membership, LogPosition known_committed,
                                LogListener& listener, LogPosition indexed = LogPosition(0));
-  // Makes room for appends, starts the threads. `driver` is told from now on.
+  // Allocates files for appends and starts the threads. `driver` is notified from now on.
   Result<void> start(LogDriver& driver);
 
   // --- appending (leader) -----------------------------------------------------------------------
   bool leading() const { return leading_; }
-  // Room for one record; its position is final. kDiskFull, kBusy (too much uncommitted),
-  // kUnavailable (not the leader, or stopping), kInvalidArgument (larger than record_bytes_max).
+  // Reserves the final position of one record. Fails with kDiskFull, kBusy (too many uncommitted
+  // bytes), kUnavailable (not leading, or stopping) or kInvalidArgument (size > record_bytes_max).
   Result<Reservation> reserve(std::size_t size, AppendKind kind = AppendKind::kMessage);
   // Success: reserve() will accept records of `total` bytes that are appended right now, none of
   // them larger than `largest`. The errors are those of reserve().
@@ -160,17 +155,18 @@ class Log final : public CommandLog, private runtime::IterationHook {
                                AppendKind kind = AppendKind::kMessage);
   void publish(const Reservation& reservation);
   std::int64_t store_time_ms() const { return store_clock_.now_ms(); }
-  // Whoever lets it step or judge has written down by how much store time moves.
+  // Before a caller steps this clock, it must log the size of the step (storage::StoreTime).
   StoreClock& store_clock() { return store_clock_; }
   const StoreClock& store_clock() const { return store_clock_; }
   void append_command(std::string body, Done done) override;
   const protocol::RecordHost& store_host() const { return store_host_; }
 
   // --- driving ----------------------------------------------------------------------------------
-  // The largest end of a record in (from, from + bytes_max], or the end of the first one; a blank
-  // and the record behind it are one. Only from memory; nullopt: not there.
+  // Returns the last record end in (from, from + bytes_max], or else the end of the first record. A
+  // blank counts as part of the next record. Returns nullopt if the tail cache lacks the range.
   std::optional<LogPosition> bound_in_memory(LogPosition from, std::int64_t bytes_max) const;
-  // [from, to) as sent to members (a blank as its 8 bytes), from memory; valid until the next call.
+  // Collects [from, to) from the tail cache for replication; a blank is sent as its first 8 bytes.
+  // The slices are valid until the next call.
   void collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
   HardStateFile& hard_state() { return *hard_state_; }
   const LogFiles& files() const { return *files_; }
@@ -189,23 +185,22 @@ class Log final : public CommandLog, private runtime::IterationHook {
   const EpochTable& epochs() const { return epochs_; }
   FlushMode flush_mode() const { return flush_mode_; }
   std::int64_t file_bytes() const { return options_.file_bytes; }
-  // Of the last committed record.
+  // The store time of the last committed record.
   std::int64_t last_store_time_ms() const { return last_store_time_ms_; }
   bool disk_full() const { return disk_full_; }
   // Set by retention when the disk is fuller than allowed: messages are refused with kDiskFull.
   void set_disk_full(bool full) { disk_full_ = full; }
-  // SYNC_FLUSH: LogDriver::on_durable() for what is written comes by itself.
+  // True if SYNC_FLUSH is about to sync the written bytes without a call to flush().
   bool sync_follows() const {
     return flusher_ != nullptr && flush_mode_ == FlushMode::kSync && durable_ < written_;
   }
-  // A sync has been running for this long; 0: none is.
+  // How long the current sync has been running; 0 if there is none.
   std::int64_t sync_running_us() const;
 
   // --- reading ----------------------------------------------------------------------------------
-  // The verified record at `position`, `size` bytes long. Only committed records. The view is valid
-  // until the next call into the log.
-  // kNotFound: below begin() or not committed. kCorrupt: rotten (logged, counted, never served).
-  // *would_block: not in memory, or being repaired; fetch() it and ask again.
+  // Reads and verifies a committed record. The view is valid until the next call into the log.
+  // Fails with kNotFound if it is trimmed or uncommitted, and with kCorrupt on a bad checksum. Sets
+  // *would_block if the record is not in memory or is being repaired: fetch() it and ask again.
   Result<protocol::RecordView> read_record(LogPosition position, std::size_t size,
                                            bool* would_block) const;
   // The same for a record that is followed by others up to `run_end`, which will be read next.
@@ -214,16 +209,17 @@ class Log final : public CommandLog, private runtime::IterationHook {
                                            bool* would_block) const;
   // A hint that this record will be read soon. It only concerns the caches of the processor.
   void prefetch(LogPosition position, std::size_t size) const;
-  // The same without knowing the size. `missing`: what to fetch() if it is not in memory (kBusy).
+  // A range that a reader must fetch(), because it is not in memory.
   struct Missing {
     LogPosition position;
     std::size_t size = 0;
     auto operator<=>(const Missing&) const = default;
   };
+  // Like read_record() for an unknown size. It fails with kBusy if it sets `missing`.
   Result<protocol::RecordView> find_record(LogPosition position,
                                            std::optional<Missing>* missing) const;
-  // Store time of the record at `position`, without verifying the record. nullopt: there is none,
-  // or see `missing`.
+  // Reads a record's store time without verifying the record. Returns nullopt if there is no
+  // record, or if `missing` was set.
   std::optional<std::int64_t> find_store_time_ms(LogPosition position,
                                                  std::optional<Missing>* missing) const;
   void fetch(LogPosition position, std::size_t size, LogReader::Retry retry) const;
@@ -234,7 +230,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   }
   // As find_record, but waits for the disk; for tools and tests.
   Result<std::string> read_record_blocking(LogPosition position) const;
-  // Bytes as they are in the files; blocks. For start and for upkeep.
+  // Reads raw bytes from the files. It blocks, so only start-up and maintenance use it.
   Result<std::size_t> peek(LogPosition position, std::span<char> out) const;
   Result<ScanResult> scan(
       const ScanOptions& options, EpochTable& epochs,
@@ -242,7 +238,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   bool in_memory(LogPosition position) const;
 
   // --- repairs ----------------------------------------------------------------------------------
-  // It is told of reads that fail; null: nobody is.
+  // `repair` is notified of failed reads. It may be null.
   void set_repair(LogRepair* repair) { repair_ = repair; }
   // The next read of the range goes to the file.
   void forget_cached(LogPosition from, LogPosition to) const;
@@ -251,60 +247,60 @@ class Log final : public CommandLog, private runtime::IterationHook {
 
   // --- upkeep -----------------------------------------------------------------------------------
   void flush();  // asks for a sync of what is written
-  // A sync whose end is awaited elsewhere: begun on the shard, run on any thread.
+  // The files of one sync. The shard calls begin_sync(), and any thread may call run_sync().
   struct SyncWork {
     std::vector<std::shared_ptr<io::File>> files;
   };
   SyncWork begin_sync() const { return {files_->files_in(durable_, written_)}; }
   void run_sync(const SyncWork& work);
-  // What a checkpoint would say now; positions are limited to what is durable here.
+  // Builds a checkpoint in which no position exceeds durable().
   Checkpoint make_checkpoint(LogPosition queues_applied, LogPosition index_applied,
                              LogPosition index_from, bool clean) const;
-  // Any thread, one at a time: durable when it returns.
+  // The checkpoint is durable on return. Any thread may call this, but only one at a time.
   Result<void> save_checkpoint(const Checkpoint& checkpoint) {
     return checkpoint_->save(checkpoint);
   }
   Result<std::int64_t> trim(LogPosition position);  // deletes whole files below
-  // Refuses appends, writes and syncs what is there, tells the driver. Blocks. After it only
-  // reading works.
+  // Writes and syncs all records, and notifies the driver. It blocks. Afterwards the log is
+  // read-only.
   Result<void> stop();
 
   struct Stats {
     std::uint64_t records = 0, bytes = 0, writes = 0, corrupt_reads = 0;
     Durations syncs;
-    Durations commits;  // of what this member wrote as leader, a turn at a time, until applied
+    Durations commits;  // from the leader's write to its application, per loop iteration
   };
   Stats stats() const;
   const TailCache& tail_cache() const { return cache_; }
-  // Instead of LogOptions::tail_cache_bytes. What is not written and applied stays in any case.
+  // Overrides LogOptions::tail_cache_bytes. Records stay cached until they are written and applied.
   void limit_tail_cache(std::size_t bytes_max);
 
  private:
   // --- consensus: only the Replica may call these -----------------------------------------------
   friend class Replica;
   struct TermBegin {
-    LogPosition start, end;  // of the term: its blank, if any, and its record
+    LogPosition start, end;  // they enclose the term-start record and any blank before it
   };
-  // Appends the term-start record of `term`; from now on appends are taken.
+  // Appends the term-start record, and allows appends from then on.
   Result<TermBegin> begin_term(Term term, const protocol::RecordHost& store_host,
                                LogPosition apache_from = LogPosition(-1));
-  // Appends are refused from now on; commands that wait get `why`.
+  // Rejects further appends, and fails pending commands with `why`.
   void end_term(const Error& why);
-  // Messages and commands are taken: the term's first record is applied, leadership is not being
-  // handed over. False after every change of leadership.
+  // The log accepts messages and commands once the term's first record is applied, except during a
+  // leadership transfer. Each change of leader resets this to false.
   void set_accepting(bool accepting) { accepting_ = accepting; }
-  // The membership as a record: where it stands.
+  // Appends a membership record and returns its position.
   Result<raft::MembershipLog::Entry> append_membership(const raft::Membership& membership);
-  // The files for bytes up to `end` are there or can be made (kDiskFull).
+  // Allocates the files up to `end`, or fails with kDiskFull.
   Result<void> ensure_capacity(LogPosition end);
-  // Takes [from, to) out of `range`, which has been verified; `from` is end(). There is room. The
-  // flush mode follows the term.
+  // Appends [from, to) of the leader's verified `range`, and adopts the flush mode of its term.
+  // Requires from == end() and a successful ensure_capacity(to).
   void accept(LogPosition from, LogPosition to, const LogRange& range);
-  // Everything from `position` on is void: zeroed and synced when it returns.
+  // Deletes everything from `position` on. The bytes are zeroed and synced on return.
   Result<void> truncate(LogPosition position);
-  // Forgets the whole log; it goes on at `begin`, a multiple of the file size.
+  // Deletes the whole log and continues at `begin`, a multiple of the file size.
   Result<void> restart_at(LogPosition begin, EpochTable epochs);
-  // Everything below `position` is committed. Applies what is written of it.
+  // Commits the records below `position`, and applies those that are written.
   void commit_to(LogPosition position);
 
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
@@ -361,18 +357,19 @@ class Log final : public CommandLog, private runtime::IterationHook {
   WriteMark mark_;
   std::int64_t run_ = 0;
   std::optional<LogPosition> marked_end_;  // left by the last process, in this boot
-  bool mark_is_ahead_ = false;             // the log has nothing just below it
+  bool mark_is_ahead_ = false;             // the log ends before marked_end_
   bool created_ = false, same_boot_ = false, leading_ = false, accepting_ = false;
   bool stopping_ = false;
   bool disk_full_ = false;
   bool extending_ = false;
   bool applying_ = false, apply_posted_ = false;
   std::unique_ptr<runtime::TaskRunner> upkeep_;
+  // applied_ <= min(committed_, written_) and durable_ <= written_ <= end_
   LogPosition end_, written_, durable_, committed_, applied_;
-  LogPosition sync_asked_;  // a sync up to here is under way or done
-  LogPosition flush_to_;    // a membership, which waits for the disk in every mode, ends here
-  std::uint64_t truncations_ = 0;          // a sync that began before a truncation is ignored
-  CommitQueue<std::int64_t> uncommitted_;  // since when, in microseconds; one per turn, leader only
+  LogPosition sync_asked_;         // a sync up to here has been requested
+  LogPosition flush_to_;           // end of the last membership record, which is always synced
+  std::uint64_t truncations_ = 0;  // a sync that began before a truncation is ignored
+  CommitQueue<std::int64_t> uncommitted_;  // the leader's write times, in microseconds
   std::int64_t last_store_time_ms_ = 0;
   mutable StoreClock store_clock_;  // reading the time advances it
   CommitQueue<Done> commands_;

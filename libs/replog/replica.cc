@@ -130,7 +130,7 @@ void Replica::stop() {
   }
 }
 
-void Replica::show_life() {
+void Replica::send_due_heartbeats() {
   const std::int64_t now_us = clock_.steady_us();
   if (core_ == nullptr || stopped_ || now_us < next_sign_us_) return;
   next_sign_us_ = now_us + std::chrono::microseconds(options_.heartbeat).count();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One member of a broker set at work: drives the consensus core with the log, the transport and a
-// clock. Carries out what the core decides, in its order: hard state durable, cut, write, send,
-// commit. A group of one is the same code.
+// Connects the Raft core to the log, the transport and a clock. It executes the core's output in
+// this order: persist the hard state, truncate, write, send, commit. A single broker runs the same
+// code.
 //
 // Owned by the broker's storage, one per log; log shard only.
 #pragma once
@@ -54,13 +54,12 @@ class Replica final : public LogDriver, public raft::RecordBounds {
           Clock& clock, ReplicaOptions options);
   ~Replica() override;
 
-  // A member whose recovered membership is empty belongs to no group yet and waits for a leader. A
-  // sole voter leads at once.
+  // A member without a membership waits for a leader to add it. A sole voter leads at once.
   Result<void> start(RecoveredLog recovered);
-  // No ticks and messages any more; the log may still be stopped.
+  // Stops ticks and messages. The caller stops the log afterwards.
   void stop();
 
-  // A message of another member with the bytes that came beside it.
+  // Handles another member's message. `bytes` is its payload of log or snapshot data.
   void receive(raft::Message message, std::string_view bytes);
   void receive_repair(const raft::MemberId& sender, const RepairMessage& message,
                       std::string_view bytes);
@@ -70,42 +69,41 @@ class Replica final : public LogDriver, public raft::RecordBounds {
     if (core_) core_->set_introductions(introductions);
   }
 
-  // For work that keeps the shard busy for a long time and cannot be divided: if it calls this
-  // often, the others hear from this member at every heartbeat and hold no election. Changes
-  // nothing here.
-  void show_life();
+  // Sends heartbeats if they are due, and changes no state. Long work on the shard calls this
+  // often, so that the other members hold no election.
+  void send_due_heartbeats();
 
-  // Hands over leadership; see raft::Core.
+  // Transfers leadership; see raft::Core.
   Result<void> transfer(const raft::MemberId& target, bool leaves = false);
-  // Changes the membership; `done` when it is committed, or why not.
+  // `done` runs when the new membership is committed, or with the reason why it is not.
   void change_membership(const raft::Membership& next, Done done);
-  // See raft::Core. Durable when it returns; the new group's term begins within.
+  // Recovers without a majority (see raft::Core). On return, that is durable and a term has begun.
   Result<void> recover(const std::vector<raft::MemberId>& survivors);
   // See raft::Core. Durable when it returns.
   bool give_up(const raft::Membership& newer);
   // See raft::Core.
   void set_passive(bool passive);
-  // The group of a member that belongs to none (all stores were empty); counts from position 0.
+  // Sets the first membership of a broker set whose stores are all empty, valid from position 0.
   Result<void> form(const raft::Membership& membership);
 
   bool formed() const { return !core_->membership().members.empty(); }
-  // Leads and may decide.
+  // True if this member leads and its term's first record is applied.
   bool leading() const { return term_ready_; }
-  // ... and is not handing over.
+  // Like leading(), but false during a leadership transfer.
   bool accepting() const { return term_ready_ && core_->accepting(); }
   const raft::Core& core() const { return *core_; }
-  // The leader as a member; null: not known.
+  // Null if no leader is known.
   const raft::Member* leader() const;
   Log& log() { return log_; }
   LogRepair& repair() { return *repair_; }  // from start() on
-  // Of what this leader sends to the member; nullopt: it is being sent none.
+  // Returns nullopt unless this leader is sending a snapshot to the member.
   std::optional<SnapshotSender::Progress> snapshot_progress(const raft::MemberId& to) const {
     return snapshots_ ? snapshots_->progress(to) : std::nullopt;
   }
 
   struct Stats {
-    std::uint64_t elections = 0;       // that this member has stood in
-    std::uint64_t leader_changes = 0;  // to another leader, as seen here
+    std::uint64_t elections = 0;       // in which this member was a candidate
+    std::uint64_t leader_changes = 0;  // as observed by this member
   };
   const Stats& stats() const { return stats_; }
 
@@ -155,14 +153,14 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   std::vector<PendingChange> changes_;
   std::vector<io::Slice> slices_;
   bool processing_ = false, again_ = false, stopped_ = false;
-  bool leading_ = false;     // the log takes records of our term
-  bool term_ready_ = false;  // ... and the term's first record is applied
-  LogPosition term_end_;     // of the term-start record
+  bool leading_ = false;     // the log accepts records of this member's term
+  bool term_ready_ = false;  // implies leading_; the term's first record is applied
+  LogPosition term_end_;     // the end of the term-start record
   bool group_changed_ = false;
-  std::int64_t next_sign_us_ = 0;  // of life
+  std::int64_t next_sign_us_ = 0;  // when send_due_heartbeats() sends next
   Stats stats_;
   raft::MemberId last_leader_;
-  logging::LogDeduplicator news_;  // of messages that do not count
+  logging::LogDeduplicator news_;  // limits log lines about ignored messages
 };
 
 }  // namespace gantry::replog

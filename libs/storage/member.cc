@@ -32,7 +32,7 @@ Member::Member(Parts& parts, Checkpoints& checkpoints, replog::PeerTransport& tr
       queue_ends_(parts, proposals_),
       replica_(parts.loop, *parts.log, transport, *this, parts.clock, options) {
   if (parts.config.enable_lmq) proposals_.enable_light_groups();
-  parts.state.while_encoding([this] { replica_.show_life(); });
+  parts.state.while_encoding([this] { replica_.send_due_heartbeats(); });
 }
 
 Member::~Member() {

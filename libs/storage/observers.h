@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who is told what happens to the log and to this member. Both are called on the shard and belong
-// to whoever registers them.
+// Interfaces that report commits and changes of this member's role. They are called on the shard.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +13,13 @@ namespace gantry::storage {
 class CommitObserver {
  public:
   virtual ~CommitObserver() = default;
-  // A message became visible in (topic, queue_id) at `offset`.
+  // A message became visible in its queue.
   virtual void on_message(const protocol::RecordView& /*record*/, std::int64_t /*tags_code*/) {}
   // The same message became visible in a light message queue.
   virtual void on_light_message(std::string_view /*queue*/, QueueOffset /*offset*/,
                                 const protocol::RecordView& /*record*/,
                                 std::int64_t /*tags_code*/) {}
-  // Everything below is committed, applied and visible.
+  // All records below the position are committed, applied and visible.
   virtual void on_committed(LogPosition /*position*/) {}
 };
 
@@ -29,9 +28,9 @@ class RoleObserver {
   virtual ~RoleObserver() = default;
   // This member leads its broker set and may decide: everything before its term is applied.
   virtual void on_leading(Term /*term*/) {}
-  // It does not any more. What was not committed may vanish.
+  // This member no longer leads. Its uncommitted records may be truncated.
   virtual void on_following() {}
-  // Role, leader, term or membership are not what they were.
+  // The role, the leader, the term or the membership has changed.
   virtual void on_raft_changed() {}
 };
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Everything of a broker that is on disk: the log and its replica, the replicated state with its
-// snapshots, consume queues and key index. This class opens and closes them, and gives access to
-// them; see
-//   recovery.h     how they are brought into step when a store is opened
-//   applier.h      what happens for each committed record
-//   member.h       what happens when this member begins to lead, ceases to, or is given a snapshot
-//   checkpoints.h  what is written down for the next start
+// Opens and closes everything that a broker keeps on disk: the log and its replica, the replicated
+// state and its snapshots, the consume queues and the key index.
+//   store_view.h   gives services access to them
+//   recovery.h     makes them consistent when the store is opened
+//   applier.h      applies each committed record
+//   member.h       handles changes of role, and snapshots from the leader
+//   checkpoints.h  records where the next start can begin
 // Log shard only.
 #pragma once
 
@@ -31,9 +31,8 @@ class Storage final : public StoreView {
 
   // Takes the lock, opens and recovers. Runs before the shard does or on it; blocks.
   Result<void> open();
-  // Starts the replica. A group of one leads when its first record is applied, at the end of this
-  // turn (ASYNC_FLUSH) or when it is synced. `store_host` goes into records; `transport` outlives
-  // this object.
+  // Starts the replica. A single broker leads as soon as its first record is committed.
+  // `store_host` goes into records. `transport` outlives this object.
   Result<void> start(const protocol::RecordHost& store_host, replog::PeerTransport& transport);
   // Writes everything out and leaves the directory as Apache RocketMQ expects a cleanly stopped
   // one.

@@ -15,12 +15,12 @@ namespace gantry::storage {
 // changes. Appending messages and driving Raft need the Storage itself. Log shard only.
 class StoreView {
  public:
-  // From Storage::open() on.
+  // These are available after Storage::open().
   const replog::Log& log() const { return *parts_.log; }
   const replog::ScanResult& recovery() const { return recovered_.log.scan; }
-  // As far as the state knows: this member is the only voter of its set.
+  // True if the replicated state names this member as the only voter of its set.
   bool alone() const;
-  // From Storage::start() on.
+  // These are available after Storage::start().
   const replog::Replica& replica() const { return member_->replica(); }
   replog::RaftStatus raft() const { return replog::RaftStatus(replica()); }
   state::Proposals& proposals() { return member_->proposals(); }
@@ -28,17 +28,16 @@ class StoreView {
   StoreTime& store_time() { return member_->store_time(); }
   replog::LogRepair& log_repair() { return member_->replica().repair(); }
   const QueueRepair& queue_repair() const { return queue_repair_; }
-  std::int64_t repairs();  // of the log and all indexes, since the start
+  std::int64_t repairs();  // counts the repairs of the log and the indexes since the start
   void count_index_repair() { ++parts_.index_repairs; }
   void set_disk_full(bool full) { parts_.log->set_disk_full(full); }
   Result<void> prepend_log_file() { return parts_.log->prepend_file(); }
-  // Asks for removal of the log files before the one that begins at `position`; `done` when
-  // applied.
+  // Proposes to delete the log files before `position`, which is the start of a file.
   void propose_trim(LogPosition position, state::Proposals::Done done);
 
   // This member leads its broker set and may decide.
   bool leading() const { return member_ && member_->replica().leading(); }
-  // ... and is not handing over.
+  // Like leading(), but false during a leadership transfer.
   bool accepting() const { return member_ && member_->replica().accepting(); }
   // A fork at the present ends of the queues is not committed yet (ADR 0045).
   bool is_recording_fork() const { return member_ && member_->is_recording_fork(); }

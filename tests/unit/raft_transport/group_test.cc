@@ -345,7 +345,7 @@ TEST_P(GroupTest, ALeaderIsHeardWhileItsShardIsBusy) {
     const int enough = heard() + 50;
     const auto deadline = std::chrono::steady_clock::now() + kPatience / 2;
     while (heard() < enough && std::chrono::steady_clock::now() < deadline) {
-      busy->replica->show_life();
+      busy->replica->send_due_heartbeats();
       std::this_thread::sleep_for(std::chrono::milliseconds(1));  // the long work
     }
     EXPECT_GE(heard(), enough);
