@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # All of the tool but its process, so that tests can run whole commands.
-set(GANTRY_UNITY_FILES_MAX 34)  # each unit pays again for the option parser and JSON
+set(GANTRY_UNITY_FILES_MAX ${GANTRY_UNITY_FILES_LARGE})  # each unit pays again for the option parser and JSON
 gantry_library(NAME cli
   SRCS
     run.cc

@@ -31,6 +31,7 @@ cmake_host_system_information(RESULT host_mib QUERY TOTAL_PHYSICAL_MEMORY)
 cmake_host_system_information(RESULT host_cpus QUERY NUMBER_OF_LOGICAL_CORES)
 math(EXPR mib_per_job "${host_mib} / (${host_cpus} + 1)")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND mib_per_job GREATER 4000)
+  set(GANTRY_AMPLE_MEMORY ON)
   add_compile_options(--param=ggc-min-heapsize=1500000 --param=ggc-min-expand=30)
 endif()
 

@@ -4,6 +4,11 @@
 #   instantiated only once (ADR 0028). Private names must therefore be unique in a folder; tools/check-names checks that.
 option(GANTRY_UNITY "Compile several files of a folder as one unit" ON)
 set(GANTRY_UNITY_FILES_MAX 16)
+# Larger units are quicker overall but need more memory. A profile needs the same units on every machine.
+set(GANTRY_UNITY_FILES_LARGE 16)
+if(GANTRY_AMPLE_MEMORY AND NOT GANTRY_OPTIMIZE AND NOT GANTRY_INSTRUMENT)
+  set(GANTRY_UNITY_FILES_LARGE 48)
+endif()
 # The feature folders below these are small, so each tree counts as one folder.
 set(GANTRY_UNITY_WHOLE_TREES cli sidecar operator broker/control broker/messaging)
 # The feature simulator links its own versions of these, so they must not share an object file with others (ADR 0051).
