@@ -18,7 +18,7 @@ def violations(path, text):
 def planted():
     with tempfile.TemporaryDirectory() as directory:
         copy = Path(directory)
-        subprocess.run(["cp", "-r", "broker", "libs", "tools", copy], cwd=ROOT, check=True)
+        subprocess.run(["cp", "-r", "broker", "docs", "libs", "sidecar", "tools", copy], cwd=ROOT, check=True)
 
         def check():
             return subprocess.run([copy / "tools/check-deps"], capture_output=True, text=True, check=False)
@@ -26,8 +26,15 @@ def planted():
         clean = check()
         expect(clean.returncode == 0, clean.stdout + clean.stderr)
         (copy / "broker/messaging/pull/planted.h").write_text('#include "broker/control/context.h"\n')
+        (copy / "broker/messaging/append/planted.h").write_text('#include "broker/messaging/send/message_sender.h"\n')
+        (copy / "broker/messaging/lock/planted.h").write_text('#include "broker/messaging/messaging.h"\n')
+        (copy / "sidecar/common/planted.h").write_text('#include "sidecar/events/event_plan.h"\n')
+        (copy / "broker/frontend/http/planted.h").write_text("void f(const raft::Core&);\n")
         done = check()
     expect(done.returncode == 1 and "broker/messaging/pull/planted.h: includes broker/control" in done.stdout, done.stdout)
+    for finding in ("append/planted.h: includes send", "lock/planted.h: includes messaging.h",
+                    "sidecar: its folders include each other", "http/planted.h: names raft::Core"):
+        expect(finding in done.stdout, f"{finding}: {done.stdout}")
 
 
 @test("layers.includes-go-downward-only")
