@@ -16,7 +16,7 @@ namespace {
 
 constexpr int kReadsMax = 4;
 constexpr std::chrono::seconds kSnapshotKept{60};
-// The shard serves nobody while it encodes the state, so that gets a tenth of its time at most.
+// Encoding the state blocks the shard, so it may use at most a tenth of the shard's time.
 constexpr std::int64_t kPauseFactor = 10;
 
 Result<std::string> read_file_part(io::FileSystem& files, const std::string& path,
@@ -129,7 +129,7 @@ Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
   if (began_us < next_snapshot_us_)
     return make_error(ErrorCode::kBusy, "a snapshot has just been taken");
   storage.advance_state();
-  snapshot_.reset();  // there may be no room for two
+  snapshot_.reset();  // two snapshots may not fit
   auto body = storage.spool_state();
   next_snapshot_us_ = began_us + kPauseFactor * (context_.clock.steady_us() - began_us);
   if (!body) return std::unexpected(std::move(body).error());

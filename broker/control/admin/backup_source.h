@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a backup is made of: the committed log, and the state at its end. Any member can give them
-// while it serves. Log shard only.
+// Provides the contents of a backup: the committed log and the state at its end. Any member can do
+// so while it serves. Log shard only.
 #pragma once
 
 #include <memory>
@@ -19,17 +19,15 @@ class BackupSource {
   BackupSource(BrokerContext& context, Buckets& buckets) : context_(context), buckets_(buckets) {}
   ~BackupSource() { lifetime_.end(); }
 
-  // Files before it may still be there, but the state has forgotten them.
+  // The start of the log. Earlier files may still exist, but the state no longer refers to them.
   LogPosition begin() const;
   // Apache RocketMQ has written no record from here on.
   LogPosition own_from() const;
   using Done = std::move_only_function<void(Result<std::string>)>;
-  // Bytes of one file. They are read on a thread of their own, and push nothing out of the broker's
-  // caches.
+  // Reads from one log file on a worker thread, without evicting anything from the broker's caches.
   void read_log(LogPosition position, std::int64_t bytes, Done done);
 
-  // Bytes of an object in the bucket. Cause::kNotFound: it is missing because the set has erased
-  // it.
+  // Reads from an object in the bucket. Cause::kNotFound means that the broker set has deleted it.
   void read_segment(const std::string& object, std::int64_t at, std::int64_t bytes, Done done);
 
   struct Snapshot {
@@ -39,7 +37,8 @@ class BackupSource {
     io::Spool body;
     std::int64_t segments = 0;
   };
-  // Only one is kept, for as long as somebody reads it. Valid until the end of the turn.
+  // Only one snapshot is kept, while it is being read. The pointer is valid for this loop
+  // iteration.
   Result<const Snapshot*> take_snapshot();
   Result<const Snapshot*> find_snapshot(LogPosition end);
 
@@ -54,7 +53,7 @@ class BackupSource {
   std::int64_t next_snapshot_us_ = 0;
   int reads_ = 0;
   Lifetime lifetime_;
-  std::unique_ptr<runtime::TaskRunner> reader_;  // from the first read on
+  std::unique_ptr<runtime::TaskRunner> reader_;  // created by the first read
 };
 
 }  // namespace gantry::broker

@@ -17,10 +17,9 @@ namespace {
 using protocol::ResponseCode;
 constexpr Logger kLog("admin");
 
-// What a change of several keys comes to.
 struct Outcome {
   std::vector<config::Entry> accepted;  // to be stored
-  std::string at_restart, unknown;      // keys, for people
+  std::string at_restart, unknown;      // key lists for the remark
   std::string unsupported;              // keys with their consequences
 };
 
@@ -29,14 +28,14 @@ void append_key(std::string& list, const std::string& key) {
   list += key;
 }
 
-// The other members of a set would not talk to this one any more.
+// Whether the entry renames the broker set, so that the other members would reject this one.
 bool names_the_set(const HandlerContext& context, const config::Entry& entry) {
   if (context.storage.replica().core().membership().members.size() < 2) return false;
   return (entry.key == "brokerName" && entry.value != context.config.broker_name) ||
          (entry.key == "brokerClusterName" && entry.value != context.config.broker_cluster_name);
 }
 
-// On a copy of the configuration, so that a bad value changes nothing.
+// `config` must be a copy, so that a bad value changes nothing.
 std::expected<Outcome, Refusal> change(const HandlerContext& context, config::BrokerConfig& config,
                                        const std::vector<config::Entry>& entries) {
   const auto updated = config::update(config, entries);
@@ -108,7 +107,7 @@ void advertise(HandlerContext& context, const std::vector<config::Entry>& entrie
   context.registrar.register_all();
 }
 
-// The change is in force; the remark says what about it is not as one might think.
+// Lists the caveats of a change that has been applied.
 std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
   std::string remark;
   const auto add = [&](std::string text) {
@@ -122,8 +121,8 @@ std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
   return remark;
 }
 
-// Once the file has taken it, or cannot take it: then the change holds until the next start only.
-// Others may have changed the configuration meanwhile.
+// Applies the change after the attempt to save it; an unsaved change lasts until the next start. It
+// is validated again, because the configuration may have changed meanwhile.
 std::expected<std::string, Refusal> finish_update(HandlerContext& context,
                                                   const std::vector<config::Entry>& entries,
                                                   const Result<void>& stored) {

@@ -14,14 +14,13 @@
 
 namespace gantry::broker {
 
-// All of them or none, here and in the file that the configuration came from. `done` gets what
-// about it is not as one might think: keys that need a restart, a file that cannot be written.
+// Applies all entries or none, in memory and in the configuration file. `done` receives a remark
+// with caveats, such as keys that need a restart or a file that cannot be written.
 using WhenUpdated = std::move_only_function<void(std::expected<std::string, Refusal>)>;
 void update_config(HandlerContext& context, std::vector<config::Entry> entries, WhenUpdated done);
-// What can change in the running broker does so; the result says what did, and what did not.
+// Applies the keys that can change at run time, and reports which were applied and which were not.
 config::Reread take_over_config(HandlerContext& context, const config::BrokerConfig& read);
-// The key leaderExternalAddress, without storing it: the next start, or the file when it is read
-// again, has the last word. The error says what is wrong with the address.
+// Sets leaderExternalAddress without saving it, so a restart or a reload of the file overrides it.
 Result<void> set_external_address(HandlerContext& context, const std::string& address);
 
 // The configuration for tools, in which brokerId and brokerRole say whether this member leads.

@@ -27,8 +27,8 @@ std::string without_links(const std::string& path) {
   return failed ? path : real.string();
 }
 
-// The file may hold passwords, so its replacement never has wider permissions. One that was left
-// behind may be open in another process.
+// The file may hold passwords, so its replacement never has wider permissions. A leftover temporary
+// file is not reused, because another process may have it open.
 Result<void> prepare_replacement(const std::string& path) {
   const std::string temporary = path + std::string(io::kTemporarySuffix);
   ::unlink(temporary.c_str());

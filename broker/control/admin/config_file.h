@@ -23,17 +23,16 @@ class ConfigFile {
  public:
   using Done = std::move_only_function<void(Result<void>)>;
 
-  // `inputs`: what the configuration was read from. Without a file nothing is kept, and store()
-  // says so.
+  // `inputs` are the sources of the configuration. If they include no file, store() fails.
   ConfigFile(io::FileSystem& files, runtime::Loop& loop, config::Inputs inputs);
-  ~ConfigFile();  // finishes what was begun; `done`s that have not run are dropped
+  ~ConfigFile();  // completes pending writes, but drops their callbacks
   ConfigFile(const ConfigFile&) = delete;
   ConfigFile& operator=(const ConfigFile&) = delete;
 
-  // All of them or none, in the order of the calls; the old or the new file, never a mixture.
-  // Errors: kInvalidArgument when the broker would not start with the file that comes of it,
-  // kUnavailable without a file, kUnsupported (the file's layout), those of the disk.
-  // `held`: the ports of the running broker. Any other port that the change brings must be free.
+  // Writes all entries atomically, in call order. `held` lists the running broker's ports; any
+  // other port that the change adds must be free. Fails with kInvalidArgument if the broker would
+  // not start with the new file, kUnavailable without a file, kUnsupported if the file's layout
+  // cannot be edited, or a disk error.
   void store(std::vector<config::Entry> entries, std::vector<config::NamedPort> held, Done done);
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far consumer groups are, in messages and in time. A function that takes a LogLookup is a pass
-// of look_up(). Log shard only.
+// The progress of consumer groups, in messages and in time. A function that takes a LogLookup is a
+// pass of look_up(). Log shard only.
 #pragma once
 
 #include <expected>
@@ -15,12 +15,12 @@
 
 namespace gantry::broker {
 
-// Where the group has offsets; of a group that is online, only what it still subscribes to.
+// Returns the topics in which the group has offsets; if it is online, only the subscribed ones.
 std::vector<std::string> topics_consumed(const HandlerContext& context, const std::string& group);
 
 protocol::ConsumeStats offsets_of(HandlerContext& context, const std::string& group,
                                   const std::vector<std::string>& topics);
-// The same with the store times of the last consumed messages.
+// Like offsets_of(), plus the store times of the last consumed messages.
 protocol::ConsumeStats progress(HandlerContext& context, LogLookup& lookup,
                                 const std::string& group, const std::vector<std::string>& topics);
 // Adds Gantry's consumer lag to the offsets of these topics.
@@ -30,7 +30,7 @@ void add_lag(HandlerContext& context, LogLookup& lookup, const std::string& grou
 protocol::ConsumeStatsList progress_of_all(HandlerContext& context, LogLookup& lookup,
                                            bool ordered);
 
-// What each queue of the topic spans in time, and how old what the group gets next is.
+// Returns each queue's range of store times, and the age of the group's next message.
 std::expected<protocol::QueryConsumeTimeSpan, Refusal> time_spans(HandlerContext& context,
                                                                   LogLookup& lookup,
                                                                   const std::string& group,

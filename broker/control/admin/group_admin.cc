@@ -25,7 +25,7 @@ Verdict check_group(const protocol::SubscriptionGroupConfig& group) {
   if (const auto valid = state::validate_group_name(group.group_name); !valid) {
     return refuse(ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message);
   }
-  // Its retry topic will have as many.
+  // The group's retry topic will have this many queues.
   if (const auto valid = state::validate_queue_nums(group.retry_queue_nums); !valid) {
     return refuse(ResponseCode::kInvalidParameter, Cause::kBadSettings,
                   "retryQueueNums: " + valid.error().message);
@@ -33,7 +33,7 @@ Verdict check_group(const protocol::SubscriptionGroupConfig& group) {
   return {};
 }
 
-using Named = std::pair<std::string_view, std::string_view>;  // what it is, and its name
+using Named = std::pair<std::string_view, std::string_view>;  // "group" or "topic", and the name
 
 Verdict check_group_names(const HandlerContext& context, std::initializer_list<Named> names) {
   for (const auto& [what, name] : names) {

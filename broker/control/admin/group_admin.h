@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Subscription groups as administrators make, change and delete them. Log shard only.
+// Administration of consumer groups. Log shard only.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@
 
 namespace gantry::broker {
 
-// All of them or none.
+// Stores all groups or none.
 void put_groups(HandlerContext& context, std::string_view user,
                 std::vector<protocol::SubscriptionGroupConfig> groups, Arrival arrival,
                 WhenDone done);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far the members of the broker set are, as RocketMQ's tools show a master and its slaves
-// (code 907). The leader knows all of them, any other member only itself and the leader. Speeds and
-// times are not measured, and 0.
+// Replication progress, in RocketMQ's terms of master and slaves (code 907). The leader reports all
+// members, a follower only itself and the leader. Speeds and times are always 0.
 #pragma once
 
 #include "broker/control/context.h"

@@ -44,7 +44,7 @@ std::expected<QueueOffset, Refusal> target_of(HandlerContext& context, LogLookup
   return offset_by_time(context, lookup, move.topic, id, move.timestamp_ms, Boundary::kLower);
 }
 
-// Means nothing until `lookup` is complete.
+// The result is valid only if `lookup` is complete.
 std::expected<std::vector<Target>, Refusal> targets_of(HandlerContext& context, LogLookup& lookup,
                                                        const MoveOffsets& move) {
   const auto topic = resolve_queue(context, move.topic);
@@ -92,7 +92,7 @@ protocol::ResetOffsetBody as_clients_name_it(const std::optional<NamedQueue>& to
   return named;
 }
 
-// Every client of the group is told, and moves by itself.
+// Tells every client of the group to reset its own offsets.
 void tell_clients(HandlerContext& context, const MoveOffsets& move, protocol::ResetOffsetBody body,
                   WhenMoved done) {
   const ConsumerGroup* online = context.messaging.clients.consumers(move.group);

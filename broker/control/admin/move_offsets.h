@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Moving the offsets of consumer groups, on an administrator's behalf. Log shard only.
+// Resets the offsets of consumer groups for an administrator. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct MoveOffsets {
   std::string group;
   std::int32_t queue_id = -1;            // -1: all
   std::int64_t timestamp_ms = -1;        // to the first message at or after that; -1: to the end
-  std::optional<std::int64_t> offset{};  // of one queue, whatever the time is
+  std::optional<std::int64_t> offset{};  // needs queue_id; overrides timestamp_ms
   bool force = false;
   std::string user{};  // whose quotas apply; empty if none do
 };
@@ -30,8 +30,8 @@ struct MoveOffsets {
 using WhenMoved = std::move_only_function<void(std::expected<protocol::ResetOffsetBody, Refusal>)>;
 void move_offsets(HandlerContext& context, MoveOffsets move, WhenMoved done);
 
-// By queue: the lowest offset of the topic's groups, without `compare` and those that stand in
-// `left_out`; INT64_MAX where `compare` is behind it.
+// Returns each queue's lowest offset among the topic's groups, except those in the comma-separated
+// `left_out`. The value is INT64_MAX where the group `compare` has a still lower offset.
 std::map<std::int32_t, std::int64_t> lowest_offsets(const HandlerContext& context,
                                                     std::string_view topic,
                                                     std::string_view compare,

@@ -91,8 +91,8 @@ void add_log(HandlerContext& context, LogLookup& lookup, Table& t) {
   }
 }
 
-// RocketMQ's thread pools. Here requests are handled as they arrive: what can wait is a held pull
-// or a send before its commit.
+// Placeholders for RocketMQ's thread pools. Gantry handles requests as they arrive; only held pulls
+// and uncommitted sends wait.
 void add_queues(const HandlerContext& context, Table& t) {
   const auto pool = [&](const std::string& name, std::size_t size, std::size_t capacity) {
     t[name + "ThreadPoolQueueSize"] = std::to_string(size);

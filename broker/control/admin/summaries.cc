@@ -13,7 +13,7 @@
 namespace gantry::broker {
 namespace {
 
-// No further topic or group is begun after this many queues, because the shard waits.
+// A summary blocks the shard, so it starts no further topic or group after this many queues.
 constexpr std::size_t kSummarizedQueuesMax = 4096;
 
 protocol::TopicSummary summary_of(const NamedQueue& topic) {

@@ -27,7 +27,7 @@ namespace {
 
 using protocol::ResponseCode;
 
-// Whether administrators may create, change and delete it.
+// Rejects invalid names and system topics.
 Verdict check_topic_name(const HandlerContext& context, std::string_view topic) {
   std::string checked(topic);
   if (protocol::is_retry_topic(topic))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Topics as administrators make, change and delete them. Log shard only.
+// Administration of topics. Log shard only.
 #pragma once
 
 #include <expected>
@@ -19,14 +19,14 @@ namespace gantry::broker {
 
 struct TopicChange {
   protocol::TopicConfig config;  // without attributes
-  // "+key=value" and "-key", with commas between them; the others stay as they are.
+  // Comma-separated "+key=value" and "-key" items. Other attributes keep their values.
   std::string attributes;
 };
 
-// All of them or none.
+// Applies all changes or none.
 void put_topics(HandlerContext& context, std::string_view user, std::vector<TopicChange> changes,
                 Arrival arrival, WhenDone done);
-// With the topics in which groups keep its retries.
+// Also deletes their POP retry topics.
 void delete_topics(HandlerContext& context, std::vector<std::string> topics, WhenDone done);
 // Creates a static topic, or adds queues to one.
 void put_static_topic(HandlerContext& context, std::string_view user, protocol::TopicConfig config,
@@ -38,11 +38,11 @@ void warn_of_unsupported_attributes(const HandlerContext& context,
 // Makes all committed messages of the topic expire. Its settings and offsets stay.
 void purge_topic(HandlerContext& context, const std::string& topic, WhenDone done);
 
-// What its queues hold. A pass of look_up().
+// Returns each queue's offset range and last store time. A pass of look_up().
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(HandlerContext& context,
                                                               LogLookup& lookup,
                                                               const std::string& topic);
-// Groups that subscribe to it now, and those that have offsets there.
+// Returns the groups that subscribe to the topic or have offsets in it.
 std::vector<std::string> groups_of_topic(HandlerContext& context, std::string_view topic);
 
 }  // namespace gantry::broker

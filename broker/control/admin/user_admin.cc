@@ -23,7 +23,7 @@ std::unexpected<Refusal> not_permitted(std::string why, Cause cause = Cause::kBa
   return refuse(ResponseCode::kNoPermission, cause, std::move(why));
 }
 
-// Whether a text is the first or the second of two words; nullopt: it is missing.
+// Returns true for `yes`, false for `no`, and nullopt if `text` is missing or empty.
 std::expected<std::optional<bool>, Refusal> either(std::string_view what,
                                                    const std::optional<std::string>& text,
                                                    std::string_view yes, std::string_view no) {

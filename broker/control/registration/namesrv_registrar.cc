@@ -20,12 +20,12 @@ constexpr std::chrono::milliseconds kUnregisterTimeout{1000};
 constexpr std::chrono::milliseconds kRetryPeriod{2000};
 constexpr std::chrono::milliseconds kAskTimeout{1000};
 constexpr std::chrono::milliseconds kWaitMax{1000};  // less than any tool waits for the broker
-// The next leader registers as soon as it leads; this is for one that is slow.
+// The next leader registers as soon as it leads. This delay allows for a slow one.
 constexpr std::chrono::milliseconds kStepDownDelay{1000};
 constexpr std::int32_t kReadWrite = protocol::kPermRead | protocol::kPermWrite;
 constexpr std::size_t kWholeBytesMax = protocol::kFrameBytesMax - (64 << 10);
-// With several NameServers the first of these counts: a wrong name never passes by itself, a server
-// that is away may come back.
+// Ordered by priority, for NameServers that fail differently: a wrong name needs an operator,
+// whereas an unreachable server may recover.
 constexpr std::array kTroubles{reason::kNameServerUnresolvable, reason::kNameServerRefused,
                                reason::kNameServerUnreachable, reason::kRegistrationPending};
 
@@ -55,7 +55,7 @@ void NamesrvRegistrar::on_started() {
   const std::int64_t period =
       std::clamp<std::int64_t>(context_.config.register_name_server_period_ms, 10000, 60000);
   timer_ = context_.loop.every(std::chrono::milliseconds(period), [this] { register_all(); });
-  // A NameServer that was away learns of us soon after it is back.
+  // Retries failed registrations, so that a NameServer has the routes soon after it recovers.
   retry_timer_ = context_.loop.every(kRetryPeriod, [this] {
     if (!broker_id()) return;
     for (auto& [address, namesrv] : namesrvs_) {
@@ -184,7 +184,7 @@ std::int32_t NamesrvRegistrar::visible_perm(const protocol::TopicConfig& topic) 
 
 protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   const state::TopicTable& table = context_.storage.state().topics();
-  // NameServers take topics only from the leader. If this member becomes that, its version is new.
+  // NameServers accept topics only from the leader. A new leader always has a new data version.
   if (broker_id() != 0) {
     namesrv.untold.forget();
     return registration({}, {}, false);
@@ -206,7 +206,7 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
               "multi-part registration receives several; it must not enable "
               "deleteTopicWithBrokerRegistration topics={}",
               table.size());
-    // Unless the version is new, it ignores the topics that it knows already.
+    // A NameServer ignores known topics unless the version is new.
     part.version.counter += ++parts_as_whole_;
     return registration(part.topics, part.version, false);
   }
@@ -259,11 +259,11 @@ void NamesrvRegistrar::send_registration(const std::string& address) {
 }
 
 void NamesrvRegistrar::send_untold(const std::string& address) {
-  if (!broker_id()) return;  // the next change of role brings it here again
+  if (!broker_id()) return;  // the next role change registers again
   Namesrv& namesrv = namesrvs_[address];
   if (namesrv.in_flight || !namesrv.untold.pending()) return;
   namesrv.in_flight = true;
-  // Whether or not its answer will come.
+  // Recorded now, because the registration may succeed even if its response is lost.
   if (broker_id() != 0) namesrv.follower = broker_id();
   protocol::Command request = next_registration(namesrv);
   const Sent sent{*broker_id(), own_address(),
@@ -296,7 +296,7 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
     error = fmt::format("response code {} {}", reply->code, reply->remark.value_or(""));
   }
   if (!error.empty()) {
-    // One line a change of state, not one a try. The retry timer goes on.
+    // Only the first failure is logged. The retry timer keeps trying.
     if (!namesrv.warned) kLog.warn("registering at {} failed: {}", address, error);
     namesrv.warned = true;
     namesrv.registered = false;
@@ -308,7 +308,7 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
   if (!namesrv.registered) kLog.info("registered at {}", address);
   namesrv.registered = true;
   namesrv.warned = false;
-  // What a NameServer says of a registration that it took: another broker has the same name.
+  // A remark on an accepted registration warns that another broker has the same name.
   std::string remark = reply->remark.value_or("");
   if (!remark.empty() && remark != namesrv.last_error) kLog.warn("{}: {}", address, remark);
   namesrv.last_error = std::move(remark);
@@ -371,8 +371,8 @@ void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
   done();
 }
 
-// Its answer does not matter: who misses it forgets the address after brokerNotActiveTimeout. Only
-// the order does, which is why no registration is sent before it.
+// A failure is harmless, because the address expires after brokerNotActiveTimeout. The order
+// matters, however, so the next registration waits for this request.
 void NamesrvRegistrar::forget_follower(const std::string& address, std::int64_t number) {
   client_.call(
       address, farewell(context_.address, number), kUnregisterTimeout,
@@ -389,9 +389,8 @@ protocol::Command NamesrvRegistrar::farewell(const std::string& broker_addr,
   return make_request(protocol::RequestCode::kUnregisterBroker, member);
 }
 
-// A NameServer that cannot do it, or does not know us any more, gets a registration. One that has
-// restarted answers 0 and forgets the topic; the next periodic registration mends that, as in
-// RocketMQ.
+// Falls back to a full registration on failure. A restarted NameServer reports success but drops
+// the topic; the next periodic registration repairs that, as in RocketMQ.
 void NamesrvRegistrar::send_topic(const std::string& address, const protocol::TopicConfig& topic) {
   protocol::TopicRouteData route;
   route.queue_datas.push_back({.broker_name = context_.config.broker_name,
@@ -422,7 +421,7 @@ void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
     });
     return;
   }
-  // Who was never registered must not take another member out of the route.
+  // A member without a brokerId must not remove another member from the route.
   const auto id = broker_id();
   if (namesrvs_.empty() || !id) return done();
   auto left = std::make_shared<std::size_t>(namesrvs_.size());

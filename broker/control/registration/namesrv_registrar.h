@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Registers this broker and its topics at every NameServer: at start, every
 // registerNameServerPeriod, at once when topics change, and when a connection to one was lost. Each
-// NameServer has its own connection; one that is away costs the others nothing. Log shard only.
+// NameServer has its own connection; an unreachable one delays no other. Log shard only.
 //
 // The leader's registration (103) carries all topics, because a NameServer with
 // deleteTopicWithBrokerRegistration deletes the others. A large table goes in parts instead
 // (290006, docs/adr/0032-registration-in-parts.md). With enableSingleTopicRegister a changed topic
 // is made known by itself (217), which deletes nothing; a deleted one always by a registration.
-// While one registration is on its way, further changes wait for its answer and go out together.
+// While one registration is in flight, further changes wait for its response and go out together.
 #pragma once
 
 #include <cstdint>
@@ -37,12 +37,11 @@ class NamesrvRegistrar final : private LifecycleListener,
 
   // Takes the broker out of every route; `done` runs when all have answered or timed out.
   void unregister(std::move_only_function<void()> done);
-  // All topics, now (brokerPermission changed, or a tool asks).
+  // Registers all topics now, for example after brokerPermission has changed.
   void register_all();
   // Routes show all topics as read-only, whatever their permission.
   void set_read_only(bool read_only);
-  // namesrvAddr changed: registers at the new ones; those that are left out forget us by
-  // themselves.
+  // Registers at the new addresses. Registrations at the dropped ones are left to expire.
   void set_addresses(const std::vector<std::string>& addresses);
 
   // From namesrvAddr, or from the address server.
@@ -50,8 +49,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   // The broker runs without NameServers on purpose.
   bool is_standalone() const { return namesrvs_.empty() && !address_server_.is_in_use(); }
 
-  // Runs `done` when the registrations that are on their way now have been answered. A NameServer
-  // that is silent delays it by a second.
+  // Runs `done` when the registrations now in flight have completed, or after one second.
   void after_registrations(std::move_only_function<void()> done);
 
   // The same for the registrations that carry the changes made so far. Does not wait for a
@@ -70,26 +68,26 @@ class NamesrvRegistrar final : private LifecycleListener,
     std::string last_error;
   };
   std::vector<Status> status() const;
-  // Why clients cannot know of this broker, with every NameServer and its last error. Nothing: one
-  // has taken a registration since the start, or there is nothing to register, or nowhere.
+  // Why clients cannot find this broker, with each NameServer's last error. Returns nullopt once
+  // any registration has succeeded, or if none is needed.
   std::optional<NotReady> obstacle() const;
 
  private:
   void on_started() override;
-  // Role, leader, term or membership have changed: what every NameServer knows of us has, too.
+  // Registers again if the brokerId or the term has changed.
   void on_raft_changed() override;
   void on_leading(Term /*term*/) override { on_raft_changed(); }
   void on_following() override { on_raft_changed(); }
   struct Namesrv {
-    bool registered = false;  // it has taken our last registration
+    bool registered = false;  // it accepted the last registration
     std::int64_t last_success_ms = 0;
     std::string last_error;
-    bool refused = false;  // the last error is its own answer
+    bool refused = false;  // last_error came from its response
     bool warned = false;
-    bool in_flight = false;  // a registration, or what follows from it
+    bool in_flight = false;  // a registration, or forget_follower()
     RegistrationParts untold;
     bool takes_parts = true;               // until it answers that it does not
-    std::optional<std::int64_t> follower;  // set: may have our own address under that number
+    std::optional<std::int64_t> follower;  // the follower brokerId that it may still list
   };
   struct Sent {
     std::int64_t broker_id;
@@ -104,26 +102,25 @@ class NamesrvRegistrar final : private LifecycleListener,
   void on_topics_changed(std::span<const std::string> names) override;
   void on_reload() override;
   void on_iteration_end() override;
-  // brokerId: 0 for the leader, its number for any other member; nullopt: there is nothing to say
-  // yet.
+  // Returns 0 for the leader, the member number for a follower, and nullopt while this member must
+  // not register.
   std::optional<std::int64_t> broker_id() const;
-  // A leader that becomes a follower stays master in the routes until the next one has taken its
-  // place there: a route without a master is an error for producers, an old one is forwarded.
+  // Keeps a former leader in the routes as master while its successor registers. Producers fail on
+  // a route without a master, whereas requests to an old master are forwarded.
   void step_down();
-  // All topics, now or after what is on its way.
+  // Sends all topics, after the registration in flight if there is one.
   void send_registration(const std::string& address);
   void send_untold(const std::string& address);
   void on_registered(const std::string& address, const Sent& sent,
                      const Result<protocol::Command>& reply);
-  // It may have forgotten us, as one does that was restarted: it learns of us again when it is
-  // back.
+  // The NameServer may have restarted and lost the registration, so it must be repeated.
   void on_lost(const std::string& address);
-  // The registration, or what followed from it, is over.
+  // Clears `in_flight`, sends pending changes and releases waiters.
   void on_landed(const std::string& address);
   void send_changes();
   void wait_for(std::multiset<std::string> addresses, std::move_only_function<void()> done);
   void release(std::list<Waiter>::iterator waiter);
-  // A leader with an address of its own leaves the one behind that it had as a follower.
+  // Unregisters the follower address of a leader that now advertises a different one.
   void forget_follower(const std::string& address, std::int64_t number);
   protocol::Command farewell(const std::string& broker_addr, std::int64_t broker_id) const;
   void send_topic(const std::string& address, const protocol::TopicConfig& topic);
@@ -135,7 +132,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   // As clients see it in routes: the broker's own permission limits every topic's.
   std::int32_t visible_perm(const protocol::TopicConfig& topic) const;
   std::string own_address() const;
-  // What stands between us and that NameServer, as far as is known.
+  // Returns the readiness reason for a NameServer that has accepted no registration.
   std::string_view trouble_with(const std::string& address, const Namesrv& namesrv) const;
 
   BrokerContext& context_;
@@ -143,7 +140,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   AddressServer address_server_;
   std::map<std::string, Namesrv> namesrvs_;
   std::list<Waiter> waiters_;
-  std::vector<std::move_only_function<void()>> waiting_for_changes_;  // until the turn ends
+  std::vector<std::move_only_function<void()>> waiting_for_changes_;  // until on_iteration_end()
   std::set<std::string> changed_;
   bool all_changed_ = false;
   std::optional<std::int64_t> registered_id_;
@@ -152,7 +149,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   bool read_only_ = false;
   bool running_ = false;
   std::unique_ptr<runtime::Timer> timer_, retry_timer_;
-  std::unique_ptr<runtime::Timer> step_down_timer_;  // set: still in the routes as the master
+  std::unique_ptr<runtime::Timer> step_down_timer_;  // set while routes still show it as master
   Lifetime lifetime_;
 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one NameServer has not been told yet, and in which parts it gets a large table of topics.
-// A round names every topic once, in the order of the names. Topics that change meanwhile do not
-// wait for the next round: they make parts of their own, which alternate with those of the round.
+// Tracks the topics that one NameServer has yet to receive, and splits a large table into parts. A
+// round sends every topic once, in name order. Topics that change meanwhile go into separate parts,
+// which alternate with those of the round.
 #pragma once
 
 #include <cstddef>
@@ -28,10 +28,10 @@ class RegistrationParts {
     protocol::DataVersion version;                     // of the table when the round began
   };
 
-  // A round follows the one that is under way.
+  // Requests a new round, which starts after the current one.
   void want_round() { wants_round_ = true; }
   void want(const std::set<std::string>& changed);
-  // Nothing is pending any more, and whatever is wanted next begins a round.
+  // Drops everything that is pending. The next request starts a round.
   void forget() { *this = RegistrationParts(); }
 
   // The NameServer gets this version of the table in one registration.
@@ -41,7 +41,7 @@ class RegistrationParts {
   }
   bool has_only_changes() const { return !wants_round_ && !next_; }
   bool pending() const { return wants_round_ || next_ || !changed_.empty(); }
-  // Only while something is pending.
+  // Requires pending().
   Part take(const state::TopicTable& table);
 
  private:
@@ -49,8 +49,8 @@ class RegistrationParts {
   Part take_of_round(const state::TopicTable& table);
 
   bool wants_round_ = false;
-  std::optional<std::string> next_;  // the name at which the round that is under way goes on
-  std::optional<protocol::DataVersion> version_;  // nothing: no round has begun
+  std::optional<std::string> next_;               // the topic at which the current round continues
+  std::optional<protocol::DataVersion> version_;  // empty until a round has begun
   std::set<std::string> changed_;
   bool changes_are_next_ = false;
 };

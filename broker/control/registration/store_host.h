@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The address that stands in records and in message ids: tools dial it to look a message up. It is
-// the one that the leader registers, or with storeHostExternal the one for clients outside. Either
-// may be a name, while a record has room for an address only. Belongs to the log shard.
+// The address in records and message ids, which tools dial to look a message up. It is the leader's
+// registered address or, with storeHostExternal, its external one. A host name is resolved, because
+// a record can hold only an IP address. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +20,13 @@ namespace gantry::broker {
 
 class StoreHost final : private LifecycleListener {
  public:
-  // `own_ip` stands for a name as long as that is not known. `changed` runs on the shard.
+  // `own_ip` is used until the host name has been resolved.
   StoreHost(Lifecycle& lifecycle, runtime::Shard& shard, const config::BrokerConfig& config,
             std::uint16_t port, const std::string& own_ip);
 
   const protocol::RecordHost& value() const { return value_; }
 
-  // Call it at the start, when this member begins to lead, and when the configuration changes. A
-  // name is looked up until it is known.
+  // Resolves the address, retrying until it succeeds. Call it when the configuration changes.
   void look_up();
   void set_own_address(net::HostPort address);
 

@@ -2,7 +2,7 @@
 // Raises the replicated feature level as soon as every member's build supports a higher one. While
 // members are upgraded one by one, the set writes nothing that a member cannot read, and it can be
 // rolled back until the last one is upgraded. The leader decides: it knows each member's level from
-// its hello. While a member is not connected the level stays. Owned by BrokerApp, log shard only.
+// its hello. While a member is not connected the level stays. Log shard only.
 #pragma once
 
 #include <memory>

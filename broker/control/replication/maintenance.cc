@@ -12,8 +12,8 @@ namespace {
 constexpr Logger kLog("group");
 
 constexpr std::chrono::seconds kDrivePeriod{1};
-// Another voter that restarts, catches up or ends its maintenance is there by then. Refusing costs
-// producers more: they learn of a route that is open again after half a minute.
+// Time for another voter to restart, catch up or leave maintenance. Rejecting messages costs more
+// than this wait: producers need up to 30 s to notice that a route is writable again.
 constexpr std::chrono::microseconds kSuccessorWaitMax{std::chrono::seconds(10)};
 
 }  // namespace
@@ -64,7 +64,7 @@ void Maintenance::leads_on(const std::string& why) {
   const bool alone = context_.storage.replica().core().membership().voter_count() == 1;
   const bool lasts = now_us - obstacle_since_us_ >= kSuccessorWaitMax.count();
   if (alone || lasts) refuse_messages(true);
-  // This waits even if it is alone, so that a restart moves no ordered messages to other queues.
+  // Even a sole voter waits here, so that a restart moves no ordered messages to other queues.
   if (lasts) registrar_.set_read_only(true);
 }
 

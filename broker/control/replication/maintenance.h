@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes this member out of service gracefully: before a restart, a drain of its node, or its
-// removal. It hands over leadership, and leads again only if no other member does. If no member can
-// take over, it refuses new messages and announces its topics as read-only, while consumers
-// continue. Maintenance ends with a restart. Log shard only.
+// Drains this member before a restart, a node drain or its removal. It transfers leadership, and
+// leads again only if no other member does. If none can take over, it rejects new messages and
+// registers its topics as read-only, while consumers continue. A restart ends maintenance. Log
+// shard only.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +22,10 @@ class Maintenance final : private LifecycleListener {
   void begin();
   void end();
   bool on() const { return on_; }
-  // Nothing depends on this member any more: it leads nothing, or takes no message and has none
-  // that is not committed.
+  // Whether the member is drained: it does not lead, or it rejects messages and has committed its
+  // whole log.
   bool finished() const;
-  // Why it still leads; empty: it does not, or has not tried yet.
+  // Why the leadership transfer failed; empty if none has failed or this member no longer leads.
   const std::string& obstacle() const { return obstacle_; }
 
  private:

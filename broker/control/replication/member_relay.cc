@@ -16,8 +16,8 @@ namespace {
 
 constexpr int kUnderWayMax = 8;
 constexpr std::size_t kTextBytesMax = 4096;
-// A member that hangs holds up the requests behind it, and a stop of this broker. A change gets
-// longer than the member takes for it, because a tool would repeat one that has timed out.
+// A stalled member delays later requests and this broker's shutdown. Still, the timeout of a change
+// exceeds the member's own, because a tool would repeat a change that has timed out.
 constexpr std::chrono::milliseconds kQuestionTimeout{2000}, kChangeTimeout{12000};
 
 struct Route {

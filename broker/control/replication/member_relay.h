@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Passes requests about the broker set on to the HTTP port of a member, for tools that only reach
-// the port of clients. It adds no right of its own: the member sees the token of the tool. Log
-// shard only.
+// Forwards requests about the broker set to a member's HTTP port, for tools that can reach only the
+// client port. It grants no rights: the member checks the tool's token. Log shard only.
 #pragma once
 
 #include <atomic>
@@ -23,8 +22,8 @@ class MemberRelay {
   MemberRelay(BrokerContext& context, const RaftPeers& peers) : context_(context), peers_(peers) {}
   ~MemberRelay();
 
-  // kInvalidArgument: that is no connected member, or not a request about members or leadership.
-  // kBusy: too many are under way.
+  // Fails with kInvalidArgument unless the target is a connected member and the request concerns
+  // membership or leadership. Fails with kBusy if too many requests are in flight.
   void ask(const protocol::AskMemberHeader& asked, std::string_view body,
            std::move_only_function<void(Result<http::Response>)> done);
 
@@ -36,7 +35,7 @@ class MemberRelay {
   int under_way_ = 0;
   std::atomic<bool> is_ending_{false};
   Lifetime lifetime_;
-  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first request on
+  std::unique_ptr<runtime::TaskRunner> worker_;  // created by the first request
 };
 
 }  // namespace gantry::broker

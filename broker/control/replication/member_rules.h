@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a leader requires before it changes who votes: the voters must keep a majority that is there
-// and is not about to stop, or nothing could be decided any more. Log shard only.
+// The leader's checks before it changes the voters. A quorum must remain that is reachable and not
+// about to stop, or nothing could commit. Log shard only.
 #pragma once
 
 #include "base/result.h"
@@ -14,11 +14,12 @@ namespace gantry::broker {
 Result<void> check_promotion(const raft::Core& leader, const StopPermits& permits,
                              const raft::Member& learner);
 
-// kConflict: not now. Somebody else asks for this, so a refusal does not keep the member running.
+// Fails with kConflict. The request comes from another party, so a rejection does not keep the
+// member running.
 Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits,
                             const raft::Member& member);
 
-// kConflict: not now. The member then counts as one that waits for its turn.
+// Fails with kConflict, and then marks the member as waiting (StopPermits::note_waiting).
 Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
                            const raft::Member& member);
 

@@ -18,7 +18,7 @@ namespace {
 
 constexpr Logger kLog("group");
 
-// A store time further ahead is not believed either (replog::Log).
+// replog::Log also distrusts a store time that is further ahead than this.
 constexpr std::int64_t kClocksTooFarApartMs = 60000;
 constexpr std::chrono::seconds kHandOverMax{3};
 
@@ -51,7 +51,7 @@ Result<raft_transport::Hello> MembershipManager::candidate(const raft::MemberId&
     const auto valid = net::parse_host_port(address);
     if (!valid) return make_error(ErrorCode::kInvalidArgument, "address: " + valid.error().message);
   }
-  // A broker that was alone until now is reached by nobody.
+  // A standalone broker has not opened its Raft port yet.
   GANTRY_TRY(peers_.open());
   auto hello = uuid.empty() ? peers_.hello_at(address) : peers_.hello_of(uuid);
   if (hello) return std::move(*hello);
@@ -72,7 +72,7 @@ Result<raft_transport::Hello> MembershipManager::candidate(const raft::MemberId&
                   who));
 }
 
-// Whether the history of its store is part of ours, or empty.
+// Checks the feature level, the clock, and that the store is empty or shares this set's history.
 Result<void> MembershipManager::check_candidate(const raft_transport::Hello& hello) const {
   const raft::Membership& ours = core().membership();
   const std::uint32_t level = static_cast<std::uint32_t>(storage_.state().feature_level());
@@ -100,8 +100,8 @@ Result<void> MembershipManager::check_candidate(const raft_transport::Hello& hel
                   hello.address, hello.membership.members.size()));
 }
 
-// Somebody whose disk is gone comes back at its old address as another member. It may learn beside
-// what is left of the old one, and become a voter when that is removed.
+// A broker that has lost its disk returns at its old address with a new uuid. It may join as a
+// learner at once, but becomes a voter only after the old member is removed.
 Result<void> MembershipManager::check_address(const raft::Membership& group,
                                               const raft::Member& member) const {
   for (const raft::Member& other : group.members) {
@@ -139,7 +139,7 @@ Result<MembershipManager::Plan> MembershipManager::plan_join(const raft::MemberI
     member.number = next.free_number();
   }
   GANTRY_TRY(check_address(next, member));
-  // A broker set of one has not said yet where others reach it.
+  // The membership of a standalone broker has no address yet.
   raft::Member self = *next.find(core().self());
   if (self.address.empty()) {
     self.address = peers_.self().address;
@@ -253,12 +253,12 @@ void MembershipManager::carry_out(const std::string& request, Result<Plan> plan,
 }
 
 void MembershipManager::refused(const std::string& request, const Error& why) {
-  // Who asks again in a moment is not refused.
+  // kUnavailable asks for a retry and is not a rejection.
   if (why.code == ErrorCode::kUnavailable || !news_.is_new(request, why.message)) return;
   kLog.warn("membership change rejected request={} reason=\"{}\"", request, why.message);
 }
 
-// By the same request: there is a new group, which has given up all of them.
+// Detects a repeated request: a recovery has already given up all of the listed members.
 bool MembershipManager::recovered_already(const Recovery& recovery) const {
   const raft::Membership& group = core().membership();
   return !core().given_up() && !recovery.given_up.empty() && group.is_voter(core().self()) &&
@@ -333,7 +333,7 @@ Result<void> MembershipManager::recover(const Recovery& recovery) {
 
 Result<void> MembershipManager::begin_transfer(const raft::MemberId& target, bool leaves) {
   if (!storage_.leading()) return not_leader();
-  // What the next leader would not know of otherwise.
+  // The next leader would not know the unflushed consumer offsets.
   storage_.offsets().flush([](const Result<void>&) {});
   return storage_.replica().transfer(target, leaves);
 }
@@ -360,7 +360,7 @@ void MembershipManager::wait_for_leader(const Result<void>& begun, HandedOver do
   settle_hand_over();
 }
 
-// Not from inside the replica, which is telling of the change right now.
+// Deferred, so that the replica is not re-entered.
 void MembershipManager::on_raft_changed() {
   if (handing_over_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { settle_hand_over(); }));
@@ -368,8 +368,8 @@ void MembershipManager::on_raft_changed() {
 
 void MembershipManager::settle_hand_over() {
   const raft::Core& now = core();
-  if (now.leading() && !now.transfer_target().empty()) return;  // under way
-  if (!now.leading() && now.leader().empty()) return;           // elected soon
+  if (now.leading() && !now.transfer_target().empty()) return;  // transfer in flight
+  if (!now.leading() && now.leader().empty()) return;           // election in progress
   end_hand_over(now.leader());
 }
 

@@ -2,18 +2,18 @@
 // Changes the members of the broker set, one at a time, and its leader. Only the leader decides.
 // Every request may be repeated; members are named by their uuid. Log shard only.
 //
-//   join     a connected stranger becomes a learner: it gets the log and is not counted
+//   join     a connected non-member becomes a learner, which replicates but does not vote
 //   promote  a learner that has caught up becomes a voter
-//   demote   a voter becomes a learner; the leader hands over first
-//   remove   a member leaves; the leader hands over first
-//   stop     a member may be away for a while, see StopPermits
+//   demote   a voter becomes a learner; the leader transfers leadership first
+//   remove   a member leaves; the leader transfers leadership first
+//   stop     a member gets a permit to stop, see StopPermits
 //
 // One request is for a set that can no longer elect a leader:
 //
-//   recover  this member begins again as the only voter; see raft::Core::recover()
+//   recover  this member restarts the set as the only voter; see raft::Core::recover()
 //
 // Errors: kUnavailable - not the leader, or ask again in a moment; kNotFound - no such member;
-// kConflict and kInvalidArgument - refused, the message says why.
+// kConflict and kInvalidArgument - rejected, the message says why.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +37,7 @@ class RaftPeers;
 class MembershipManager final : private LifecycleListener {
  public:
   using Done = replog::Replica::Done;
-  // Every voter of the set but this member, which is asked, is in one of the two.
+  // Every voter except this member must be in exactly one of the lists.
   struct Recovery {
     std::vector<raft::MemberId> survivors, given_up;
   };
@@ -46,30 +46,29 @@ class MembershipManager final : private LifecycleListener {
   MembershipManager(BrokerContext& context, storage::Storage& storage, RaftPeers& peers);
   ~MembershipManager() override;
 
-  // `uuid` or `address` (host:port of the Raft listener) or both. `done` when committed.
+  // Needs `uuid`, `address` (the Raft listener's host:port) or both. `done` runs on commit.
   void join(const raft::MemberId& uuid, const std::string& address, Done done);
   void promote(const raft::MemberId& uuid, Done done);
   void demote(const raft::MemberId& uuid, Done done);
   void remove(const raft::MemberId& uuid, Done done);
-  // Whether the others can do without a member that is about to stop.
+  // Requests a stop permit for the member; see StopPermits::ask().
   Result<void> may_stop(const raft::MemberId& uuid);
   // The member is in maintenance, but will not stop without asking again.
   Result<void> waits(const raft::MemberId& uuid);
-  // Begins to hand over leadership; empty: to the voter that is furthest ahead.
+  // Starts a leadership transfer. An empty `target` selects the voter that is furthest ahead.
   Result<void> transfer(const raft::MemberId& target);
-  // ... and waits: `done` gets the next leader, or why leadership stays or nobody is known to have
-  // it, after some seconds at most.
+  // Like transfer(), but `done` receives the resulting leader or an error within a few seconds.
   void hand_over(const raft::MemberId& target, HandedOver done);
-  // ... because this member stops: to one in maintenance if there is nobody else.
+  // Like hand_over(), for a member that stops. As a last resort, it picks a voter in maintenance.
   void leave(HandedOver done);
-  // Durable when it returns. Done already is done.
+  // Idempotent. The recovery is durable on return.
   Result<void> recover(const Recovery& recovery);
   void set_passive(bool passive) { storage_.replica().set_passive(passive); }  // see raft::Core
 
  private:
   struct Plan {
     raft::Membership next;
-    std::string what;  // for the log; empty: it is so already
+    std::string what;  // for the log line; empty if nothing changes
   };
 
   const raft::Core& core() const { return storage_.replica().core(); }
@@ -81,7 +80,7 @@ class MembershipManager final : private LifecycleListener {
   Result<void> hand_over_if_self(const raft::MemberId& uuid);
   Result<Plan> plan_demotion(const raft::MemberId& uuid);
   Result<Plan> plan_removal(const raft::MemberId& uuid);
-  // Changes the membership, or says why not; a refusal that repeats itself is logged once.
+  // Applies the plan, or reports its error. A repeated rejection is logged once.
   void carry_out(const std::string& request, Result<Plan> plan, Done done);
   void refused(const std::string& request, const Error& why);
   bool recovered_already(const Recovery& recovery) const;
@@ -95,7 +94,7 @@ class MembershipManager final : private LifecycleListener {
   BrokerContext& context_;
   storage::Storage& storage_;
   RaftPeers& peers_;
-  logging::LogDeduplicator news_;  // of refusals, by request
+  logging::LogDeduplicator news_;  // keyed by request
   StopPermits permits_;
   std::vector<HandedOver> handing_over_;
   std::unique_ptr<runtime::Timer> hand_over_timer_;

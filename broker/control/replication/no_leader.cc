@@ -11,7 +11,7 @@ namespace {
 
 struct Voters {
   std::size_t answering = 0;
-  std::size_t sound = 0;  // of them: may have forgotten nothing
+  std::size_t sound = 0;  // reachable voters that cannot have lost data
   std::vector<std::string> missing;
 };
 

@@ -8,7 +8,7 @@
 
 namespace gantry::broker {
 
-// For people: which voters are missing, whether the others can do without them, and what to do.
+// Tells an operator which voters are missing, whether a quorum remains, and what to do.
 std::string why_no_leader(const raft::Core& core, const RaftPeers& peers);
 
 }  // namespace gantry::broker

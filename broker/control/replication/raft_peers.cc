@@ -49,7 +49,7 @@ RaftPeers::RaftPeers(const BrokerContext& context, runtime::Shard& shard, storag
                     storage_.replica().receive(std::move(message), body);
                   },
                   [this] { peers_changed(); },
-                  // Not from inside the transport's callback.
+                  // Deferred, so that the transport is not re-entered.
                   [this](const raft::Membership& newer) {
                     shard_.post(lifetime_.guard([this, newer] { given_up(newer); }));
                   },
@@ -70,7 +70,7 @@ RaftPeers::~RaftPeers() {
 Result<void> RaftPeers::listen(const std::string& client_address, std::uint16_t http_port) {
   client_address_ = client_address;
   http_port_ = http_port;
-  // Only an empty store forms a set. Later on, members may be two or four for a while.
+  // Only an empty store forms a broker set. An existing set may briefly have two or four members.
   if (!config_.raft_initial_members.empty() && storage_.log().end().v == 0) {
     GANTRY_TRY(raft_transport::check_initial_members(config_.raft_initial_members));
   }
@@ -107,9 +107,9 @@ bool RaftPeers::all_voters_proven() const {
   });
 }
 
-// Voters are given the secret, and a release that knows it, one after the other; until all have
-// both, nobody is kept out. Then it is so for good, also while voters are away. A store without a
-// group has nothing to lose by waiting for somebody with a proof.
+// The secret is rolled out one voter at a time, so it is enforced only once all voters have proved
+// it. It then stays enforced, even while voters are unreachable. A store that belongs to no broker
+// set enforces it at once, because it loses nothing by waiting.
 void RaftPeers::consider_proofs() {
   if (config_.raft_secret_file.empty()) return;
   replog::HardStateFile& file = storage_.log().hard_state();
@@ -144,7 +144,7 @@ Result<void> RaftPeers::open() {
   return {};
 }
 
-// `port` may be 0 as long as nobody listens there.
+// `port` may be 0 until the Raft port is open.
 Result<void> RaftPeers::set_address(std::uint16_t port) {
   std::string host = config_.broker_ip1;
   raft_address_ = net::HostPort{host, port}.text();
@@ -159,8 +159,8 @@ Result<void> RaftPeers::set_address(std::uint16_t port) {
 }
 
 Result<void> RaftPeers::start() {
-  // The log may know of others of whom the state did not know yet; and who was given up has to hear
-  // of it from whoever goes on.
+  // The log may name members that the state did not have at listen(). Also, members that a forced
+  // recovery gave up must be able to connect and learn of it.
   const raft::Membership& group = storage_.replica().core().membership();
   if (group.members.size() != 1 || !group.recoveries.empty()) GANTRY_TRY(open());
   started_ = true;
@@ -187,7 +187,7 @@ Result<void> RaftPeers::start() {
   if (storage_.log().end().v > 0) return {};  // it is joining: only empty stores form a set
   formation_ = std::make_unique<raft_transport::Formation>(
       config_.raft_initial_members, storage_.log().member_uuid(),
-      // Not from inside the transport's callback.
+      // Deferred, so that the transport is not re-entered.
       [this](const raft::Membership& membership) {
         shard_.post([this, membership] { formed(membership); });
       });
@@ -217,7 +217,7 @@ void RaftPeers::invite(const std::string& address) {
 }
 
 void RaftPeers::formed(const raft::Membership& membership) {
-  if (storage_.replica().formed()) return;  // a leader was faster
+  if (storage_.replica().formed()) return;  // a leader reached this member first
   if (const auto done = storage_.replica().form(membership); !done) {
     kLog.error("the broker set cannot be formed: {}", done.error().message);
   }
@@ -239,9 +239,9 @@ void RaftPeers::log_given_up(const raft::Membership& newer) const {
       newer.recoveries.back().id, fmt::join(voters, ", "), storage_.log().end().v);
 }
 
-// To the core, which listens to nobody else than members. Without a secret, a store that belongs to
-// no group is invited by whoever it was told to ask (raftInitialMembers, all that it dials until
-// then), and by those who are members there: anybody could dial it and call itself a group.
+// Introduces peers to the Raft core, which otherwise ignores non-members. Any peer could dial in
+// and claim to be a broker set. Without a secret, a joining store therefore trusts only the peers
+// that it has dialled (raftInitialMembers) and the members of their set.
 void RaftPeers::introduce_peers() {
   const bool joining = !storage_.replica().formed();
   std::vector<raft::Introduction> introductions;
@@ -266,7 +266,7 @@ void RaftPeers::note_arrivals() {
 void RaftPeers::peers_changed() {
   note_arrivals();
   introduce_peers();
-  // Not from inside the transport's callback.
+  // Deferred, so that the transport is not re-entered.
   shard_.post(lifetime_.guard([this] { consider_proofs(); }));
   if (formation_ && !storage_.replica().formed()) formation_->update(transport_);
   for (const auto& [watcher, changed] : watchers_) changed();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// This member among the others of its broker set: the transport between them, the forming of the
-// set from empty stores, and where each member serves clients and HTTP. A broker that is alone has
-// it too, but opens no port until somebody is to join it. Log shard only.
+// Connects this member to the rest of its broker set. It owns the Raft transport, forms the set
+// from empty stores, and knows each member's client and HTTP address. A standalone broker opens no
+// port until another member is to join. Log shard only.
 #pragma once
 
 #include <functional>
@@ -32,51 +32,50 @@ class RaftPeers final : private LifecycleListener {
             const Security& security);
   ~RaftPeers() override;
 
-  // Listens, unless this member is alone. `client_address`: where this member serves clients, told
-  // to the others, as is the port of its HTTP.
+  // Opens the Raft port, unless the broker is standalone. Both arguments are advertised to peers.
   Result<void> listen(const std::string& client_address, std::uint16_t http_port);
-  // The storage has been started: connects, and forms the set if there is none yet.
+  // Connects to the peers, and forms the broker set if necessary. Call it after the store has
+  // started.
   Result<void> start();
-  // Listens from now on, also if this member is alone: somebody is to join it.
+  // Opens the Raft port even on a standalone broker, so that another member can join.
   Result<void> open();
 
-  // After the store is closed. The leader's address stays as it is now.
+  // Call it after the store is closed. leader_client_address() keeps its current value.
   void close();
   replog::PeerTransport& transport() { return transport_; }
   const raft_transport::Hello& self() const { return transport_.self(); }
-  // What a connected member, or one that wants to be, says of itself.
+  // Returns the hello of this member or of a connected peer, which may be a non-member.
   std::optional<raft_transport::Hello> hello_of(const raft::MemberId& uuid) const;
   std::optional<raft_transport::Hello> hello_at(const std::string& address) const;
-  // Tells the other members, if they have changed.
+  // Sends the tier settings to the other members if the settings have changed.
   void announce_tier_settings();
-  // Of the clocks of this member and of those that are connected.
+  // The median wall clock of the voters, as far as their clocks are known.
   replog::StoreClock::Median median_wall() const;
-  // How far the clock of a connected member is ahead of this one's, if it was not set since it
-  // connected.
+  // How far a peer's clock was ahead of this member's when it connected.
   std::int64_t clock_ahead_ms(const raft::MemberId& uuid) const;
-  // `changed` is called when a connection came or went, or a hello has changed.
+  // `changed` runs when a connection opens or closes, or a hello changes.
   void watch(const void* watcher, std::function<void()> changed) {
     watchers_.emplace_back(watcher, std::move(changed));
   }
   void unwatch(const void* watcher) {
     std::erase_if(watchers_, [&](const auto& entry) { return entry.first == watcher; });
   }
-  // Connected, but not members. One that may still set its store aside is left out for a moment.
+  // Returns the connected non-members. One that may still set its store aside is omitted at first.
   std::vector<raft_transport::Hello> strangers() const;
-  // Of those that know the secret, or that are members as far as this one knows.
+  // Returns the hellos of known members and of peers that have proved the Raft secret.
   std::vector<raft_transport::Hello> trusted_hellos() const;
-  // Dials `address` for a minute, so that who serves there can be joined.
+  // Dials `address` for a minute, so that the broker there can join.
   void invite(const std::string& address);
-  // Why a dialled address is no peer, as far as known; empty: nothing is known.
+  // Why a dialled address has not become a peer; empty if unknown.
   std::string problem_at(const std::string& address) const;
   raft_transport::TransportStats stats() const { return transport_.stats(); }
-  // Only who knows the secret of the broker set is talked to.
+  // Whether peers must prove that they know the Raft secret.
   bool proofs_required() const { return transport_.requires_proofs(); }
 
   // Where the leader serves clients / HTTP, if it is another member and connected; else empty.
   std::string leader_client_address() const;
   std::string leader_http_address() const;
-  // What forming the set waits for; empty: it is formed, or this member has joined one.
+  // Why the broker set is not formed yet; empty once this member has formed or joined one.
   std::string waiting_for() const;
 
  private:
@@ -102,12 +101,12 @@ class RaftPeers final : private LifecycleListener {
   std::unique_ptr<runtime::Timer> secrets_timer_;
   std::string client_address_, http_address_, raft_address_;
   std::uint16_t http_port_ = 0;
-  bool open_ = false;                                               // listens
-  std::map<std::string, std::unique_ptr<runtime::Timer>> invited_;  // addresses, until when
-  std::map<raft::MemberId, std::int64_t> arrived_us_;               // of all who are connected
+  bool open_ = false;                                               // the Raft port is open
+  std::map<std::string, std::unique_ptr<runtime::Timer>> invited_;  // expiry timers by address
+  std::map<raft::MemberId, std::int64_t> arrived_us_;               // when each peer connected
   std::unique_ptr<raft_transport::Formation> formation_;
-  std::optional<std::string> last_leader_address_;  // from close() on
-  raft::Membership known_;                          // what the transport was told
+  std::optional<std::string> last_leader_address_;  // set by close()
+  raft::Membership known_;                          // as last given to the transport
   bool started_ = false;
   std::vector<std::pair<const void*, std::function<void()>>> watchers_;
   Lifetime lifetime_;

@@ -26,7 +26,7 @@ const char* to_string(raft::Progress::State state) {
   return "?";
 }
 
-// What the leader knows of another member.
+// The leader's view of another member.
 Json progress_json(const raft::Core& core, const raft::Progress& progress) {
   return {{"state", to_string(progress.state())},
           {"matched", progress.matched().v},
@@ -43,7 +43,7 @@ Json member_json(const BrokerContext& context, const RaftPeers& peers, const raf
   Json json = {{"uuid", member.id},
                {"number", member.number},
                {"voter", member.voter},
-               // A broker that is alone has told nobody yet where it is.
+               // The membership of a standalone broker has no address yet.
                {"address", member.address.empty() && member.id == core.self() ? peers.self().address
                                                                               : member.address},
                {"leader", member.id == core.leader()},
@@ -191,7 +191,7 @@ std::string pre_restart_json(const BrokerContext& context) {
   const raft::Membership& group = core.membership();
   Json risks = Json::array();
   if (!group.is_voter(core.self())) {
-    // A learner is not counted: nobody misses it.
+    // A learner does not count toward the quorum.
   } else if (group.voter_count() == 1) {
     risks.push_back("unavailable");
   } else if (core.leading()) {
@@ -202,7 +202,7 @@ std::string pre_restart_json(const BrokerContext& context) {
     });
     if (static_cast<std::size_t>(answering) < group.quorum()) risks.push_back("unavailable");
   } else if (core.leader().empty()) {
-    risks.push_back("unavailable");  // nobody knows who is missing already
+    risks.push_back("unavailable");  // other voters may already be down
   }
   return json_text(Json{{"safe", risks.empty()}, {"risks", risks}}, kJsonIndent);
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What /v1/members, /v1/raft, /v1/maintenance and the probes before and after a restart answer.
-// Log shard only.
+// The responses of /v1/members, /v1/raft, /v1/maintenance and the restart probes. Log shard only.
 #pragma once
 
 #include <optional>
@@ -13,18 +12,18 @@
 
 namespace gantry::broker {
 
-// Why this member cannot do its part in its broker set; nothing: it can.
+// Why this member is not a working voter of its broker set, or nullopt if it is.
 std::optional<NotReady> group_obstacle(const BrokerContext& context, const RaftPeers& peers,
                                        const Maintenance& maintenance);
 
-// `waiting`: what whoever looks after the set waits for; empty: nothing.
+// `waiting` describes what the membership reconciler is waiting for, if anything.
 std::string members_json(const BrokerContext& context, const RaftPeers& peers,
                          const std::string& waiting);
 std::string raft_json(const BrokerContext& context, const RaftPeers& peers);
 std::string maintenance_json(const BrokerContext& context, const Maintenance& maintenance);
-// What would be lost while this member is away.
+// Reports the risks of stopping this member now.
 std::string pre_restart_json(const BrokerContext& context);
-// Whether it has caught up after a start.
+// Reports whether this member has caught up since it started.
 std::string post_restart_json(const BrokerContext& context, const RaftPeers& peers,
                               const Maintenance& maintenance);
 

@@ -46,7 +46,7 @@ RemovalWatch::~RemovalWatch() { peers_.unwatch(this); }
 
 void RemovalWatch::look() {
   if (!removed_ || !context_.config.set_removed_store_aside) return;
-  // A member that is removed while it runs is about to end.
+  // A member that is removed while it runs is about to exit, so it keeps its store.
   const raft::Core& core = context_.storage.replica().core();
   if (core.has_caught_up() || !core.leader().empty()) return;
   const auto group =
@@ -61,7 +61,7 @@ void RemovalWatch::look() {
   removed(store + ".removed-" + core.self());
 }
 
-// An empty store that asks none of the members would form a second set of the same name.
+// An empty store that dials no current member would form a second broker set of the same name.
 Result<void> RemovalWatch::check_way_back(const raft::Membership& group) const {
   const auto leads_there = [&](const std::string& address) {
     const auto hello = peers_.hello_at(address);

@@ -16,8 +16,7 @@ class RaftPeers;
 // Log shard only.
 class RemovalWatch {
  public:
-  // `removed` runs at most once, with the path that the store is to get. If it is empty, nothing is
-  // watched.
+  // `removed` runs at most once, with the store's new path. An empty function disables the watch.
   RemovalWatch(BrokerContext& context, RaftPeers& peers,
                std::function<void(std::string path)> removed);
   ~RemovalWatch();
@@ -32,8 +31,7 @@ class RemovalWatch {
   std::function<void(std::string path)> removed_;
 };
 
-// After the broker has stopped. One rename, so a crash leaves the store here or there. Logs what
-// became of it.
+// Renames the store atomically and logs the outcome. Call it after the broker has stopped.
 void set_store_aside(io::FileSystem& files, const std::string& store, const std::string& path);
 
 }  // namespace gantry::broker

@@ -24,7 +24,7 @@ void StateComparison::compare() {
   storage::StoreView& storage = context_.storage;
   if (!storage.leading() || storage.replica().core().membership().members.size() < 2) return;
   if (storage.state().feature_level() < state::kCompareStateLevel) return;
-  // The state is what it was at the last comparison: one more carries the digest of that one.
+  // If the state is unchanged, only one more comparison is needed, to carry the previous digest.
   const bool same = storage.state().last_digest().position == storage.state().applied();
   if (same && std::exchange(compared_same_, true)) return;
   if (!same) compared_same_ = false;

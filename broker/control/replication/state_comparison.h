@@ -2,7 +2,7 @@
 // Checks that all members of the broker set hold the same replicated state: the leader lets them
 // compare digests every compareStateInterval. A difference means a bug in Gantry or faulty memory.
 // It is logged, counted and shown; the member continues, because stopping it would not repair the
-// state. Owned by BrokerApp, log shard only.
+// state. Log shard only.
 #pragma once
 
 #include <cstdint>

@@ -10,7 +10,7 @@
 namespace gantry::broker {
 namespace {
 
-// To hand over, linger, stop and be gone. Who has not gone by then has changed its mind.
+// Long enough to transfer leadership, linger and exit. After that, the stop counts as cancelled.
 constexpr std::int64_t kStopMaxUs = 300'000'000;
 constexpr std::int64_t kAsksAgainUs = 3'000'000;  // a hook that waits asks twice a second
 
@@ -50,7 +50,8 @@ Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& me
   if (who == nullptr) return no_member(member);
   const auto progress = leader.progress().find(member);
   const std::uint64_t start = progress == leader.progress().end() ? 0 : progress->second.start;
-  // Nobody counts on a learner, and nobody can stand in for the only voter.
+  // A learner is not part of the quorum, and a sole voter has no substitute, so both may always
+  // stop.
   if (who->voter && group.voter_count() > 1) {
     if (member != leader.self() && start == 0) {
       return make_error(ErrorCode::kUnavailable,

@@ -2,7 +2,7 @@
 // Decides which members may stop for a while: the remaining voters must always be a majority. The
 // leader grants permits, so that two members that ask at the same time do not both stop. A permit
 // lasts until its member has restarted, or for as long as a stop may take. A new leader does not
-// know earlier permits, but sees which members are away. Log shard only.
+// know earlier permits, but sees which members are unreachable. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace gantry::broker {
 
-// A member keeps up when it lags by no more than what may be on its way to it anyway.
+// A member keeps up when it lags by no more than the bytes that may be in flight to it.
 inline constexpr std::int64_t kKeepsUpLagMax = 16 << 20;
 
 std::unexpected<Error> no_member(const raft::MemberId& uuid);
@@ -23,25 +23,26 @@ class StopPermits {
  public:
   explicit StopPermits(const Clock& clock) : clock_(clock) {}
 
-  // May be asked for again. Errors: kConflict: not now, the message says whom it waits for;
-  // kNotFound: not a member.
+  // Requests a permit; may be repeated. Fails with kConflict if the other voters would have no
+  // quorum, kUnavailable if the leader has not heard from the member, and kNotFound for a
+  // non-member.
   Result<void> ask(const raft::Core& leader, const raft::MemberId& member);
-  // The member has asked to go, and waits for its turn. For a moment it counts as one that stays,
-  // even in maintenance; otherwise two such members would wait for each other.
+  // Records that the member is waiting to stop or leave. It briefly counts as staying, even in
+  // maintenance; otherwise two such members would wait for each other.
   void note_waiting(const raft::MemberId& member);
-  // ... and gives back its permit, if it has one: it asks again before it stops.
+  // Like note_waiting(), but also revokes the member's permit. It must ask again before it stops.
   Result<void> wait(const raft::Core& leader, const raft::MemberId& member);
-  // Whether the member is there, keeps up, and is not about to stop.
+  // Whether the member is reachable, keeps up, and is not about to stop.
   bool stays(const raft::Core& leader, const raft::Member& member) const;
 
  private:
   struct Permit {
-    std::uint64_t start = 0;  // of the member when it asked
+    std::uint64_t start = 0;  // the member's start count when it asked
     std::int64_t until_us = 0;
   };
 
   Result<void> check_others_stay(const raft::Core& leader, const raft::MemberId& member) const;
-  // It may stop at any moment, or has just done so.
+  // Whether the member holds a valid permit, and so may stop at any moment.
   bool given(const raft::Core& leader, const raft::MemberId& member) const;
 
   const Clock& clock_;

@@ -24,7 +24,7 @@ FirstUser::~FirstUser() {
 void FirstUser::on_leading(Term /*term*/) { make_later(); }
 void FirstUser::on_feature_level(std::int32_t /*level*/) { make_later(); }
 
-// Not from inside the state machine or the replica.
+// Deferred, so that the state machine and the replica are not re-entered.
 void FirstUser::make_later() {
   context_.loop.post(lifetime_.guard([this] { make(); }));
 }

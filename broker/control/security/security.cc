@@ -51,7 +51,7 @@ Result<void> read_certificates(const config::BrokerConfig& config, Security& sec
 
 }  // namespace
 
-// A broker that is alone needs no user besides the first.
+// Falls back to the first user, so that a standalone broker needs no second one.
 net::ClientSecurity Security::as_client() const {
   return {tls::client_layer(client_tls), access::signer(member.empty() ? first_user : member)};
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The passwords, tokens and certificates that the configuration names. Each follows its files, and
-// each is empty if it is not configured. Any thread.
+// The configured passwords, tokens and certificates. Each is reloaded when its files change, and is
+// empty if it is not configured. Any thread.
 #pragma once
 
 #include "access/credentials.h"
@@ -19,8 +19,8 @@ struct Security {
   http::Tokens http_tokens;
   secrets::Reloadable<raft_transport::Secrets> raft_secrets;
   tls::Context server_tls;  // for clients, over remoting and HTTP
-  tls::Context grpc_tls;    // without a configured certificate, one that is made at the start
-  tls::Context client_tls;  // towards NameServers, and for requests that are passed on
+  tls::Context grpc_tls;    // uses a generated certificate if none is configured
+  tls::Context client_tls;  // for NameServers and forwarded requests
   tls::Context raft_tls;
 
   // For the requests that this broker makes itself.

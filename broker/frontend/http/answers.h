@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the broker's HTTP handlers share.
+// Helpers shared by the broker's HTTP handlers.
 #pragma once
 
 #include <chrono>

@@ -27,12 +27,11 @@
 namespace gantry::broker {
 namespace {
 
-// Scrapes, and tools that ask for the state. Probes take none of them.
+// These threads serve scrapes and tools. Probes do not use them.
 constexpr std::size_t kHttpThreads = 2;
 
 constexpr std::chrono::milliseconds kTickPeriod{1000};
-constexpr std::int64_t kTickMissingUs =
-    30'000'000;  // the loop has not turned for so long: it hangs
+constexpr std::int64_t kTickMissingUs = 30'000'000;  // after this, the loop counts as stalled
 
 }  // namespace
 
@@ -61,7 +60,8 @@ class BrokerHttp::Impl {
   }
 
   void add_health() {
-    // Alive as long as the event loop turns; opening the store may take its time.
+    // The broker is live while its event loop runs, and while it opens the store, which may be
+    // slow.
     health_.add(http::Probe::kLive, "loop", [this]() -> http::CheckResult {
       const std::int64_t tick = last_tick_us_.load();
       if (phase_ != BrokerPhase::kRunning || tick == 0) return std::nullopt;
@@ -85,7 +85,7 @@ class BrokerHttp::Impl {
     health_.add(http::Probe::kStartup, "store", running);
     health_.add(http::Probe::kReady, "broker", running);
     health_.add(http::Probe::kReady, "group", [this]() -> http::CheckResult {
-      if (phase_ != BrokerPhase::kRunning) return std::nullopt;  // "broker" says so
+      if (phase_ != BrokerPhase::kRunning) return std::nullopt;  // the "broker" check fails then
       auto why = std::make_shared<http::CheckResult>(
           NotReady{.text = "the event loop does not respond", .reason = reason::kEventLoopHangs});
       shard_.call(
@@ -97,8 +97,8 @@ class BrokerHttp::Impl {
           kShardTimeout);
       return *why;
     });
-    // One that has never been registered is known to nobody. NameServers that go away later leave
-    // clients with the routes they have: that makes no broker unready.
+    // Clients cannot find a broker that has never registered. A later NameServer outage does not
+    // affect readiness, because clients keep their routes.
     health_.add(http::Probe::kReady, "namesrv", [this]() -> http::CheckResult {
       if (phase_ != BrokerPhase::kRunning) return std::nullopt;
       auto why = std::make_shared<http::CheckResult>();

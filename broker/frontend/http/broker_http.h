@@ -29,7 +29,7 @@ class BrokerHttp {
 
   Result<void> listen();
   std::uint16_t port() const;
-  // Shard only: from here on requests see the broker / no longer do.
+  // Requests reach the broker between attach() and detach(). Shard only.
   void attach(const MetricSources& sources, const ReplicationSources& group);
   void detach();
 

@@ -85,7 +85,7 @@ void collect_storage(const ScrapeStep& step) {
   HandlerContext& context = step.sources.context;
   const replog::Log& log = context.storage.log();
   const Labels labels = storage_labels();
-  step.sink.sample(m::kTimerEnqueueLag, labels, 0);  // indexed when they are committed
+  step.sink.sample(m::kTimerEnqueueLag, labels, 0);  // timers are indexed on commit
   step.sink.sample(m::kTimerEnqueueLatency, labels, 0);
   step.sink.sample(m::kTimerDequeueLatency, labels, number(context.messaging.timers.behind_ms()));
   step.sink.sample(m::kStorageSize, labels, number(log.committed() - log.begin()));
@@ -110,7 +110,7 @@ void collect_volume(const ScrapeStep& step) {
   step.sink.sample(kAvailable, {}, number(space->available_bytes));
 }
 
-// What has no counterpart in RocketMQ.
+// Collects the metrics that have no counterpart in RocketMQ.
 void collect_own(const ScrapeStep& step) {
   static constexpr MetricSpec kConnections{.name = "gantry_connections",
                                            .help = "Open remoting connections"};
@@ -198,7 +198,7 @@ void collect_broker(const ScrapeStep& step) {
   collect_raft_metrics(step.sources, step.sink);
 }
 
-// Its connected consumers.
+// Counts the group's connected consumers.
 void collect_group(const ScrapeStep& step, const std::string& name) {
   const ConsumerGroup* group = step.sources.context.messaging.clients.consumers(name);
   if (group == nullptr) return;
@@ -230,7 +230,7 @@ void collect_deliveries(const ScrapeStep& step, const GroupTopicStats& stats,
   }
 }
 
-// Lag is of groups that exist.
+// Lag is exported only for groups that still exist.
 void collect_group_topic(const ScrapeStep& step, const std::string& group,
                          const std::string& topic) {
   const HandlerContext& context = step.sources.context;

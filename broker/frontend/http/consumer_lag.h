@@ -13,20 +13,20 @@
 namespace gantry::broker {
 
 struct ConsumerLag {
-  std::int64_t behind = 0;  // messages not acknowledged: those in flight and those that are ready
+  std::int64_t behind = 0;  // unacknowledged messages: inflight + ready
   std::int64_t inflight = 0;
   std::int64_t ready = 0;
-  std::int64_t oldest_unacknowledged_ms = 0;  // age; 0: there is none
+  std::int64_t oldest_unacknowledged_ms = 0;  // age; 0 if there is no such message
   std::int64_t oldest_undelivered_ms = 0;
 };
 
-// Whether the group exists and lets the broker keep its offsets: those who broadcast do not.
+// Whether the group exists and stores its offsets on the broker. Broadcasting groups do not.
 bool has_lag(const MetricSources& sources, const std::string& group);
 
 // ConsumerLag::behind alone, without reading the log.
 std::int64_t messages_behind(std::span<const QueueLag> queues);
 
-// Means nothing until the turn's lookup is complete.
+// The result is valid only if `step.lookup` is complete.
 ConsumerLag consumer_lag(const ScrapeStep& step, const std::string& topic,
                          std::span<const QueueLag> queues);
 

@@ -23,14 +23,15 @@ using metrics::MetricSpec;
 // of many kilobytes.
 constexpr std::size_t kJoinedMax = 1000;
 
-// cluster and broker: also where the exporter has none, as each broker shows its own part.
+// Adds `cluster` and `broker` even where the exporter omits them, because each broker exports only
+// its own part.
 Labels with_broker(const ScrapeStep& step, Labels labels) {
   labels.emplace_back("cluster", step.sources.context.config.broker_cluster_name);
   labels.emplace_back("broker", step.sources.context.config.broker_name);
   return labels;
 }
 
-// Events a second over the last minute; nothing where nothing was counted.
+// Samples the events per second over the last minute, if any were ever counted.
 void sample_rate(const ScrapeStep& step, const MetricSpec& spec, StatName name,
                  const std::string& key, const Labels& labels) {
   const BrokerStats& stats = step.sources.context.stats;
@@ -161,7 +162,7 @@ Labels labels_of_diff(const ScrapeStep& step, const std::string& group, const st
   return labels;
 }
 
-// Where consumers keep their offsets themselves, nothing is known of their lag.
+// The lag is unknown for consumers that store their own offsets.
 void export_group_topic(const ScrapeStep& step, const std::string& group,
                         const std::string& topic) {
   static constexpr MetricSpec kOffset{

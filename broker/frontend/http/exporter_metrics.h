@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a broker's /metrics/exporter says: the families of rocketmq-exporter, with its names and
-// labels, so that dashboards made for it need no exporter. As the exporter asks masters only, a
-// broker that does not lead its set shows none of them.
+// The metrics of /metrics/exporter. They have rocketmq-exporter's names and labels, so its
+// dashboards work without it. Only the leader exports them, because the exporter queries only
+// masters.
 #pragma once
 
 #include "broker/frontend/http/metric_set.h"
@@ -10,7 +10,7 @@ namespace gantry::broker {
 
 extern const MetricSet kExporterMetrics;
 
-// Those named rocketmq_brokeruntime_…: what code 28 answers, as far as it means something here.
+// Collects rocketmq_brokeruntime_*: the values of request code 28 that apply to Gantry.
 void collect_exporter_runtime(const ScrapeStep& step);
 
 }  // namespace gantry::broker

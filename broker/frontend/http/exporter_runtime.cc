@@ -115,8 +115,8 @@ constexpr auto kRates = std::to_array<Rates>({
 });
 constexpr std::array<std::int64_t, 3> kRateSeconds = {10, 60, 600};
 
-// Requests are handled in the order in which they come, whatever they ask for: what a scrape waited
-// for the shard, they wait as well.
+// All request types are handled in arrival order, so they wait for the shard as long as the scrape
+// did.
 constexpr std::string_view kWaitHelp =
     "Current queueing delay of a new request in milliseconds; the same for all request types";
 constexpr std::array<MetricSpec, 3> kWaits = {{

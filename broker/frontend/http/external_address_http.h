@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// GET and PUT /v1/external-address, {"address": "host:port"}: where clients outside reach the
-// leader of the set, as the key leaderExternalAddress, but for the life of the process only. For
-// whoever finds that address while the broker runs, such as the sidecar. An empty one takes it
-// away.
+// GET and PUT /v1/external-address, {"address": "host:port"}: the address at which external clients
+// reach the leader. PUT sets leaderExternalAddress without saving it, and an empty address clears
+// it. The sidecar calls this when it discovers the address at run time.
 #pragma once
 
 #include <functional>
@@ -17,13 +16,13 @@ class ExternalAddressHttp {
  public:
   ExternalAddressHttp(runtime::Shard& shard, http::HttpServer& server);
 
-  // Shard only: from here on requests see the broker / no longer do.
+  // Requests reach the broker between attach() and detach(). Shard only.
   void attach(HandlerContext& context) { context_ = &context; }
   void detach() { context_ = nullptr; }
 
  private:
   http::Response put(const http::Request& request);
-  // Runs on the shard.
+  // Runs `question` on the shard.
   http::Response ask(std::function<http::Response(HandlerContext&)> question);
 
   runtime::Shard& shard_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// GET /v1/lag: how many messages the consumer groups of this broker set have not consumed, all
-// together. The operator shows it. Counted as a scrape is, a few groups at a time.
+// GET /v1/lag: the total lag of all consumer groups of this broker set, in messages, which the
+// operator shows. It is computed like a scrape, a few groups at a time.
 #pragma once
 
 #include <optional>

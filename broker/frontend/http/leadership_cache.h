@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who leads the broker set, for HTTP threads that want to know as soon as it changes. The log shard
-// puts the newest state here; readers see it without asking the shard, also while that is busy with
-// recovery. Thread-safe.
+// Caches the broker set's leadership for HTTP threads. The log shard publishes each change, so
+// readers need not query it and are served even during recovery. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -17,25 +16,25 @@ namespace gantry::broker {
 struct Leadership {
   bool leading = false;  // this member leads and may decide
   std::int64_t term = 0;
-  std::string leader{};  // uuid; empty: not known
+  std::string leader{};  // uuid; empty if unknown
   bool operator==(const Leadership&) const = default;
 
-  // Another text for each other state. Readers treat it as opaque.
+  // Returns an opaque token that is unique to this state.
   std::string state() const;
 };
 
 class LeadershipCache {
  public:
-  // Waiting holds one of the few HTTP threads, so only so many may.
+  // Waiters are limited because each blocks one of the few HTTP threads.
   explicit LeadershipCache(std::size_t waiting_max) : waiting_max_(waiting_max) {}
 
   void publish(Leadership now);
-  // From here on nobody waits. Final.
+  // Wakes all waiters. Later calls of wait() return at once.
   void close();
 
   Leadership now() const;
-  // The state as soon as it is another one than `known`, at the latest after `timeout`. At once
-  // when `waiting_max` callers wait already.
+  // Blocks until the state differs from `known` or `timeout` expires. Returns at once if
+  // `waiting_max` callers are already waiting.
   Leadership wait(std::string_view known, std::chrono::milliseconds timeout);
 
  private:

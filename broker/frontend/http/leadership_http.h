@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// GET /v1/leadership: whether this member leads, answered at once or, with ?known=STATE and
-// waitMillis=N, as soon as that changes. For whoever has to follow leadership closely, such as the
-// sidecar. Answers from before recovery until the HTTP server ends. That a member leads is answered
-// only while its event loop turns: one that hangs may have been replaced without knowing.
+// GET /v1/leadership tells clients such as the sidecar whether this member leads. With
+// ?known=STATE&waitMillis=N it long-polls for a change. It is served from before recovery until the
+// HTTP server stops. A member claims leadership only while its event loop responds, because a
+// stalled leader may have been replaced without knowing.
 #pragma once
 
 #include <cstddef>
@@ -16,16 +16,16 @@ namespace gantry::broker {
 
 class LeadershipHttp final : private storage::RoleObserver {
  public:
-  // Requests that wait at a time. The HTTP server has as many threads on top of its own.
+  // Limits concurrent long polls. The HTTP server has this many extra threads for them.
   static constexpr std::size_t kWaitingMax = 2;
 
   LeadershipHttp(runtime::Shard& shard, http::HttpServer& server);
   ~LeadershipHttp() override;
 
-  // Log shard only: the storage whose leadership it is / nobody's.
+  // Start and stop observing the store's role. Log shard only.
   void attach(storage::StoreView& storage);
   void detach();
-  // Any thread: lets those go that wait, so that the HTTP server can stop.
+  // Ends all long polls, so that the HTTP server can stop. Any thread.
   void close() { board_.close(); }
 
  private:

@@ -51,7 +51,7 @@ std::string target_of(const http::Request& request) {
   return target;
 }
 
-// 307 to the leader, if there is one that this member is connected with.
+// Redirects to the leader, or responds with 503 if no leader is connected.
 http::Response to_leader(const std::string& leader, const http::Request& request) {
   if (leader.empty())
     return http_error(503, Cause::kNoLeader, "the broker set has no leader at the moment");
@@ -165,7 +165,7 @@ std::string MembershipHttp::members(ReplicationSources& sources) const {
   return members_json(sources.context, sources.peers, fresh ? waiting_ : std::string());
 }
 
-// Who looks after the set says it again and again, as long as it waits.
+// The text expires, so the membership reconciler repeats it for as long as it waits.
 http::Response MembershipHttp::note_waiting(const http::Request& request) {
   const Json json = parse_json(request.body);
   if (!json.is_object() || json.size() != 1 || !json.contains("text") ||
@@ -233,7 +233,7 @@ http::Response MembershipHttp::ask(std::function<std::string(ReplicationSources&
 
 http::Response MembershipHttp::ask_leader(
     const http::Request& request, std::function<std::string(ReplicationSources&)> question) {
-  auto leader = std::make_shared<std::optional<std::string>>();  // another member
+  auto leader = std::make_shared<std::optional<std::string>>();  // set if this member does not lead
   const bool ran = shard_.call(
       [this, leader] {
         if (sources_ && !sources_->context.storage.leading()) {
@@ -248,7 +248,7 @@ http::Response MembershipHttp::ask_leader(
 http::Response MembershipHttp::change(const http::Request& request, Change change) {
   struct Outcome {
     std::promise<Result<void>> result;
-    std::string leader;  // not empty, or `redirect`: not decided here
+    std::string leader;  // the target of a redirect; empty if unknown
     bool serving = false, redirect = false;
   };
   auto outcome = std::make_shared<Outcome>();

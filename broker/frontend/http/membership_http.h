@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // HTTP administration of a broker set; docs/operations/members.md describes it for its users.
 //
-//   GET    /v1/members                 who belongs to the set, and who would like to; with ?leader:
+//   GET    /v1/members                 lists members and candidates; with ?leader:
 //                                      as the leader knows it
 //   PUT    /v1/members                 {"uuid": …, "address": …}: joins as a learner
 //   POST   /v1/members/{uuid}/promote  learner to voter
 //   POST   /v1/members/{uuid}/demote   voter to learner
-//   POST   /v1/members/{uuid}/stop     may it be away for a while?
+//   POST   /v1/members/{uuid}/stop     requests a stop permit
 //   POST   /v1/members/{uuid}/wait     it has drained, but does not stop yet
 //   DELETE /v1/members/{uuid}
-//   PUT    /v1/members/waiting         {"text": …}: what whoever looks after the set waits for
+//   PUT    /v1/members/waiting         {"text": …}: why the membership reconciler waits
 //   GET    /v1/raft                    the consensus state of this member
-//   POST   /v1/raft/transfer?target=   hands over leadership and waits until it is done
+//   POST   /v1/raft/transfer?target=   transfers leadership and waits until it is done
 //   POST   /v1/raft/recover            {"acceptLoss": true, "survivors": […], "givenUp": […]}: this
-//                                      member begins again as the only voter
+//                                      member restarts the set as the only voter
 //   GET, PUT, DELETE /v1/maintenance   see Maintenance
 //   GET    /v1/probes/pre_restart, /v1/probes/post_restart
 //
@@ -46,7 +46,7 @@ class MembershipHttp {
  public:
   MembershipHttp(runtime::Shard& shard, http::HttpServer& server);
 
-  // Shard only: from here on requests see the broker / no longer do.
+  // Requests reach the broker between attach() and detach(). Shard only.
   void attach(const ReplicationSources& sources) { sources_.emplace(sources); }
   void detach() { sources_.reset(); }
   const std::optional<ReplicationSources>& sources() const { return sources_; }
@@ -58,11 +58,11 @@ class MembershipHttp {
   std::string members(ReplicationSources& sources) const;
   void mount_raft(http::HttpServer& server);
   void mount_maintenance(http::HttpServer& server);
-  // Runs on the shard and answers with what it returns.
+  // Runs `question` on the shard and responds with its result.
   http::Response ask(std::function<std::string(ReplicationSources&)> question);
-  // Runs on the leader's shard and waits until the change is committed, or says why not.
+  // Runs `change` on the shard and waits for its commit or rejection. A follower redirects.
   http::Response change(const http::Request& request, Change change);
-  // As ask(), on the leader's shard.
+  // Like ask(), but a follower redirects to the leader.
   http::Response ask_leader(const http::Request& request,
                             std::function<std::string(ReplicationSources&)> question);
   http::Response transfer(const http::Request& request);
@@ -72,7 +72,7 @@ class MembershipHttp {
 
   runtime::Shard& shard_;
   std::optional<ReplicationSources> sources_;  // shard only
-  std::string waiting_;                        // shard only, as is when it was said
+  std::string waiting_;                        // shard only, like waiting_since_us_
   std::int64_t waiting_since_us_ = 0;
 };
 

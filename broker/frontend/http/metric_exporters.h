@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The further ways to a broker's metrics that metricsExporterType selects.
+// The additional metric exporters that metricsExporterType selects.
 #pragma once
 
 #include <memory>

@@ -33,19 +33,19 @@ struct MetricSources {
   const StateComparison& comparison;
 };
 
-// One turn of the shard for a scrape. A pass of look_up(): what `sink` got means nothing until
-// `lookup` is complete.
+// The part of a scrape that runs in one loop iteration. It is a pass of look_up(), so the samples
+// in `sink` are valid only if `lookup` is complete.
 struct ScrapeStep {
   const MetricSources& sources;
   LogLookup& lookup;
   metrics::Sink& sink;
-  std::int64_t waited_us;  // from asking for the turn until it came
+  std::int64_t waited_us;  // time spent in the shard's queue
 };
 
 // All run on the shard. `topic` may be null: topics are left out.
 struct MetricSet {
   void (*broker)(const ScrapeStep& step);
-  // Of producers or consumers; it need not exist any more.
+  // `group` is a producer or consumer group, which may no longer exist.
   void (*group)(const ScrapeStep& step, const std::string& group);
   void (*group_topic)(const ScrapeStep& step, const std::string& group, const std::string& topic);
   void (*topic)(const ScrapeStep& step, const std::string& topic);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A path with metrics of the broker: a scrape of it runs on an HTTP thread and asks the shard. When
-// there are more series than the broker may show, it says so in a metric and in the log.
+// One metrics endpoint. A scrape runs on an HTTP thread and queries the shard. Omitted series are
+// reported in a metric and in the log.
 #pragma once
 
 #include <cstddef>
@@ -37,8 +37,8 @@ class MetricsPath {
   runtime::Shard& shard_;
   const std::optional<MetricSources>& sources_;
   metrics::Registry registry_;
-  LogDeduplicator news_;             // of the scrape that runs: there is one at a time
-  std::shared_ptr<void> collector_;  // goes first
+  LogDeduplicator news_;             // needs no lock: scrapes run one at a time
+  std::shared_ptr<void> collector_;  // must be destroyed first
 };
 
 }  // namespace gantry::broker

@@ -9,7 +9,7 @@
 namespace gantry::broker {
 
 std::optional<std::uint64_t> NodeStatus::state_digest(HandlerContext& context) {
-  constexpr std::int64_t kTimeShare = 20;  // digests take at most one part in so many
+  constexpr std::int64_t kTimeShare = 20;  // digests use at most 1/20 of the shard's time
   const state::StateMachine& state = context.storage.state();
   if (digest_ && digest_->position == state.applied()) return digest_->digest;
   const std::int64_t began_us = context.clock.steady_us();

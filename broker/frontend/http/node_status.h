@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The JSON of GET /v1/node: who this broker is and how it does, for people and tools. Shard only.
+// The JSON of GET /v1/node: this broker's identity and status. Shard only.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ class NodeStatus {
   std::string json(HandlerContext& context, std::string_view version);
 
  private:
-  // Nothing: the state has changed, and it is too early to go through all of it again.
+  // Returns nullopt if the cached digest is stale and it is too early to compute another.
   std::optional<std::uint64_t> state_digest(HandlerContext& context);
 
   std::optional<state::StateDigest> digest_;

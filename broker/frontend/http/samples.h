@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Samples on their way from the shard to the thread that scrapes.
+// Buffers the samples that the shard collects for the scraping thread.
 #pragma once
 
 #include <utility>
@@ -18,7 +18,6 @@ class Samples final : public metrics::Sink {
                  metrics::HistogramSnapshot snapshot) override {
     histograms_.push_back({&spec, std::move(labels), std::move(snapshot)});
   }
-  // Leaves nothing behind.
   void move_to(metrics::Sink& sink) {
     for (Value& v : values_) sink.sample(*v.spec, std::move(v.labels), v.value);
     for (Shape& h : histograms_) {

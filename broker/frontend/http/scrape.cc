@@ -15,7 +15,7 @@
 namespace gantry::broker {
 namespace {
 
-// Only so early in a scrape does a pass wait for an exact consumer lag.
+// A pass waits for an exact consumer lag only during this first part of a scrape.
 constexpr std::chrono::microseconds kDeferralTime = std::chrono::seconds(1);
 
 // The topics in which the group has offsets, deliveries or lag.
@@ -31,7 +31,7 @@ std::vector<std::string> topics_of(const MetricSources& sources, const std::stri
   return {topics.begin(), topics.end()};
 }
 
-// What one turn of the shard may do for a scrape: at least one item.
+// Limits the work of one step, but always allows one item.
 class TurnBudget {
  public:
   void spend() { ++items_; }
@@ -47,10 +47,10 @@ class TurnBudget {
 
 }  // namespace
 
-// From the shard to the thread that scrapes, which may have given up by then.
+// Carries a result from the shard to the scraping thread, which may have timed out by then.
 class Scrape::Delivery {
  public:
-  // The first one counts.
+  // Only the first call has an effect.
   void put(std::optional<Harvest> harvest) {
     const std::lock_guard lock(mutex_);
     if (is_there_) return;
@@ -58,7 +58,7 @@ class Scrape::Delivery {
     is_there_ = true;
     ready_.notify_one();
   }
-  // False: nothing came until then.
+  // Returns false on timeout.
   bool wait_until(std::int64_t end_us, std::optional<Harvest>& harvest) {
     const std::chrono::microseconds left(end_us - system_clock().steady_us());
     std::unique_lock lock(mutex_);
@@ -84,7 +84,7 @@ Scrape::Scrape(runtime::Shard& shard, const std::optional<MetricSources>& source
 
 std::optional<Scrape::Harvest> Scrape::ask(Pass pass) {
   const auto delivery = std::make_shared<Delivery>();
-  // Passes are dropped when the log closes: then nothing comes any more.
+  // Passes are dropped when the log closes. The deleter then wakes the scraping thread.
   std::shared_ptr<Delivery> promise(delivery.get(),
                                     [delivery](Delivery* d) { d->put(std::nullopt); });
   shard_.post([&sources = sources_, promise = std::move(promise), pass = std::move(pass),
@@ -154,7 +154,7 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
       collect(set, turn, work, out);
     });
     if (!harvest) break;
-    // The last one that was begun may go on in the next turn.
+    // The last group of a step may continue in the next step.
     std::size_t complete = work.size() - harvest->rest.size();
     for (Samples& samples : harvest->samples) {
       samples.move_to(sink_);

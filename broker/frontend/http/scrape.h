@@ -22,43 +22,43 @@
 namespace gantry::broker {
 
 struct ScrapeResult {
-  bool begun = false;  // the broker serves, and has answered in time
-  // Not there, or not with all of their series.
+  bool begun = false;  // the broker is serving and responded in time
+  // These groups and topics lack some or all of their series.
   std::size_t groups_left_out = 0, topics_left_out = 0;
-  bool too_slow = false;  // because of time, not of the limit
+  bool too_slow = false;  // the scrape ran out of time
 };
 
 class Scrape {
  public:
   static constexpr std::size_t kItemsPerIteration = 25;
-  static constexpr std::int64_t kIterationUs =
-      2000;  // and no more are begun after it: topics of many queues
-  static constexpr std::chrono::milliseconds kTimeMax{8000};  // Prometheus waits for ten seconds
+  // A step starts no further item after this time, because a topic may have many queues.
+  static constexpr std::int64_t kIterationUs = 2000;
+  static constexpr std::chrono::milliseconds kTimeMax{8000};  // Prometheus times out after 10 s
 
-  // `sources` are read on the shard only; nullopt: the broker does not serve, and nothing is
-  // collected. All must outlive the scrape, and the shard's turns that it has asked for.
+  // `sources` is read on the shard only, and is empty while the broker is not serving. All
+  // arguments must outlive the scrape and the steps that it has posted to the shard.
   Scrape(runtime::Shard& shard, const std::optional<MetricSources>& sources, const MetricSet& set,
          SeriesLimit& sink);
 
   ScrapeResult run();
 
  private:
-  // A consumer group of which something is still to be collected.
+  // A consumer group that is not completely collected yet.
   struct Group {
     std::string name;
-    std::vector<std::string> topics;  // still to come
-    bool begun = false;               // `topics` are all of its topics that are left
+    std::vector<std::string> topics;  // not collected yet
+    bool begun = false;               // `topics` has been completed by topics_of()
   };
-  // What one turn of the shard brings.
+  // The result of one step on the shard.
   struct Harvest {
-    std::vector<Samples> samples;                           // of each item
-    std::vector<Group> rest;                                // what was too much for the turn
+    std::vector<Samples> samples;                           // one per item
+    std::vector<Group> rest;                                // left for the next step
     std::vector<std::string> groups, group_topics, topics;  // names; `topic@group`
   };
   using Pass = std::function<void(const ScrapeStep& turn, Harvest& harvest)>;
   class Delivery;
 
-  // nullopt: the broker does not serve, or there was no time left.
+  // Runs `pass` on the shard. Returns nullopt on timeout, or if the broker is not serving.
   std::optional<Harvest> ask(Pass pass);
   static void list(const MetricSources& sources, Harvest& harvest);
   static void collect(const MetricSet& set, const ScrapeStep& turn, std::vector<Group> groups,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Passes samples on until there are as many series as a scrape may have; from the first one that
-// does not fit, all are dropped. A histogram counts with each of its lines. One thread.
+// Forwards samples until a scrape has reached its series limit, and drops all later ones. Each line
+// of a histogram counts as a series. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ class SeriesLimit final : public metrics::Sink {
   SeriesLimit(metrics::Sink& sink, std::size_t series_max) : sink_(sink), left_(series_max) {}
 
   bool reached() const { return reached_; }
-  // For what is always shown, and does not count.
+  // For series that are always exported and do not count toward the limit.
   metrics::Sink& without_limit() { return sink_; }
 
   void sample(const metrics::MetricSpec& spec, metrics::Labels labels, double value) override {
