@@ -205,7 +205,7 @@ Result<void> set_external_address(HandlerContext& context, const std::string& ad
     return make_error(ErrorCode::kConflict, fmt::format("key \"{}\" is in configBlackList", kKey));
   }
   take_effect(context, std::move(changed));
-  kLog.info("clients outside reach the leader at {}", address.empty() ? "no address" : address);
+  kLog.info("external clients reach the leader at {}", address.empty() ? "no address" : address);
   return {};
 }
 

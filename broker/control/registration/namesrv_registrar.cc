@@ -282,7 +282,7 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
   Namesrv& namesrv = found->second;
   if (sent.is_part && reply &&
       reply->code == to_int(protocol::ResponseCode::kRequestCodeNotSupported)) {
-    kLog.info("{} takes no registration in parts, so it gets all topics at once if they fit",
+    kLog.info("{} does not support multi-part registration; sending all topics at once if they fit",
               address);
     namesrv.takes_parts = false;
     namesrv.untold.forget();

@@ -68,7 +68,7 @@ void StoreHost::take(const protocol::RecordHost& host) {
   warned_ = false;
   if (host == value_) return;
   value_ = host;
-  kLog.info("records name {} for {}", value_.text(), wanted_.host);
+  kLog.info("records use {} as their store host, resolved from {}", value_.text(), wanted_.host);
 }
 
 }  // namespace gantry::broker

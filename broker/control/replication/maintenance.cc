@@ -27,7 +27,7 @@ Maintenance::Maintenance(BrokerContext& context, NamesrvRegistrar& registrar,
 
 void Maintenance::begin() {
   if (std::exchange(on_, true)) return;
-  kLog.info("maintenance: this member hands over what it leads");
+  kLog.info("maintenance: started, transferring leadership if this member leads");
   members_.set_passive(true);
   drive_timer_ = context_.loop.every(kDrivePeriod, [this] { drive(); });
   drive();

@@ -118,8 +118,7 @@ void RaftPeers::consider_proofs() {
     replog::HardState hard = file.state();
     hard.proofs_required = true;
     if (const auto saved = file.save(std::move(hard)); saved) {
-      kLog.info(
-          "all voters know the secret of the broker set: who does not is refused from now on");
+      kLog.info("all voters know the Raft secret: peers without it are rejected from now on");
     } else {
       kLog.warn("the Raft secret is not enforced yet: {}", saved.error().message);
     }

@@ -29,7 +29,7 @@ void StateComparison::compare() {
   if (same && std::exchange(compared_same_, true)) return;
   if (!same) compared_same_ = false;
   storage.proposals().compare_state([](const Result<void>& done) {
-    if (!done) kLog.info("members do not compare their state now: {}", done.error().message);
+    if (!done) kLog.info("skipped a comparison of replicated state: {}", done.error().message);
   });
 }
 

@@ -40,7 +40,7 @@ void FirstUser::make() {
       {.name = first.user, .password = first.password, .is_super = true, .is_new = true},
       [name = first.user](const Result<void>& made) {
         if (made) {
-          kLog.info("user {} is there: it may do everything", name);
+          kLog.info("created super user {} of initAuthenticationUser", name);
         } else {
           kLog.warn("user {} of initAuthenticationUser was not created: {}", name,
                     made.error().message);
