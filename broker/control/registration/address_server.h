@@ -42,8 +42,8 @@ class AddressServer {
   bool is_fetching_ = false;
   std::string error_;  // of the last request
   std::unique_ptr<runtime::Timer> timer_;
-  runtime::Worker worker_{"address-server"};
   Lifetime lifetime_;
+  runtime::Worker worker_{"address-server"};
 };
 
 }  // namespace gantry::broker

@@ -188,7 +188,7 @@ Result<void> RaftPeers::start() {
       config_.raft_initial_members, storage_.log().member_uuid(),
       // Deferred, so that the transport is not re-entered.
       [this](const raft::Membership& membership) {
-        shard_.post([this, membership] { formed(membership); });
+        shard_.post(lifetime_.guard([this, membership] { formed(membership); }));
       });
   peers_changed();
   return {};
