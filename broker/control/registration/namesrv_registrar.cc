@@ -26,8 +26,9 @@ constexpr std::int32_t kReadWrite = protocol::kPermRead | protocol::kPermWrite;
 constexpr std::size_t kWholeBytesMax = protocol::kFrameBytesMax - (64 << 10);
 // Ordered by priority, for NameServers that fail differently: a wrong name needs an operator,
 // whereas an unreachable server may recover.
-constexpr std::array kTroubles{reason::kNameServerUnresolvable, reason::kNameServerRefused,
-                               reason::kNameServerUnreachable, reason::kRegistrationPending};
+constexpr std::array kReasonsByPriority{reason::kNameServerUnresolvable, reason::kNameServerRefused,
+                                        reason::kNameServerUnreachable,
+                                        reason::kRegistrationPending};
 
 }  // namespace
 
@@ -166,8 +167,8 @@ void NamesrvRegistrar::send_changes() {
     } else if (one_by_one) {
       for (const protocol::TopicConfig* topic : topics) send_topic(address, *topic);
     } else {
-      namesrv.untold.want(changed);
-      send_untold(address);
+      namesrv.unsent.want(changed);
+      send_unsent(address);
     }
   }
 }
@@ -186,19 +187,19 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   const state::TopicTable& table = context_.storage.state().topics();
   // NameServers accept topics only from the leader. A new leader always has a new data version.
   if (broker_id() != 0) {
-    namesrv.untold.forget();
+    namesrv.unsent.forget();
     return registration({}, {}, false);
   }
   // Otherwise the cost of creating a topic would grow with the number of topics.
   constexpr std::size_t kFewTopics = 64;
   const bool sends_changes =
-      namesrv.takes_parts && namesrv.untold.has_only_changes() && table.size() > kFewTopics;
+      namesrv.takes_parts && namesrv.unsent.has_only_changes() && table.size() > kFewTopics;
   if (!sends_changes &&
       fit_into(table, namesrv.takes_parts ? RegistrationParts::kPartBytes : kWholeBytesMax)) {
-    namesrv.untold.note_all_told(table.data_version());
+    namesrv.unsent.note_all_told(table.data_version());
     return registration({table.all().begin(), table.all().end()}, table.data_version(), true);
   }
-  RegistrationParts::Part part = namesrv.untold.take(table);
+  RegistrationParts::Part part = namesrv.unsent.take(table);
   if (!namesrv.takes_parts) {
     static RateLimit limit(3'600'000);
     kLog.warn(limit,
@@ -254,14 +255,14 @@ protocol::Command NamesrvRegistrar::registration(
 }
 
 void NamesrvRegistrar::send_registration(const std::string& address) {
-  namesrvs_[address].untold.want_round();
-  send_untold(address);
+  namesrvs_[address].unsent.want_round();
+  send_unsent(address);
 }
 
-void NamesrvRegistrar::send_untold(const std::string& address) {
+void NamesrvRegistrar::send_unsent(const std::string& address) {
   if (!broker_id()) return;  // the next role change registers again
   Namesrv& namesrv = namesrvs_[address];
-  if (namesrv.in_flight || !namesrv.untold.pending()) return;
+  if (namesrv.in_flight || !namesrv.unsent.pending()) return;
   namesrv.in_flight = true;
   // Recorded now, because the registration may succeed even if its response is lost.
   if (broker_id() != 0) namesrv.follower = broker_id();
@@ -285,9 +286,9 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
     kLog.info("{} does not support multi-part registration; sending all topics at once if they fit",
               address);
     namesrv.takes_parts = false;
-    namesrv.untold.forget();
-    namesrv.untold.want_round();
-    return on_landed(address);
+    namesrv.unsent.forget();
+    namesrv.unsent.want_round();
+    return on_request_done(address);
   }
   std::string error;
   if (!reply) {
@@ -302,8 +303,8 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
     namesrv.registered = false;
     namesrv.last_error = error;
     namesrv.refused = reply.has_value();
-    namesrv.untold.forget();
-    return on_landed(address);
+    namesrv.unsent.forget();
+    return on_request_done(address);
   }
   if (!namesrv.registered) kLog.info("registered at {}", address);
   namesrv.registered = true;
@@ -317,7 +318,7 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
     const auto number = std::exchange(namesrv.follower, std::nullopt);
     if (number && sent.broker_addr != context_.address) return forget_follower(address, *number);
   }
-  on_landed(address);
+  on_request_done(address);
 }
 
 void NamesrvRegistrar::on_lost(const std::string& address) {
@@ -326,14 +327,14 @@ void NamesrvRegistrar::on_lost(const std::string& address) {
   if (found->second.registered) kLog.info("the connection to {} is lost", address);
   found->second.registered = false;
   found->second.takes_parts = true;
-  found->second.untold.forget();
+  found->second.unsent.forget();
 }
 
-void NamesrvRegistrar::on_landed(const std::string& address) {
+void NamesrvRegistrar::on_request_done(const std::string& address) {
   const auto found = namesrvs_.find(address);
   if (found == namesrvs_.end()) return;
   found->second.in_flight = false;
-  if (running_) send_untold(address);
+  if (running_) send_unsent(address);
   for (auto it = waiters_.begin(); it != waiters_.end();) {
     const auto waiter = it++;
     const auto one = waiter->addresses.find(address);
@@ -374,13 +375,14 @@ void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
 // A failure is harmless, because the address expires after brokerNotActiveTimeout. The order
 // matters, however, so the next registration waits for this request.
 void NamesrvRegistrar::forget_follower(const std::string& address, std::int64_t number) {
-  client_.call(
-      address, farewell(context_.address, number), kUnregisterTimeout,
-      lifetime_.guard([this, address](const Result<protocol::Command>&) { on_landed(address); }));
+  client_.call(address, unregister_request(context_.address, number), kUnregisterTimeout,
+               lifetime_.guard([this, address](const Result<protocol::Command>&) {
+                 on_request_done(address);
+               }));
 }
 
-protocol::Command NamesrvRegistrar::farewell(const std::string& broker_addr,
-                                             std::int64_t broker_id) const {
+protocol::Command NamesrvRegistrar::unregister_request(const std::string& broker_addr,
+                                                       std::int64_t broker_id) const {
   const config::BrokerConfig& c = context_.config;
   const protocol::BrokerMemberHeader member{
       .who = {.of = {.cluster = c.broker_cluster_name, .broker = c.broker_name},
@@ -427,7 +429,7 @@ void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
   auto left = std::make_shared<std::size_t>(namesrvs_.size());
   auto shared_done = std::make_shared<std::move_only_function<void()>>(std::move(done));
   for (const auto& [address, namesrv] : namesrvs_) {
-    client_.call(address, farewell(own_address(), *id), kUnregisterTimeout,
+    client_.call(address, unregister_request(own_address(), *id), kUnregisterTimeout,
                  [left, shared_done](const Result<protocol::Command>&) {
                    if (--*left == 0) (*shared_done)();
                  });
@@ -467,8 +469,8 @@ std::vector<NamesrvRegistrar::Status> NamesrvRegistrar::status() const {
   return result;
 }
 
-std::string_view NamesrvRegistrar::trouble_with(const std::string& address,
-                                                const Namesrv& namesrv) const {
+std::string_view NamesrvRegistrar::not_ready_reason(const std::string& address,
+                                                    const Namesrv& namesrv) const {
   if (namesrv.last_error.empty()) return reason::kRegistrationPending;
   if (namesrv.refused) return reason::kNameServerRefused;
   return client_.unresolved(address) ? reason::kNameServerUnresolvable
@@ -479,16 +481,16 @@ std::optional<NotReady> NamesrvRegistrar::obstacle() const {
   if (!broker_id()) return {};
   if (namesrvs_.empty()) return address_server_.obstacle();
   std::string tried;
-  std::size_t worst = kTroubles.size() - 1;
+  std::size_t worst = kReasonsByPriority.size() - 1;
   for (const auto& [address, namesrv] : namesrvs_) {
     if (namesrv.last_success_ms != 0) return {};
     tried += fmt::format("{}{} ({})", tried.empty() ? "" : ", ", address,
                          namesrv.last_error.empty() ? "no answer yet" : namesrv.last_error);
-    const auto rank = std::ranges::find(kTroubles, trouble_with(address, namesrv));
-    worst = std::min(worst, static_cast<std::size_t>(rank - kTroubles.begin()));
+    const auto rank = std::ranges::find(kReasonsByPriority, not_ready_reason(address, namesrv));
+    worst = std::min(worst, static_cast<std::size_t>(rank - kReasonsByPriority.begin()));
   }
   return NotReady{.text = "not yet registered with any NameServer of namesrvAddr: " + tried,
-                  .reason = kTroubles.at(worst)};
+                  .reason = kReasonsByPriority.at(worst)};
 }
 
 }  // namespace gantry::broker

@@ -85,7 +85,7 @@ class NamesrvRegistrar final : private LifecycleListener,
     bool refused = false;  // last_error came from its response
     bool warned = false;
     bool in_flight = false;  // a registration, or forget_follower()
-    RegistrationParts untold;
+    RegistrationParts unsent;
     bool takes_parts = true;               // until it answers that it does not
     std::optional<std::int64_t> follower;  // the follower brokerId that it may still list
   };
@@ -110,19 +110,20 @@ class NamesrvRegistrar final : private LifecycleListener,
   void step_down();
   // Sends all topics, after the registration in flight if there is one.
   void send_registration(const std::string& address);
-  void send_untold(const std::string& address);
+  void send_unsent(const std::string& address);
   void on_registered(const std::string& address, const Sent& sent,
                      const Result<protocol::Command>& reply);
   // The NameServer may have restarted and lost the registration, so it must be repeated.
   void on_lost(const std::string& address);
   // Clears `in_flight`, sends pending changes and releases waiters.
-  void on_landed(const std::string& address);
+  void on_request_done(const std::string& address);
   void send_changes();
   void wait_for(std::multiset<std::string> addresses, std::move_only_function<void()> done);
   void release(std::list<Waiter>::iterator waiter);
   // Unregisters the follower address of a leader that now advertises a different one.
   void forget_follower(const std::string& address, std::int64_t number);
-  protocol::Command farewell(const std::string& broker_addr, std::int64_t broker_id) const;
+  protocol::Command unregister_request(const std::string& broker_addr,
+                                       std::int64_t broker_id) const;
   void send_topic(const std::string& address, const protocol::TopicConfig& topic);
   void ask_next(std::vector<std::string> addresses, protocol::Command request, Answer done);
   protocol::Command next_registration(Namesrv& namesrv);
@@ -133,7 +134,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   std::int32_t visible_perm(const protocol::TopicConfig& topic) const;
   std::string own_address() const;
   // Returns the readiness reason for a NameServer that has accepted no registration.
-  std::string_view trouble_with(const std::string& address, const Namesrv& namesrv) const;
+  std::string_view not_ready_reason(const std::string& address, const Namesrv& namesrv) const;
 
   BrokerContext& context_;
   net::RemotingClient client_;

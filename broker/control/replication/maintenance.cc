@@ -51,10 +51,10 @@ bool Maintenance::finished() const {
 
 void Maintenance::drive() {
   if (!on_ || !context_.storage.leading()) return;
-  if (const auto begun = members_.transfer({}); !begun) leads_on(begun.error().message);
+  if (const auto begun = members_.transfer({}); !begun) on_transfer_failed(begun.error().message);
 }
 
-void Maintenance::leads_on(const std::string& why) {
+void Maintenance::on_transfer_failed(const std::string& why) {
   const std::int64_t now_us = context_.clock.steady_us();
   if (obstacle_.empty()) obstacle_since_us_ = now_us;
   if (obstacle_ != why) {

@@ -31,7 +31,7 @@ class Maintenance final : private LifecycleListener {
  private:
   void on_following() override;
   void drive();
-  void leads_on(const std::string& why);
+  void on_transfer_failed(const std::string& why);
   void refuse_messages(bool refuse);
 
   BrokerContext& context_;

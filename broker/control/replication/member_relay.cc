@@ -14,7 +14,7 @@
 namespace gantry::broker {
 namespace {
 
-constexpr int kUnderWayMax = 8;
+constexpr int kInFlightMax = 8;
 constexpr std::size_t kTextBytesMax = 4096;
 // A stalled member delays later requests and this broker's shutdown. Still, the timeout of a change
 // exceeds the member's own, because a tool would repeat a change that has timed out.
@@ -70,8 +70,8 @@ MemberRelay::~MemberRelay() {
 
 bool MemberRelay::is_member(std::string_view http_address) const {
   if (http_address == context_.http_address) return true;
-  const raft::Membership& group = context_.storage.replica().core().membership();
-  return std::ranges::any_of(group.members, [&](const raft::Member& member) {
+  const raft::Membership& membership = context_.storage.replica().core().membership();
+  return std::ranges::any_of(membership.members, [&](const raft::Member& member) {
     const auto hello = peers_.hello_of(member.id);
     return hello && hello->http_address == http_address;
   });
@@ -86,11 +86,11 @@ void MemberRelay::ask(const protocol::AskMemberHeader& asked, std::string_view b
     return done(make_error(ErrorCode::kInvalidArgument,
                            "no connected member of this broker set has that HTTP address"));
   }
-  if (under_way_ == kUnderWayMax) {
+  if (in_flight_ == kInFlightMax) {
     return done(
         make_error(ErrorCode::kBusy, "too many requests forwarded to members are in flight"));
   }
-  ++under_way_;
+  ++in_flight_;
   const config::BrokerConfig& config = context_.config;
   http::ClientSecurity security{.token = std::string(asked.token)};
   if (config.tls_enable) {
@@ -98,7 +98,7 @@ void MemberRelay::ask(const protocol::AskMemberHeader& asked, std::string_view b
   }
   auto finish =
       lifetime_.guard([this, done = std::move(done)](Result<http::Response> answer) mutable {
-        --under_way_;
+        --in_flight_;
         done(std::move(answer));
       });
   if (!worker_) worker_ = context_.loop.make_worker("members");

@@ -32,7 +32,7 @@ class MemberRelay {
 
   BrokerContext& context_;
   const RaftPeers& peers_;
-  int under_way_ = 0;
+  int in_flight_ = 0;
   std::atomic<bool> is_ending_{false};
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;  // created by the first request

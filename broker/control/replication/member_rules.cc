@@ -28,9 +28,9 @@ Result<void> check_promotion(const raft::Core& leader, const StopPermits& permit
     return make_error(ErrorCode::kUnavailable,
                       fmt::format("learner {} is about to stop", learner.id));
   }
-  const raft::Membership& group = leader.membership();
-  const raft::Member* const self = group.find(leader.self());  // null: it is being removed
-  if (group.voter_count() == 1 && self != nullptr && !permits.stays(leader, *self)) {
+  const raft::Membership& membership = leader.membership();
+  const raft::Member* const self = membership.find(leader.self());  // null: it is being removed
+  if (membership.voter_count() == 1 && self != nullptr && !permits.stays(leader, *self)) {
     return make_error(ErrorCode::kUnavailable,
                       "the only voter is about to stop, and two voters would then have no quorum");
   }
@@ -42,11 +42,11 @@ Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits
   if (!member.voter) return {};
   raft::Membership next = leader.membership();
   next.remove(member.id);
-  const auto answering =
+  const auto reachable =
       static_cast<std::size_t>(std::ranges::count_if(next.members, [&](const raft::Member& other) {
         return other.voter && permits.stays(leader, other);
       }));
-  if (answering >= next.quorum()) return {};
+  if (reachable >= next.quorum()) return {};
   if (next.voter_count() == 0) {
     return make_error(ErrorCode::kConflict,
                       "the last voter of a broker set cannot be removed or demoted");
@@ -55,7 +55,7 @@ Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits
       ErrorCode::kConflict,
       fmt::format("of the {} remaining voters only {} are reachable, and a quorum needs {}; a "
                   "voter that is far behind or in maintenance does not count",
-                  next.voter_count(), answering, next.quorum()));
+                  next.voter_count(), reachable, next.quorum()));
 }
 
 Result<void> check_removal(const raft::Core& leader, StopPermits& permits,

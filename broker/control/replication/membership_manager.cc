@@ -20,7 +20,7 @@ constexpr Logger kLog("group");
 
 // replog::Log also distrusts a store time that is further ahead than this.
 constexpr std::int64_t kClocksTooFarApartMs = 60000;
-constexpr std::chrono::seconds kHandOverMax{3};
+constexpr std::chrono::seconds kTransferWaitMax{3};
 
 std::unexpected<Error> not_leader() {
   return make_error(ErrorCode::kUnavailable, "this member is not the leader of its broker set");
@@ -34,12 +34,12 @@ MembershipManager::MembershipManager(BrokerContext& context, storage::Storage& s
       context_(context),
       storage_(storage),
       peers_(peers),
-      news_(context.clock),
+      log_deduplicator_(context.clock),
       permits_(context.clock) {}
 
 MembershipManager::~MembershipManager() {
   lifetime_.end();
-  end_hand_over(make_error(ErrorCode::kUnavailable, "the broker is stopping"));
+  end_transfer(make_error(ErrorCode::kUnavailable, "the broker is stopping"));
 }
 
 Result<raft_transport::Hello> MembershipManager::candidate(const raft::MemberId& uuid,
@@ -102,9 +102,9 @@ Result<void> MembershipManager::check_candidate(const raft_transport::Hello& hel
 
 // A broker that has lost its disk returns at its old address with a new uuid. It may join as a
 // learner at once, but becomes a voter only after the old member is removed.
-Result<void> MembershipManager::check_address(const raft::Membership& group,
+Result<void> MembershipManager::check_address(const raft::Membership& membership,
                                               const raft::Member& member) const {
-  for (const raft::Member& other : group.members) {
+  for (const raft::Member& other : membership.members) {
     if (other.id == member.id || other.address != member.address) continue;
     if (!member.voter && !peers_.hello_of(other.id)) continue;
     return make_error(
@@ -165,7 +165,7 @@ Result<MembershipManager::Plan> MembershipManager::plan_promotion(
   return Plan{std::move(next), fmt::format("member {} is a voter", uuid)};
 }
 
-Result<void> MembershipManager::hand_over_if_self(const raft::MemberId& uuid) {
+Result<void> MembershipManager::transfer_if_self(const raft::MemberId& uuid) {
   if (uuid != core().self()) return {};
   GANTRY_TRY(begin_transfer({}, true));
   return make_error(
@@ -179,7 +179,7 @@ Result<MembershipManager::Plan> MembershipManager::plan_demotion(const raft::Mem
   if (known == nullptr) return no_member(uuid);
   if (!known->voter) return Plan{};
   GANTRY_TRY(check_demotion(core(), permits_, *known));
-  GANTRY_TRY(hand_over_if_self(uuid));
+  GANTRY_TRY(transfer_if_self(uuid));
   raft::Member member = *known;
   member.voter = false;
   next.put(member);
@@ -191,7 +191,7 @@ Result<MembershipManager::Plan> MembershipManager::plan_removal(const raft::Memb
   const raft::Member* known = next.find(uuid);
   if (known == nullptr) return no_member(uuid);
   GANTRY_TRY(check_removal(core(), permits_, *known));
-  GANTRY_TRY(hand_over_if_self(uuid));
+  GANTRY_TRY(transfer_if_self(uuid));
   next.remove(uuid);
   return Plan{std::move(next), fmt::format("member {} is removed", uuid)};
 }
@@ -238,7 +238,7 @@ void MembershipManager::carry_out(const std::string& request, Result<Plan> plan,
       return done(may);
     }
   }
-  news_.settled(request);
+  log_deduplicator_.settled(request);
   if (plan->what.empty()) return done({});
   storage_.replica().change_membership(
       plan->next,
@@ -254,31 +254,32 @@ void MembershipManager::carry_out(const std::string& request, Result<Plan> plan,
 
 void MembershipManager::refused(const std::string& request, const Error& why) {
   // kUnavailable asks for a retry and is not a rejection.
-  if (why.code == ErrorCode::kUnavailable || !news_.is_new(request, why.message)) return;
+  if (why.code == ErrorCode::kUnavailable || !log_deduplicator_.is_new(request, why.message))
+    return;
   kLog.warn("membership change rejected request={} reason=\"{}\"", request, why.message);
 }
 
 // Detects a repeated request: a recovery has already given up all of the listed members.
 bool MembershipManager::recovered_already(const Recovery& recovery) const {
-  const raft::Membership& group = core().membership();
-  return !core().given_up() && !recovery.given_up.empty() && group.is_voter(core().self()) &&
+  const raft::Membership& membership = core().membership();
+  return !core().given_up() && !recovery.given_up.empty() && membership.is_voter(core().self()) &&
          std::ranges::all_of(recovery.given_up,
-                             [&](const raft::MemberId& id) { return group.gave_up(id); });
+                             [&](const raft::MemberId& id) { return membership.gave_up(id); });
 }
 
 Result<void> MembershipManager::check_recovery(const Recovery& recovery) const {
   const auto in = [](const std::vector<raft::MemberId>& list, const raft::MemberId& id) {
     return std::ranges::find(list, id) != list.end();
   };
-  const raft::Membership& group = core().membership();
+  const raft::Membership& membership = core().membership();
   for (const raft::MemberId& id : recovery.given_up) {
-    if (id == core().self() || !group.is_voter(id)) {
+    if (id == core().self() || !membership.is_voter(id)) {
       return make_error(
           ErrorCode::kInvalidArgument,
           fmt::format("{} must be a voter of this broker set, and not this member itself", id));
     }
   }
-  for (const raft::Member& member : group.members) {
+  for (const raft::Member& member : membership.members) {
     if (!member.voter || member.id == core().self()) continue;
     if (in(recovery.survivors, member.id) == in(recovery.given_up, member.id)) {
       return make_error(
@@ -315,7 +316,7 @@ Result<void> MembershipManager::recover(const Recovery& recovery) {
     refused(request, done.error());
     return done;
   }
-  news_.settled(request);
+  log_deduplicator_.settled(request);
   std::vector<std::string> gone;
   for (const raft::Member& member : before.members) {
     if (member.id == core().self()) continue;
@@ -352,30 +353,30 @@ void MembershipManager::leave(HandedOver done) {
 
 void MembershipManager::wait_for_leader(const Result<void>& begun, HandedOver done) {
   if (!begun) return done(std::unexpected(begun.error()));
-  handing_over_.push_back(std::move(done));
-  hand_over_timer_ = context_.loop.after(kHandOverMax, [this] {
-    end_hand_over(
+  transfer_waiters_.push_back(std::move(done));
+  transfer_timer_ = context_.loop.after(kTransferWaitMax, [this] {
+    end_transfer(
         make_error(ErrorCode::kTimeout, "no leader is known after the leadership transfer"));
   });
-  settle_hand_over();
+  settle_transfer();
 }
 
 // Deferred, so that the replica is not re-entered.
 void MembershipManager::on_raft_changed() {
-  if (handing_over_.empty()) return;
-  context_.loop.post(lifetime_.guard([this] { settle_hand_over(); }));
+  if (transfer_waiters_.empty()) return;
+  context_.loop.post(lifetime_.guard([this] { settle_transfer(); }));
 }
 
-void MembershipManager::settle_hand_over() {
+void MembershipManager::settle_transfer() {
   const raft::Core& now = core();
   if (now.leading() && !now.transfer_target().empty()) return;  // transfer in flight
   if (!now.leading() && now.leader().empty()) return;           // election in progress
-  end_hand_over(now.leader());
+  end_transfer(now.leader());
 }
 
-void MembershipManager::end_hand_over(const Result<raft::MemberId>& leader) {
-  hand_over_timer_.reset();
-  for (HandedOver& done : std::exchange(handing_over_, {})) done(leader);
+void MembershipManager::end_transfer(const Result<raft::MemberId>& leader) {
+  transfer_timer_.reset();
+  for (HandedOver& done : std::exchange(transfer_waiters_, {})) done(leader);
 }
 
 }  // namespace gantry::broker

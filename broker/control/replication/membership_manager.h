@@ -74,10 +74,10 @@ class MembershipManager final : private LifecycleListener {
   const raft::Core& core() const { return storage_.replica().core(); }
   Result<raft_transport::Hello> candidate(const raft::MemberId& uuid, const std::string& address);
   Result<void> check_candidate(const raft_transport::Hello& hello) const;
-  Result<void> check_address(const raft::Membership& group, const raft::Member& member) const;
+  Result<void> check_address(const raft::Membership& membership, const raft::Member& member) const;
   Result<Plan> plan_join(const raft::MemberId& uuid, const std::string& address);
   Result<Plan> plan_promotion(const raft::MemberId& uuid) const;
-  Result<void> hand_over_if_self(const raft::MemberId& uuid);
+  Result<void> transfer_if_self(const raft::MemberId& uuid);
   Result<Plan> plan_demotion(const raft::MemberId& uuid);
   Result<Plan> plan_removal(const raft::MemberId& uuid);
   // Applies the plan, or reports its error. A repeated rejection is logged once.
@@ -88,16 +88,16 @@ class MembershipManager final : private LifecycleListener {
   void on_raft_changed() override;
   Result<void> begin_transfer(const raft::MemberId& target, bool leaves);
   void wait_for_leader(const Result<void>& begun, HandedOver done);
-  void settle_hand_over();
-  void end_hand_over(const Result<raft::MemberId>& leader);
+  void settle_transfer();
+  void end_transfer(const Result<raft::MemberId>& leader);
 
   BrokerContext& context_;
   storage::Storage& storage_;
   RaftPeers& peers_;
-  logging::LogDeduplicator news_;  // keyed by request
+  logging::LogDeduplicator log_deduplicator_;  // keyed by request
   StopPermits permits_;
-  std::vector<HandedOver> handing_over_;
-  std::unique_ptr<runtime::Timer> hand_over_timer_;
+  std::vector<HandedOver> transfer_waiters_;
+  std::unique_ptr<runtime::Timer> transfer_timer_;
   Lifetime lifetime_;
 };
 

@@ -10,7 +10,7 @@ namespace gantry::broker {
 namespace {
 
 struct Voters {
-  std::size_t answering = 0;
+  std::size_t reachable = 0;
   std::size_t sound = 0;  // reachable voters that cannot have lost data
   std::vector<std::string> missing;
 };
@@ -28,7 +28,7 @@ Voters look(const raft::Core& core, const RaftPeers& peers) {
     const auto heard = core.heard().find(member.id);
     const bool recovering =
         self ? core.recovering() : heard != core.heard().end() && heard->second.recovering;
-    ++voters.answering;
+    ++voters.reachable;
     voters.sound += recovering ? 0 : 1;
   }
   return voters;
@@ -37,25 +37,25 @@ Voters look(const raft::Core& core, const RaftPeers& peers) {
 }  // namespace
 
 std::string why_no_leader(const raft::Core& core, const RaftPeers& peers) {
-  const raft::Membership& group = core.membership();
+  const raft::Membership& membership = core.membership();
   const Voters voters = look(core, peers);
   std::string text = "the broker set has no leader at the moment";
   if (voters.missing.empty())
     return text + ": all of its voters are reachable and are electing one";
   const std::string missing = fmt::format("{}", fmt::join(voters.missing, ", "));
-  if (voters.sound >= group.quorum()) {
+  if (voters.sound >= membership.quorum()) {
     return text +
            fmt::format(": {} of its {} voters are reachable and are electing one; missing: {}",
-                       voters.answering, group.voter_count(), missing);
+                       voters.reachable, membership.voter_count(), missing);
   }
-  if (voters.answering < group.quorum()) {
+  if (voters.reachable < membership.quorum()) {
     text += fmt::format(": {} of its {} voters are reachable, and a quorum needs {}",
-                        voters.answering, group.voter_count(), group.quorum());
+                        voters.reachable, membership.voter_count(), membership.quorum());
   } else {
     text += fmt::format(
         ": of the {} reachable voters only {} cannot have lost acknowledged data (power loss, "
         "corruption), so all {} must be reachable",
-        voters.answering, voters.sound, group.voter_count());
+        voters.reachable, voters.sound, membership.voter_count());
   }
   return text + fmt::format(
                     "; missing: {}. Start the missing members; if they are permanently lost, see "

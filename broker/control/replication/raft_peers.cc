@@ -160,8 +160,8 @@ Result<void> RaftPeers::set_address(std::uint16_t port) {
 Result<void> RaftPeers::start() {
   // The log may name members that the state did not have at listen(). Also, members that a forced
   // recovery gave up must be able to connect and learn of it.
-  const raft::Membership& group = storage_.replica().core().membership();
-  if (group.members.size() != 1 || !group.recoveries.empty()) GANTRY_TRY(open());
+  const raft::Membership& membership = storage_.replica().core().membership();
+  if (membership.members.size() != 1 || !membership.recoveries.empty()) GANTRY_TRY(open());
   started_ = true;
   raft_transport::Hello hello;
   hello.cluster = config_.broker_cluster_name;
@@ -323,7 +323,7 @@ std::int64_t RaftPeers::clock_ahead_ms(const raft::MemberId& uuid) const {
   return 0;
 }
 
-std::vector<raft_transport::Hello> RaftPeers::strangers() const {
+std::vector<raft_transport::Hello> RaftPeers::non_members() const {
   std::vector<raft_transport::Hello> result;
   std::set<raft::MemberId> seen;
   for (raft_transport::Peer& peer : transport_.peers()) {

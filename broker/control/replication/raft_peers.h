@@ -61,7 +61,7 @@ class RaftPeers final : private LifecycleListener {
     std::erase_if(watchers_, [&](const auto& entry) { return entry.first == watcher; });
   }
   // Returns the connected non-members. One that may still set its store aside is omitted at first.
-  std::vector<raft_transport::Hello> strangers() const;
+  std::vector<raft_transport::Hello> non_members() const;
   // Returns the hellos of known members and of peers that have proved the Raft secret.
   std::vector<raft_transport::Hello> trusted_hellos() const;
   // Dials `address` for a minute, so that the broker there can join.

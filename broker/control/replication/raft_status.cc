@@ -69,8 +69,8 @@ Json member_json(const BrokerContext& context, const RaftPeers& peers, const raf
 
 }  // namespace
 
-std::optional<NotReady> group_obstacle(const BrokerContext& context, const RaftPeers& peers,
-                                       const Maintenance& maintenance) {
+std::optional<NotReady> replication_obstacle(const BrokerContext& context, const RaftPeers& peers,
+                                             const Maintenance& maintenance) {
   const replog::Replica& replica = context.storage.replica();
   if (maintenance.on()) {
     return NotReady{.text = "this member is in maintenance", .reason = reason::kInMaintenance};
@@ -119,7 +119,7 @@ std::string members_json(const BrokerContext& context, const RaftPeers& peers,
   for (const raft::Member& member : core.membership().members) {
     json["members"].push_back(member_json(context, peers, member));
   }
-  for (const raft_transport::Hello& hello : peers.strangers()) {
+  for (const raft_transport::Hello& hello : peers.non_members()) {
     json["candidates"].push_back(
         {{"uuid", hello.member_uuid}, {"address", hello.address}, {"formed", hello.formed}});
   }
@@ -188,19 +188,20 @@ std::string maintenance_json(const BrokerContext& context, const Maintenance& ma
 
 std::string pre_restart_json(const BrokerContext& context) {
   const raft::Core& core = context.storage.replica().core();
-  const raft::Membership& group = core.membership();
+  const raft::Membership& membership = core.membership();
   Json risks = Json::array();
-  if (!group.is_voter(core.self())) {
+  if (!membership.is_voter(core.self())) {
     // A learner does not count toward the quorum.
-  } else if (group.voter_count() == 1) {
+  } else if (membership.voter_count() == 1) {
     risks.push_back("unavailable");
   } else if (core.leading()) {
-    const auto answering = std::ranges::count_if(group.members, [&](const raft::Member& member) {
-      const auto progress = core.progress().find(member.id);
-      return member.voter && progress != core.progress().end() && !progress->second.recovering &&
-             core.answers(progress->second);
-    });
-    if (static_cast<std::size_t>(answering) < group.quorum()) risks.push_back("unavailable");
+    const auto reachable =
+        std::ranges::count_if(membership.members, [&](const raft::Member& member) {
+          const auto progress = core.progress().find(member.id);
+          return member.voter && progress != core.progress().end() &&
+                 !progress->second.recovering && core.answers(progress->second);
+        });
+    if (static_cast<std::size_t>(reachable) < membership.quorum()) risks.push_back("unavailable");
   } else if (core.leader().empty()) {
     risks.push_back("unavailable");  // other voters may already be down
   }
@@ -211,7 +212,7 @@ std::string post_restart_json(const BrokerContext& context, const RaftPeers& pee
                               const Maintenance& maintenance) {
   const raft::Core& core = context.storage.replica().core();
   const std::int64_t behind = core.leader_end() - core.committed();
-  const std::optional<NotReady> obstacle = group_obstacle(context, peers, maintenance);
+  const std::optional<NotReady> obstacle = replication_obstacle(context, peers, maintenance);
   const std::int64_t all = core.leader_end() - context.storage.log().begin();
   const double share =
       all <= 0 ? 1.0 : 1.0 - static_cast<double>(behind) / static_cast<double>(all);

@@ -13,8 +13,8 @@
 namespace gantry::broker {
 
 // Why this member is not a working voter of its broker set, or nullopt if it is.
-std::optional<NotReady> group_obstacle(const BrokerContext& context, const RaftPeers& peers,
-                                       const Maintenance& maintenance);
+std::optional<NotReady> replication_obstacle(const BrokerContext& context, const RaftPeers& peers,
+                                             const Maintenance& maintenance);
 
 // `waiting` describes what the membership reconciler is waiting for, if anything.
 std::string members_json(const BrokerContext& context, const RaftPeers& peers,

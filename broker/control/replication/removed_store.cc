@@ -49,27 +49,27 @@ void RemovalWatch::look() {
   // A member that is removed while it runs is about to exit, so it keeps its store.
   const raft::Core& core = context_.storage.replica().core();
   if (core.has_caught_up() || !core.leader().empty()) return;
-  const auto group =
+  const auto membership =
       raft_transport::membership_after_removal(peers_.self(), peers_.trusted_hellos());
-  if (!group) return;
+  if (!membership) return;
   const auto removed = std::exchange(removed_, nullptr);
   const std::string store = without_last_slash(context_.config.store_path_root_dir);
   for (const Result<void>& check :
-       {check_way_back(*group), check_directory(store), check_capacity()}) {
+       {check_way_back(*membership), check_directory(store), check_capacity()}) {
     if (!check) return log_that_it_stays(check.error());
   }
   removed(store + ".removed-" + core.self());
 }
 
 // An empty store that dials no current member would form a second broker set of the same name.
-Result<void> RemovalWatch::check_way_back(const raft::Membership& group) const {
+Result<void> RemovalWatch::check_way_back(const raft::Membership& membership) const {
   const auto leads_there = [&](const std::string& address) {
     const auto hello = peers_.hello_at(address);
-    return hello && group.find(hello->member_uuid) != nullptr;
+    return hello && membership.find(hello->member_uuid) != nullptr;
   };
   const auto is_listed = [&](const std::string& address) {
     return address != peers_.self().address &&
-           std::ranges::count(group.members, address, &raft::Member::address) > 0;
+           std::ranges::count(membership.members, address, &raft::Member::address) > 0;
   };
   const std::vector<std::string>& asked = context_.config.raft_initial_members;
   if (std::ranges::any_of(asked, is_listed) || std::ranges::any_of(asked, leads_there)) return {};

@@ -23,7 +23,7 @@ class RemovalWatch {
 
  private:
   void look();
-  Result<void> check_way_back(const raft::Membership& group) const;
+  Result<void> check_way_back(const raft::Membership& membership) const;
   Result<void> check_capacity() const;
 
   BrokerContext& context_;

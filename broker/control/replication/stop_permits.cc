@@ -45,14 +45,14 @@ bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) co
 }
 
 Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& member) {
-  const raft::Membership& group = leader.membership();
-  const raft::Member* who = group.find(member);
+  const raft::Membership& membership = leader.membership();
+  const raft::Member* who = membership.find(member);
   if (who == nullptr) return no_member(member);
   const auto progress = leader.progress().find(member);
   const std::uint64_t start = progress == leader.progress().end() ? 0 : progress->second.start;
   // A learner is not part of the quorum, and a sole voter has no substitute, so both may always
   // stop.
-  if (who->voter && group.voter_count() > 1) {
+  if (who->voter && membership.voter_count() > 1) {
     if (member != leader.self() && start == 0) {
       return make_error(ErrorCode::kUnavailable,
                         fmt::format("the leader has not heard from member {} yet", member));
@@ -62,7 +62,8 @@ Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& me
       return spared;
     }
   }
-  std::erase_if(permits_, [&](const auto& entry) { return group.find(entry.first) == nullptr; });
+  std::erase_if(permits_,
+                [&](const auto& entry) { return membership.find(entry.first) == nullptr; });
   permits_[member] = {.start = start, .until_us = clock_.steady_us() + kStopMaxUs};
   waits_until_us_.erase(member);
   return {};
@@ -83,23 +84,24 @@ Result<void> StopPermits::wait(const raft::Core& leader, const raft::MemberId& m
 
 Result<void> StopPermits::check_others_stay(const raft::Core& leader,
                                             const raft::MemberId& member) const {
-  const raft::Membership& group = leader.membership();
+  const raft::Membership& membership = leader.membership();
   std::size_t staying = 0;
-  std::vector<std::string> away;
-  for (const raft::Member& other : group.members) {
+  std::vector<std::string> unavailable;
+  for (const raft::Member& other : membership.members) {
     if (!other.voter || other.id == member) continue;
     if (stays(leader, other)) {
       ++staying;
     } else {
-      away.push_back(other.address);
+      unavailable.push_back(other.address);
     }
   }
-  if (staying < group.quorum()) {
-    return make_error(ErrorCode::kConflict,
-                      fmt::format("the other voters would have no quorum: {} of {} voters {} "
-                                  "unreachable, far behind or about to stop: {}",
-                                  away.size(), group.voter_count(), away.size() == 1 ? "is" : "are",
-                                  fmt::join(away, ", ")));
+  if (staying < membership.quorum()) {
+    return make_error(
+        ErrorCode::kConflict,
+        fmt::format("the other voters would have no quorum: {} of {} voters {} "
+                    "unreachable, far behind or about to stop: {}",
+                    unavailable.size(), membership.voter_count(),
+                    unavailable.size() == 1 ? "is" : "are", fmt::join(unavailable, ", ")));
   }
   return {};
 }

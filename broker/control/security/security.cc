@@ -31,7 +31,7 @@ Result<raft_transport::Secrets> read_raft_secrets(const std::string& path) {
 Result<void> read_certificates(const config::BrokerConfig& config, Security& security) {
   using config::TlsServerMode;
   const tls::OwnFiles own{config.tls_server_cert_path, config.tls_server_key_path};
-  const std::string& authorities = config.tls_client_trust_cert_path;
+  const std::string& ca_path = config.tls_client_trust_cert_path;
   if (config.tls_server_mode != TlsServerMode::kDisabled && !own.certificate.empty()) {
     GANTRY_TRY(put(tls::server_context(own), security.server_tls));
   }
@@ -40,13 +40,13 @@ Result<void> read_certificates(const config::BrokerConfig& config, Security& sec
     GANTRY_TRY(put(tls::http2_server_context(own), security.grpc_tls));
   }
   if (config.tls_enable) {
-    GANTRY_TRY(put(tls::client_context({authorities, config.tls_client_server_name}),
-                   security.client_tls));
+    GANTRY_TRY(
+        put(tls::client_context({ca_path, config.tls_client_server_name}), security.client_tls));
   }
   if (config.raft_tls_mode == TlsServerMode::kDisabled) return {};
   const std::string& name =
       config.raft_tls_name.empty() ? config.broker_name : config.raft_tls_name;
-  return put(tls::mutual_context(own, {authorities, name}), security.raft_tls);
+  return put(tls::mutual_context(own, {ca_path, name}), security.raft_tls);
 }
 
 }  // namespace

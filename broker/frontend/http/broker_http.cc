@@ -65,10 +65,10 @@ class BrokerHttp::Impl {
     health_.add(http::Probe::kLive, "loop", [this]() -> http::CheckResult {
       const std::int64_t tick = last_tick_us_.load();
       if (phase_ != BrokerPhase::kRunning || tick == 0) return std::nullopt;
-      const std::int64_t silent_us = system_clock().steady_us() - tick;
-      if (silent_us < kTickMissingUs) return std::nullopt;
+      const std::int64_t stalled_us = system_clock().steady_us() - tick;
+      if (stalled_us < kTickMissingUs) return std::nullopt;
       return NotReady{
-          .text = fmt::format("the event loop has been stalled for {} s", silent_us / 1'000'000),
+          .text = fmt::format("the event loop has been stalled for {} s", stalled_us / 1'000'000),
           .reason = reason::kEventLoopHangs};
     });
     const auto running = [this]() -> http::CheckResult {
@@ -90,9 +90,10 @@ class BrokerHttp::Impl {
           NotReady{.text = "the event loop does not respond", .reason = reason::kEventLoopHangs});
       shard_.call(
           [this, why] {
-            const auto& group = group_.sources();
-            *why = group ? group_obstacle(group->context, group->peers, group->maintenance)
-                         : std::nullopt;
+            const auto& replication = membership_.sources();
+            *why = replication ? replication_obstacle(replication->context, replication->peers,
+                                                      replication->maintenance)
+                               : std::nullopt;
           },
           kShardTimeout);
       return *why;
@@ -132,7 +133,7 @@ class BrokerHttp::Impl {
   http::HealthChecks health_;
   MetricsPath metrics_, exporter_;
   http::HttpServer server_;
-  MembershipHttp group_{shard_, server_};
+  MembershipHttp membership_{shard_, server_};
   LeadershipHttp leadership_{shard_, server_};
   ExternalAddressHttp external_address_{shard_, server_};
   LagHttp lag_{shard_, server_, sources_};
@@ -158,9 +159,9 @@ Result<void> BrokerHttp::listen() {
 
 std::uint16_t BrokerHttp::port() const { return impl_->port_; }
 
-void BrokerHttp::attach(const MetricSources& sources, const ReplicationSources& group) {
+void BrokerHttp::attach(const MetricSources& sources, const ReplicationSources& replication) {
   impl_->sources_.emplace(sources);
-  impl_->group_.attach(group);
+  impl_->membership_.attach(replication);
   impl_->leadership_.attach(sources.context.storage);
   impl_->external_address_.attach(sources.context);
   const auto tick = [this] { impl_->last_tick_us_ = system_clock().steady_us(); };
@@ -170,7 +171,7 @@ void BrokerHttp::attach(const MetricSources& sources, const ReplicationSources& 
 
 void BrokerHttp::detach() {
   impl_->sources_.reset();
-  impl_->group_.detach();
+  impl_->membership_.detach();
   impl_->leadership_.detach();
   impl_->external_address_.detach();
   impl_->tick_.reset();

@@ -30,7 +30,7 @@ class BrokerHttp {
   Result<void> listen();
   std::uint16_t port() const;
   // Requests reach the broker between attach() and detach(). Shard only.
-  void attach(const MetricSources& sources, const ReplicationSources& group);
+  void attach(const MetricSources& sources, const ReplicationSources& replication);
   void detach();
 
  private:

@@ -118,9 +118,9 @@ void collect_own(const ScrapeStep& step) {
       .name = "gantry_protocol_errors_total",
       .type = MetricType::kCounter,
       .help = "Connections closed because of protocol errors"};
-  static constexpr MetricSpec kRotten{.name = "gantry_log_damaged_reads_total",
-                                      .type = MetricType::kCounter,
-                                      .help = "Stored records found corrupt and not served"};
+  static constexpr MetricSpec kCorruptReads{.name = "gantry_log_damaged_reads_total",
+                                            .type = MetricType::kCounter,
+                                            .help = "Stored records found corrupt and not served"};
   static constexpr MetricSpec kCorrupt{.name = "gantry_log_corrupt_bytes",
                                        .help = "Corrupt bytes of the log that are not repaired"};
   static constexpr MetricSpec kRepairs{.name = "gantry_store_repairs_total",
@@ -130,10 +130,11 @@ void collect_own(const ScrapeStep& step) {
                                        .help = "Corrupt ranges of the log found at start-up"};
   static constexpr MetricSpec kTail{.name = "gantry_tail_cache_bytes",
                                     .help = "Memory of the tail cache"};
-  static constexpr MetricSpec kShort{.name = "gantry_memory_short",
-                                     .help =
-                                         "1 under memory pressure: the process is near its memory "
-                                         "limit, so memory budgets are reduced"};
+  static constexpr MetricSpec kMemoryPressure{
+      .name = "gantry_memory_short",
+      .help =
+          "1 under memory pressure: the process is near its memory "
+          "limit, so memory budgets are reduced"};
   static constexpr MetricSpec kQueues{.name = "gantry_consume_queues", .help = "Consume queues"};
   static constexpr MetricSpec kTimers{.name = "gantry_timers", .help = "Pending timer messages"};
   static constexpr MetricSpec kDropped{.name = "gantry_dropped_messages_total",
@@ -158,12 +159,12 @@ void collect_own(const ScrapeStep& step) {
   const auto server = step.sources.server.stats();
   step.sink.sample(kConnections, {}, number(server.connections));
   step.sink.sample(kProtocolErrors, {}, number(server.protocol_errors));
-  step.sink.sample(kRotten, {}, number(stats.corrupt_reads));
+  step.sink.sample(kCorruptReads, {}, number(stats.corrupt_reads));
   step.sink.sample(kDamaged, {}, number(storage.recovery().damaged.size()));
   step.sink.sample(kCorrupt, {}, number(storage.log_repair().damaged_bytes()));
   step.sink.sample(kRepairs, {}, number(storage.repairs()));
   step.sink.sample(kTail, {}, number(log.tail_cache().bytes()));
-  step.sink.sample(kShort, {}, memory::MemoryPressure::exists() ? 1 : 0);
+  step.sink.sample(kMemoryPressure, {}, memory::MemoryPressure::exists() ? 1 : 0);
   step.sink.sample(kQueues, {}, number(storage.queues().queue_count()));
   step.sink.sample(kTimers, {}, number(storage.timers().entries()));
   step.sink.sample(kDiskFull, {}, log.disk_full() ? 1 : 0);

@@ -20,12 +20,12 @@ constexpr metrics::MetricSpec kBehind{.name = "behind", .help = "Consumer lag in
 void nothing(const ScrapeStep&) {}
 void nothing(const ScrapeStep&, const std::string&) {}
 
-void count(const ScrapeStep& turn, const std::string& group, const std::string& topic) {
+void count(const ScrapeStep& step, const std::string& group, const std::string& topic) {
   if (state::is_system_group(group) || state::is_dlq_topic(topic)) return;
-  LagService& lags = turn.sources.context.messaging.lag;
-  if (!has_lag(turn.sources, group) || lags.has_left(group, topic)) return;
-  const std::int64_t behind = messages_behind(lags.lag(turn.lookup, group, topic));
-  if (behind > 0) turn.sink.sample(kBehind, {}, static_cast<double>(behind));
+  LagService& lags = step.sources.context.messaging.lag;
+  if (!has_lag(step.sources, group) || lags.has_left(group, topic)) return;
+  const std::int64_t behind = messages_behind(lags.lag(step.lookup, group, topic));
+  if (behind > 0) step.sink.sample(kBehind, {}, static_cast<double>(behind));
 }
 
 constexpr MetricSet kLag{

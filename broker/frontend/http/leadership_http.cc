@@ -38,15 +38,15 @@ void LeadershipHttp::attach(storage::StoreView& storage) {
 void LeadershipHttp::detach() {
   if (storage_ == nullptr) return;
   std::exchange(storage_, nullptr)->remove_role_observer(*this);
-  Leadership gone = board_.now();
+  Leadership gone = cache_.now();
   gone.leading = false;
   gone.leader.clear();
-  board_.publish(std::move(gone));
+  cache_.publish(std::move(gone));
 }
 
 void LeadershipHttp::publish() {
   const replog::RaftStatus status = storage_->raft();
-  board_.publish(
+  cache_.publish(
       {.leading = storage_->leading(), .term = status.term().v, .leader = status.leader()});
 }
 
@@ -60,10 +60,10 @@ http::Response LeadershipHttp::answer(const http::Request& request) {
         "waitMillis: expected a whole number from 0 to " + std::to_string(kWaitMillisMax));
   }
   Leadership now = known == request.query.end()
-                       ? board_.now()
-                       : board_.wait(known->second, std::chrono::milliseconds(*wait_ms));
+                       ? cache_.now()
+                       : cache_.wait(known->second, std::chrono::milliseconds(*wait_ms));
   if (now.leading && !shard_.call([] {}, kLoopTimeout)) {
-    now = board_.now();
+    now = cache_.now();
     if (now.leading) return http_error(503, Cause::kNotReady, "the event loop does not respond");
   }
   return {200,

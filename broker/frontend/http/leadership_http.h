@@ -26,7 +26,7 @@ class LeadershipHttp final : private storage::RoleObserver {
   void attach(storage::StoreView& storage);
   void detach();
   // Ends all long polls, so that the HTTP server can stop. Any thread.
-  void close() { board_.close(); }
+  void close() { cache_.close(); }
 
  private:
   void on_leading(Term) override { publish(); }
@@ -36,7 +36,7 @@ class LeadershipHttp final : private storage::RoleObserver {
   http::Response answer(const http::Request& request);
 
   runtime::Shard& shard_;
-  LeadershipCache board_{kWaitingMax};
+  LeadershipCache cache_{kWaitingMax};
   storage::StoreView* storage_ = nullptr;  // shard only
 };
 

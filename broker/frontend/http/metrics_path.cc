@@ -38,16 +38,18 @@ void MetricsPath::collect(metrics::Sink& sink) {
               static_cast<double>(result.groups_left_out));
   sink.sample(kLeftOut, {{"path", path_}, {"of", "topics"}},
               static_cast<double>(result.topics_left_out));
-  if (result.groups_left_out + result.topics_left_out == 0) return news_.settled(path_);
+  if (result.groups_left_out + result.topics_left_out == 0) return log_deduplicator_.settled(path_);
   if (limit.reached()) {
-    tell(result, fmt::format("there are more series than {}={}", kSeriesMaxKey, series_max_));
+    warn_of_omissions(result,
+                      fmt::format("there are more series than {}={}", kSeriesMaxKey, series_max_));
   } else if (result.too_slow) {
-    tell(result, fmt::format("a scrape is limited to {} s", Scrape::kTimeMax.count() / 1000));
+    warn_of_omissions(result,
+                      fmt::format("a scrape is limited to {} s", Scrape::kTimeMax.count() / 1000));
   }
 }
 
-void MetricsPath::tell(const ScrapeResult& result, const std::string& why) {
-  if (!news_.is_new(path_, why)) return;
+void MetricsPath::warn_of_omissions(const ScrapeResult& result, const std::string& why) {
+  if (!log_deduplicator_.is_new(path_, why)) return;
   kLog.warn("{} omits series of {} groups and {} topics, the last ones by name: {}", path_,
             result.groups_left_out, result.topics_left_out, why);
 }

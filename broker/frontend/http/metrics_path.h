@@ -29,7 +29,7 @@ class MetricsPath {
 
  private:
   void collect(metrics::Sink& sink);
-  void tell(const ScrapeResult& result, const std::string& why);
+  void warn_of_omissions(const ScrapeResult& result, const std::string& why);
 
   const std::string path_;
   const MetricSet& set_;
@@ -37,8 +37,8 @@ class MetricsPath {
   runtime::Shard& shard_;
   const std::optional<MetricSources>& sources_;
   metrics::Registry registry_;
-  LogDeduplicator news_;             // needs no lock: scrapes run one at a time
-  std::shared_ptr<void> collector_;  // must be destroyed first
+  LogDeduplicator log_deduplicator_;  // needs no lock: scrapes run one at a time
+  std::shared_ptr<void> collector_;   // must be destroyed first
 };
 
 }  // namespace gantry::broker

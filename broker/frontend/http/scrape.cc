@@ -32,7 +32,7 @@ std::vector<std::string> topics_of(const MetricSources& sources, const std::stri
 }
 
 // Limits the work of one step, but always allows one item.
-class TurnBudget {
+class StepBudget {
  public:
   void spend() { ++items_; }
   bool used_up() const {
@@ -51,26 +51,26 @@ class TurnBudget {
 class Scrape::Delivery {
  public:
   // Only the first call has an effect.
-  void put(std::optional<Harvest> harvest) {
+  void put(std::optional<StepResult> collected) {
     const std::lock_guard lock(mutex_);
     if (is_there_) return;
-    harvest_ = std::move(harvest);
+    collected_ = std::move(collected);
     is_there_ = true;
     ready_.notify_one();
   }
   // Returns false on timeout.
-  bool wait_until(std::int64_t end_us, std::optional<Harvest>& harvest) {
+  bool wait_until(std::int64_t end_us, std::optional<StepResult>& collected) {
     const std::chrono::microseconds left(end_us - system_clock().steady_us());
     std::unique_lock lock(mutex_);
     if (!ready_.wait_for(lock, left, [this] { return is_there_; })) return false;
-    harvest = std::move(harvest_);
+    collected = std::move(collected_);
     return true;
   }
 
  private:
   std::mutex mutex_;
   std::condition_variable ready_;
-  std::optional<Harvest> harvest_;
+  std::optional<StepResult> collected_;
   bool is_there_ = false;
 };
 
@@ -82,7 +82,7 @@ Scrape::Scrape(runtime::Shard& shard, const std::optional<MetricSources>& source
       sink_(sink),
       end_us_(system_clock().steady_us() + std::chrono::microseconds(kTimeMax).count()) {}
 
-std::optional<Scrape::Harvest> Scrape::ask(Pass pass) {
+std::optional<Scrape::StepResult> Scrape::ask(Pass pass) {
   const auto delivery = std::make_shared<Delivery>();
   // Passes are dropped when the log closes. The deleter then wakes the scraping thread.
   std::shared_ptr<Delivery> promise(delivery.get(),
@@ -97,35 +97,35 @@ std::optional<Scrape::Harvest> Scrape::ask(Pass pass) {
              hurry_us](LogLookup& lookup) {
               if (!sources) return;
               if (system_clock().steady_us() >= hurry_us) lookup.forbid_deferrals();
-              Harvest harvest;
-              Samples& samples = harvest.samples.emplace_back();
-              pass({*sources, lookup, samples, waited_us}, harvest);
-              if (lookup.complete()) promise->put(std::move(harvest));
+              StepResult collected;
+              Samples& samples = collected.samples.emplace_back();
+              pass({*sources, lookup, samples, waited_us}, collected);
+              if (lookup.complete()) promise->put(std::move(collected));
             });
   });
-  std::optional<Harvest> harvest;
-  too_slow_ = too_slow_ || !delivery->wait_until(end_us_, harvest);
-  return harvest;
+  std::optional<StepResult> collected;
+  too_slow_ = too_slow_ || !delivery->wait_until(end_us_, collected);
+  return collected;
 }
 
-void Scrape::list(const MetricSources& sources, Harvest& harvest) {
+void Scrape::list(const MetricSources& sources, StepResult& collected) {
   const state::StateMachine& state = sources.context.storage.state();
-  for (const auto* group : state.groups().all()) harvest.groups.push_back(group->group_name);
+  for (const auto* group : state.groups().all()) collected.groups.push_back(group->group_name);
   for (const auto& [name, group] : sources.context.messaging.clients.all_consumers())
-    harvest.groups.push_back(name);
+    collected.groups.push_back(name);
   for (const auto& [name, group] : sources.context.messaging.clients.all_producers())
-    harvest.groups.push_back(name);
+    collected.groups.push_back(name);
   for (const auto& [key, stats] : sources.context.stats.groups()) {
-    harvest.group_topics.push_back(key);
+    collected.group_topics.push_back(key);
   }
-  for (const auto* topic : state.topics().all()) harvest.topics.push_back(topic->topic_name);
+  for (const auto* topic : state.topics().all()) collected.topics.push_back(topic->topic_name);
 }
 
 ScrapeResult Scrape::run() {
   ScrapeResult result;
-  auto first = ask([&set = set_](const ScrapeStep& turn, Harvest& harvest) {
-    set.broker(turn);
-    list(turn.sources, harvest);
+  auto first = ask([&set = set_](const ScrapeStep& step, StepResult& collected) {
+    set.broker(step);
+    list(step.sources, collected);
   });
   if (!first) return result;
   result.begun = true;
@@ -150,13 +150,13 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
       auto next = groups.extract(groups.begin());
       work.push_back({std::move(next.key()), std::move(next.mapped())});
     }
-    auto harvest = ask([&set = set_, work](const ScrapeStep& turn, Harvest& out) {
-      collect(set, turn, work, out);
+    auto collected = ask([&set = set_, work](const ScrapeStep& step, StepResult& out) {
+      collect(set, step, work, out);
     });
-    if (!harvest) break;
+    if (!collected) break;
     // The last group of a step may continue in the next step.
-    std::size_t complete = work.size() - harvest->rest.size();
-    for (Samples& samples : harvest->samples) {
+    std::size_t complete = work.size() - collected->rest.size();
+    for (Samples& samples : collected->samples) {
       samples.move_to(sink_);
       if (sink_.reached()) break;
       if (complete > 0) {
@@ -164,24 +164,25 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
         --left;
       }
     }
-    work = std::move(harvest->rest);
+    work = std::move(collected->rest);
   }
   return left;
 }
 
-void Scrape::collect(const MetricSet& set, const ScrapeStep& turn, std::vector<Group> groups,
-                     Harvest& harvest) {
-  harvest.samples.clear();
-  TurnBudget budget;
+void Scrape::collect(const MetricSet& set, const ScrapeStep& step, std::vector<Group> groups,
+                     StepResult& collected) {
+  collected.samples.clear();
+  StepBudget budget;
   for (Group& group : groups) {
     if (budget.used_up()) {
-      harvest.rest.push_back(std::move(group));
+      collected.rest.push_back(std::move(group));
       continue;
     }
-    const ScrapeStep own{turn.sources, turn.lookup, harvest.samples.emplace_back(), turn.waited_us};
+    const ScrapeStep own{step.sources, step.lookup, collected.samples.emplace_back(),
+                         step.waited_us};
     if (!std::exchange(group.begun, true)) {
       set.group(own, group.name);
-      group.topics = topics_of(turn.sources, group.name, std::move(group.topics));
+      group.topics = topics_of(step.sources, group.name, std::move(group.topics));
       budget.spend();
     }
     auto topic = group.topics.begin();
@@ -190,17 +191,17 @@ void Scrape::collect(const MetricSet& set, const ScrapeStep& turn, std::vector<G
       budget.spend();
     }
     group.topics.erase(group.topics.begin(), topic);
-    if (!group.topics.empty()) harvest.rest.push_back(std::move(group));
+    if (!group.topics.empty()) collected.rest.push_back(std::move(group));
   }
 }
 
-void Scrape::collect(const MetricSet& set, const ScrapeStep& turn,
-                     const std::vector<std::string>& topics, Harvest& harvest) {
-  harvest.samples.clear();
-  TurnBudget budget;
+void Scrape::collect(const MetricSet& set, const ScrapeStep& step,
+                     const std::vector<std::string>& topics, StepResult& collected) {
+  collected.samples.clear();
+  StepBudget budget;
   for (const std::string& topic : topics) {
     if (budget.used_up()) return;
-    set.topic({turn.sources, turn.lookup, harvest.samples.emplace_back(), turn.waited_us}, topic);
+    set.topic({step.sources, step.lookup, collected.samples.emplace_back(), step.waited_us}, topic);
     budget.spend();
   }
 }
@@ -212,11 +213,11 @@ std::size_t Scrape::topics_left_out(std::vector<std::string> topics) {
     const auto begin = topics.begin() + static_cast<std::ptrdiff_t>(done);
     const std::size_t count = std::min(topics.size() - done, kItemsPerIteration);
     const std::vector<std::string> part(begin, begin + static_cast<std::ptrdiff_t>(count));
-    auto harvest = ask([&set = set_, part](const ScrapeStep& turn, Harvest& out) {
-      collect(set, turn, part, out);
+    auto collected = ask([&set = set_, part](const ScrapeStep& step, StepResult& out) {
+      collect(set, step, part, out);
     });
-    if (!harvest) break;
-    for (Samples& samples : harvest->samples) {
+    if (!collected) break;
+    for (Samples& samples : collected->samples) {
       samples.move_to(sink_);
       if (sink_.reached()) break;
       ++done;

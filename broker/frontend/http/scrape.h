@@ -50,21 +50,21 @@ class Scrape {
     bool begun = false;               // `topics` has been completed by topics_of()
   };
   // The result of one step on the shard.
-  struct Harvest {
+  struct StepResult {
     std::vector<Samples> samples;                           // one per item
     std::vector<Group> rest;                                // left for the next step
     std::vector<std::string> groups, group_topics, topics;  // names; `topic@group`
   };
-  using Pass = std::function<void(const ScrapeStep& turn, Harvest& harvest)>;
+  using Pass = std::function<void(const ScrapeStep& step, StepResult& collected)>;
   class Delivery;
 
   // Runs `pass` on the shard. Returns nullopt on timeout, or if the broker is not serving.
-  std::optional<Harvest> ask(Pass pass);
-  static void list(const MetricSources& sources, Harvest& harvest);
-  static void collect(const MetricSet& set, const ScrapeStep& turn, std::vector<Group> groups,
-                      Harvest& harvest);
-  static void collect(const MetricSet& set, const ScrapeStep& turn,
-                      const std::vector<std::string>& topics, Harvest& harvest);
+  std::optional<StepResult> ask(Pass pass);
+  static void list(const MetricSources& sources, StepResult& collected);
+  static void collect(const MetricSet& set, const ScrapeStep& step, std::vector<Group> groups,
+                      StepResult& collected);
+  static void collect(const MetricSet& set, const ScrapeStep& step,
+                      const std::vector<std::string>& topics, StepResult& collected);
   std::size_t groups_left_out(std::map<std::string, std::vector<std::string>> groups);
   std::size_t topics_left_out(std::vector<std::string> topics);
 
