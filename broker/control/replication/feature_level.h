@@ -5,8 +5,6 @@
 // its hello. While a member is not connected the level stays. Log shard only.
 #pragma once
 
-#include <memory>
-
 #include "base/lifetime.h"
 #include "broker/control/context.h"
 

@@ -31,7 +31,6 @@ namespace m = metrics::rocketmq;
 using metrics::Labels;
 using metrics::MetricSpec;
 using metrics::MetricType;
-using metrics::Sink;
 
 std::string lower(std::string_view text) {
   std::string out(text);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <array>
-#include <optional>
 
 #include "broker/common/stats.h"
 #include "broker/frontend/http/exporter_metrics.h"
