@@ -114,7 +114,7 @@ void HeldPops::take_one(std::string_view group, std::string_view topic, std::int
 
 void HeldPops::take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out) {
   const std::string_view names = retry_topic.substr(protocol::kRetryTopicPrefix.size());
-  // Either name may contain the character that stands between them.
+  // The group and the topic may both contain the separator, so try every split.
   for (std::size_t at = 0; at < names.size(); ++at) {
     if (names[at] == '_' || names[at] == '+')
       take_one(names.substr(0, at), names.substr(at + 1), -1, out);

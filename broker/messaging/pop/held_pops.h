@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumers that wait for a message to take, by topic and group. A message goes to one consumer of
-// each group, so it wakes one. Log shard only.
+// Long-polling POP requests, by topic and group. A message goes to one consumer of each group, so
+// it wakes one request per group, and all notification requests (`only_asks`). Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 
 namespace gantry::broker {
 
-// Where pops for lite topics wait, beside the topics: a '$' is in no topic's name.
+// The key under which a lite consumer's pops wait. It is unique, since no topic name has a '$'.
 inline std::string lite_news_for(std::string_view consumer) {
   return std::string("$").append(consumer);
 }
@@ -29,13 +29,13 @@ struct HeldPop {
   MessageFilter filter;
   OnPopped done;
   std::int64_t deadline_ms = 0;  // by the monotonic clock
-  std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
+  std::int64_t arrived_us = 0;   // reset on wakeup, so that latency excludes long polling
   std::int64_t first_arrived_us = 0;
   bool was_held = false;
-  memory::Pool::Claim stall{};  // while it waits for the disk or for room
+  memory::Pool::Claim stall{};  // held while waiting for the disk or for buffer space
   QuotaTicket ticket{};
 
-  // A topic, or whatever comes for a consumer of lite topics.
+  // The request's key in HeldPops.
   std::string waits_for() const {
     return request.lite_consumer.empty() ? request.topic : lite_news_for(request.lite_consumer);
   }
@@ -53,23 +53,22 @@ class HeldPops : public HeldRequests {
   using HeldRequests::HeldRequests;
 
   void hold(HeldPop pop);
-  // Takes out one consumer of each group that may get this message, and all that only ask. Once the
-  // budget is spent, it takes out all that wait for the topic, and each looks for itself.
+  // Takes out the requests that this message wakes. Once the filter budget is spent, it takes out
+  // all requests for the topic, and each applies its own filter when it reads.
   void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
                      std::string_view properties, std::vector<HeldPop>& out);
-  // Takes out one consumer that may get something from that queue, and all that only ask.
+  // Takes out one of the group's pops for this queue, and its notification requests.
   void take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
                 std::vector<HeldPop>& out);
-  // The same for something in a retry topic that POP has made for a group and a topic.
+  // The same, for the group and topic that a POP retry topic belongs to.
   void take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out);
-  // Takes out those whose time is up.
   void take_expired(std::int64_t now_ms, std::vector<HeldPop>& out);
   void take_all(std::vector<HeldPop>& out);
-  // Those that wait for that queue, or for any if it is below 0.
+  // Counts the requests that wait for this queue, or for any queue if queue_id < 0.
   std::size_t count(std::string_view group, std::string_view topic, std::int32_t queue_id) const;
 
  private:
-  // First those that only ask, then the others in the order of their arrival.
+  // Notification requests come first, then pops in order of arrival.
   using Consumers = std::list<HeldPop>;
   using Groups = std::map<std::string, Consumers, std::less<>>;
   bool is_unwanted(const HeldPop& pop) const;

@@ -11,7 +11,7 @@
 namespace gantry::broker {
 namespace {
 
-constexpr std::int32_t kFirstLevel = 1;  // as soon as a retry can be
+constexpr std::int32_t kFirstLevel = 1;  // the shortest retry delay
 
 // Consumers that can pull as well read the group's retry topic by themselves.
 bool reads_retry_topic(const MessagingContext& context, const ClientManager& clients,

@@ -74,7 +74,7 @@ void LiteLeases::go_on_later(Round round) {
 }
 
 void LiteLeases::go_on(Round round) {
-  constexpr int kFetchesMax = 128;  // the way to a message leads through at most 64 records
+  constexpr int kFetchesMax = 128;  // finding a message follows at most 64 links
   if (round.left.empty() || !context_.storage.leading()) return round.done();
   const Lease next = round.left.back();
   const auto* const window =

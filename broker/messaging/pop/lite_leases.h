@@ -39,17 +39,17 @@ class LiteLeases final : public RetentionHold {
   struct Lease {
     state::QueueKey of;
     QueueOffset offset;
-    LogPosition not_before;  // a bound for the position of its record
+    LogPosition not_before;  // not_before <= the position of its record
   };
   struct Found {
     LogPosition position;
-    std::string topic;  // of its record; empty: that could not be read
+    std::string topic;  // empty if the record could not be read
   };
   struct Round {
     std::string topic;  // empty: any
     LogPosition limit;
-    std::vector<Lease> left;  // the next one is the last
-    int fetches = 0;          // for the next one
+    std::vector<Lease> left;  // processed from the back
+    int fetches = 0;          // made so far for left.back()
     std::move_only_function<void()> done;
   };
 
@@ -62,7 +62,7 @@ class LiteLeases final : public RetentionHold {
   PopService& pops_;
   LeaseRelocator& relocator_;
   LiteReader reader_;
-  // The state knows the positions of few lite messages. These have been read.
+  // Caches the positions that were read, because the state has those of only a few lite messages.
   std::map<std::pair<std::string, QueueOffset>, Found> found_;
   Lifetime lifetime_;
 };

@@ -18,10 +18,10 @@ class PopAges {
 
   // Everything below `next` has been taken by now.
   void taken(const state::QueueKey& of, QueueOffset next, std::int64_t now_us);
-  // For a queue that is consumed in order, whose messages must stay where they are.
+  // Exempts a queue that is consumed in order, because its messages must not be relocated.
   void forget(const state::QueueKey& of) { marks_.erase(of); }
   void clear() { marks_.clear(); }
-  // Goes on to the next messages of the queues whose oldest ones are finished.
+  // Restarts the clock for each queue whose marked messages have all been acknowledged.
   void follow(const state::PopTable& windows, std::int64_t now_us);
 
   // Unacknowledged messages below this offset are too old.

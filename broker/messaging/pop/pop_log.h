@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes what consumers do by POP into the log: everything of a turn together. Leader only, log
-// shard only.
+// Batches the POP steps of one loop iteration into a log command. Leader only, log shard only.
 #pragma once
 
 #include <functional>
@@ -14,7 +13,7 @@ namespace gantry::broker {
 
 class PopLog final : private runtime::IterationHook {
  public:
-  // When the steps are applied, or with an error when they never will be.
+  // Called when the steps are applied, or with an error if they never will be.
   using Done = std::move_only_function<void(const Result<void>&)>;
 
   explicit PopLog(MessagingContext& context) : IterationHook(Phase::kAppend), context_(context) {}
@@ -29,7 +28,7 @@ class PopLog final : private runtime::IterationHook {
   MessagingContext& context_;
   std::vector<state::PopStep> steps_;
   std::vector<Done> done_;
-  std::size_t bytes_ = 0;  // about what they take in the log
+  std::size_t bytes_ = 0;  // the estimated size of steps_ in the log
 };
 
 }  // namespace gantry::broker

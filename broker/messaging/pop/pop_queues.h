@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The leader's view of the queues that are consumed by POP: what is committed, and which messages
-// are being taken by steps that are still on their way. Log shard only.
+// The leader's view of POP queues: the committed state plus the takes in flight. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -21,18 +20,16 @@ class PopQueues {
   struct View {
     std::optional<QueueOffset> from;                     // for PopTake
     const state::PopWindow* window = nullptr;            // null: nothing has been taken
-    const std::set<QueueOffset>* taken_again = nullptr;  // null: nothing is on its way
-    // Somebody else has just moved the group in this queue. What is there shows when that is
-    // committed.
+    const std::set<QueueOffset>* taken_again = nullptr;  // null if no take is in flight
+    // The group's offset was just moved from outside POP. Do not read until that is committed.
     bool unsettled = false;
   };
   View view(const state::QueueKey& of) const;
 
   void on_its_way(const state::QueueKey& of, const state::PopTake& take);
-  // It has been applied, or never will be. `term`: what it was when it was sent. False: it had no
-  // effect on some of its messages.
+  // Call when the take is applied or has failed. `term` is term() at the time of its proposal.
+  // Returns false if some of its messages were not leased.
   bool landed(const state::QueueKey& of, const state::PopTake& take, std::uint64_t term);
-  // Another term of this member begins.
   void begin_term() {
     queues_.clear();
     ++term_;
@@ -42,14 +39,14 @@ class PopQueues {
  private:
   struct Taking {
     int takes = 0;
-    QueueOffset next;  // behind the newest of them
+    QueueOffset next;  // `to` of the newest take
     std::set<QueueOffset> again;
-    bool void_ = false;  // one had no effect, so that those behind it have none either
+    bool void_ = false;  // a take had no effect, so the later ones have none either
   };
 
   MessagingContext& context_;
   state::QueueTree<Taking> queues_;
-  std::uint64_t term_ = 0;  // counts those of this process
+  std::uint64_t term_ = 0;  // a local counter, not the Raft term
 };
 
 }  // namespace gantry::broker

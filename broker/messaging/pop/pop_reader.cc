@@ -27,7 +27,7 @@
 namespace gantry::broker {
 namespace {
 
-constexpr int kReadsPerQueue = 4;  // of entries that the filter may leave out
+constexpr int kReadsPerQueue = 4;  // limits the search when the filter matches nothing
 constexpr std::size_t kReturnsBeforeBody = 16;
 constexpr std::size_t kLitesAtOnce = 64, kQueuesAheadMax = 1024;
 
@@ -35,13 +35,13 @@ LiteConsumer consumer_of(const PopRequest& request) {
   return {request.group, request.lite_consumer};
 }
 
-// In a retry topic whose name two groups share, the origin of a message tells whose it is.
+// Two groups may share a retry topic's name. A message's original topic tells them apart.
 bool is_retry_of(std::string_view topic, const protocol::RecordView& record) {
   return protocol::find_property(record.properties, protocol::property::kRetryTopic)
              .value_or(topic) == topic;
 }
 
-// Of the last record in `records`.
+// Adds `returns` to the reconsume count of the last record in `records`, whose size is `bytes`.
 void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) {
   char* const begin = records.data() + records.size() - bytes;
   const auto record = protocol::decode_record({begin, bytes});
@@ -51,8 +51,8 @@ void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) 
                          saturating_add(record->reconsume_times, returns));
 }
 
-// Of the last record in `records`. For a message that has been consumed before, the Java client
-// builds the receipt handle from the record's own queue and offset.
+// Gives the last record in `records` its place in the light queue. For a redelivered message, the
+// Java client builds the receipt handle from the record's own queue and offset.
 void show_in_light_queue(std::string& records, std::size_t bytes, QueueOffset offset) {
   constexpr std::size_t kQueueIdAt = 12;
   char* const begin = records.data() + records.size() - bytes;
@@ -62,26 +62,26 @@ void show_in_light_queue(std::string& records, std::size_t bytes, QueueOffset of
 
 }  // namespace
 
-// One look at the queues for one request.
+// The state of one read(). A queue's "turn" is its time at the front of the PopRotation.
 struct PopReader::Pass {
   const PopRequest& request;
   const MessageFilter& filter;
   PopBatch& batch;
   Outcome outcome;
-  std::int64_t now_ms;  // by the clock that nobody sets
+  std::int64_t now_ms;  // by passed_ms(), which ignores steps of the wall clock
   std::int64_t bytes_max;
   bool skips_cold = request.skips_cold;
   bool has_skipped_cold = false;
   bool has_displaced_new = false;       // redeliveries have kept a queue's new messages out
-  const Source* served = nullptr;       // the first one with messages, or else the last one read
+  const Source* served = nullptr;       // the first queue with messages, or else the last read
   std::optional<Missing> failing{};     // the last queue needs this from a bucket that fails
   bool missed = false;                  // the last queue needs something that is not in memory
-  const Source* last = nullptr;         // that was read
-  const Source* replayed = nullptr;     // the last one whose new messages are in the bucket
+  const Source* last = nullptr;         // the queue that was read last
+  const Source* replayed = nullptr;     // the last queue whose new messages are in the bucket
   bool keeps_turn = false;              // `replayed` is read first by the next pop
-  bool has_unforeseen_miss = false;     // of a piece that was not read ahead
-  std::size_t finished_iterations = 0;  // of offloaded queues
-  std::size_t queues = 0;               // that take turns
+  bool has_unforeseen_miss = false;     // a missing piece was not being read ahead
+  std::size_t finished_iterations = 0;  // counts only offloaded queues
+  std::size_t queues = 0;               // the number of queues in the rotation
   FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
@@ -102,7 +102,7 @@ struct PopReader::Pass {
         is_first_read && !read.has_finished_block && (missed || is_crowded || last != served);
     if (!keeps_turn) ++finished_iterations;
   }
-  // What is found before what is missing goes out first.
+  // If the batch already has messages, they are returned without waiting for a fetch.
   void miss(const Missing& missing, tier::FetchCache& cache) {
     // While the bucket fails, the other queues are served.
     const auto* const piece = std::get_if<tier::Piece>(&missing);
@@ -153,7 +153,7 @@ void PopReader::advance(PopRequest& request, const Outcome& outcome) {
     PopRotation& rotation = rotations_.use(outcome.rotation_key);
     if (!request.resumes_at) {
       rotation = outcome.rotation;
-    } else if (outcome.rotation.has_displaced_new) {  // it has moved on before the fetch
+    } else if (outcome.rotation.has_displaced_new) {  // the rotation advanced before the fetch
       rotation.has_displaced_new = true;
     }
   }
@@ -378,7 +378,7 @@ void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
   if (!queue.messages.empty() || further) pass.batch.queues.push_back(std::move(queue));
 }
 
-// False: new messages have to wait.
+// Reads the due redeliveries. Returns false if new messages have to wait.
 bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
   if (view.window == nullptr) return !pass.request.in_order || view.taken_again == nullptr;
   const state::PopWindow& window = *view.window;
@@ -404,7 +404,7 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
       pass.miss(*read.missing, context_.history.cache());
       return false;
     }
-    if (read.status == PullStatus::kOffsetFoundNull) return false;  // it says so in the log
+    if (read.status == PullStatus::kOffsetFoundNull) return false;  // the reader logs the error
     if (read.messages == 0 || read.next_begin != offset + 1) {
       note_rare<"a leased message is gone">();
       pass.outcome.gone.push_back({queue.of, state::PopFinish{{{offset, lease.popped_ms}}}});
@@ -440,8 +440,8 @@ tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const Po
   return std::min(last, begin->value_or(last));
 }
 
-// The second half of the room for leases is for those who hold few, so that a group which never
-// acknowledges does not stop the others.
+// The second half of the lease budget is reserved for queues with few leases, so that a group which
+// never acknowledges does not stop the others.
 bool PopReader::has_capacity(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass) {
   constexpr std::size_t kFew = 64;
   const bool holds_many = view.window != nullptr && view.window->leases().size() >= kFew;
@@ -464,7 +464,7 @@ bool PopReader::has_capacity(const PopQueues::View& view, const PoppedQueue& que
   return false;
 }
 
-// False: there was no look at new messages.
+// Reads new messages. Returns false if the queue was skipped.
 bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
   const auto& [group, topic, queue_id] = queue.of;
   const auto stored = queue_bounds(context_, topic, queue_id);

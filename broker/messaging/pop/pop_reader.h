@@ -27,22 +27,22 @@ class PopReader {
             const PopQueues& queues);
 
   struct Outcome {
-    // Not in memory: fetch it and look again. Nothing was found before it.
+    // Data that the caller must fetch before it reads again. Set only if the batch has no messages.
     std::optional<Missing> missing;
-    // There may be more than was found: look again soon.
+    // The read stopped early, so the caller should retry soon.
     bool more = false;
     // Only messages were found that PopRequest::skips_cold leaves out.
     bool has_only_cold = false;
-    // Those that cannot be read any more.
+    // Steps that end the leases of messages which no longer exist.
     std::vector<state::PopStep> gone;
     // A queue was left out, because the group has no offset there and cannot get one.
     std::optional<Error> no_capacity;
     // For advance(): the group's rotation after this read, and where to resume after a fetch.
     std::uint64_t rotation_key = 0;
     PopRotation rotation;
-    std::optional<PopRotation> resumes_at;  // none: wherever the rotation is then
+    std::optional<PopRotation> resumes_at;  // nullopt follows the group's rotation
   };
-  // Queues without messages are in the batch, too, if the group has got further in them.
+  // The batch also includes queues without messages, if the group's offset advances in them.
   Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
   // Ends the turn of the queue that was read. A read that takes nothing, such as a notification,
   // must not do so, or the pops between such reads would always skip the same queues.
@@ -64,7 +64,7 @@ class PopReader {
                   Pass& pass);
   void read_by_priority(std::span<Source> retries, std::span<Source> own, Pass& pass);
   void read_lites(Pass& pass);
-  // Returns how many sources are done with.
+  // Returns the number of sources that were read without needing a fetch.
   std::size_t read_sources(std::span<const Source> sources, Wanted wanted, Pass& pass);
   std::uint32_t priority_percent(const PopRequest& request,
                                  const protocol::TopicConfig& topic) const;

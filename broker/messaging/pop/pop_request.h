@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a consumer wants to take by POP, and what it gets, whatever protocol it speaks.
+// The request and response of POP, independent of the wire protocol.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 namespace gantry::broker {
 
-// Of the id of an attempt, which is kept for each queue. Clients send a UUID.
+// Limits PopRequest::attempt, which is stored for each queue. Clients send a UUID.
 inline constexpr std::size_t kAttemptBytesMax = 128;
 
 struct PopRequest {
@@ -26,14 +26,14 @@ struct PopRequest {
   std::uint32_t messages_max = 0;
   std::int64_t invisible_ms = 0;
   std::int64_t poll_ms = 0;    // how long it may wait for a message
-  bool begins_at_end = false;  // where a group without an offset begins: with the last message
-  bool in_order = false;       // nothing more from a queue until all of it is acknowledged
-  std::string attempt{};       // in order only: the same one gets the same messages again
-  bool only_asks = false;      // whether there is something; it takes nothing
-  SessionId session = 0;       // its end ends the request
-  // Of lite topics of `topic`: whose, see LiteConsumer. Messages come in order from each of them.
+  bool begins_at_end = false;  // a group without an offset begins at the last message
+  bool in_order = false;       // a queue is blocked until its leases are acknowledged
+  std::string attempt{};       // with in_order, a repeated id gets the same messages
+  bool only_asks = false;      // a notification request: reports messages, but takes none
+  SessionId session = 0;       // the request is dropped when this session ends
+  // If set, the request reads this LiteConsumer's lite topics of `topic`, each in order.
   std::string lite_consumer{};
-  // For protocols in which a consumer can cancel one request. Empty: it cannot.
+  // Empty unless the protocol lets a consumer cancel a single request.
   std::function<bool()> is_cancelled{};
   Congested congested{};
   std::int64_t bytes_max = INT64_MAX;  // set by a quota
@@ -44,16 +44,15 @@ struct PopRequest {
   std::string user{};  // whose quotas apply; empty if none do
 };
 
-// Which topic a queue belongs to, seen from the one that was asked for.
+// Whether a queue belongs to the requested topic or to one of its retry topics.
 enum class PopTopic : std::uint8_t { kItself = 0, kRetryV1 = 1, kRetryV2 = 2 };
 
 struct PoppedMessage {
   QueueOffset offset;
-  std::int32_t returns = 0;  // how often it has come back
+  std::int32_t returns = 0;  // the number of redeliveries
   std::size_t bytes = 0;     // of its record
 };
 
-// What came from one queue.
 struct PoppedQueue {
   PopTopic topic = PopTopic::kItself;
   state::QueueKey of;
@@ -68,7 +67,7 @@ struct PopBatch {
   std::uint32_t messages = 0;
   std::int64_t popped_ms = 0;
   std::uint64_t term = 0;     // see PopQueues
-  std::int64_t left = 0;      // in the queues that were looked at
+  std::int64_t left = 0;      // messages remaining in the queues that were read
   bool is_cut_short = false;  // by a size limit, its filter's budget or a quota
   bool is_cold = false;       // see PullResult::lagging
 };
@@ -76,12 +75,12 @@ struct PopBatch {
 struct PopResponse {
   protocol::ResponseCode code;
   std::string remark{};
-  // With kSuccess. Empty: there may be messages, but whoever only asks cannot find out.
-  // The receiver may move the records out.
+  // Set with kSuccess. A notification request gets an empty batch if the read stopped early and
+  // messages may exist. The receiver may move the records out.
   PopBatch* batch = nullptr;
   bool was_held = false;
 };
-// Whether the consumer has got it. If not, the messages are there for others at once.
+// Returns whether the response was delivered. If not, its messages become visible again at once.
 using OnPopped = std::move_only_function<bool(const PopResponse&)>;
 
 }  // namespace gantry::broker

@@ -20,11 +20,12 @@ constexpr std::chrono::milliseconds kSoon{1};
 constexpr std::chrono::milliseconds kPopBackpressurePeriod{5};
 constexpr std::size_t kSmallPopResponseBytes = 64 << 10;
 constexpr std::size_t kUncommittedBytesPerSession = 4U << 20;
-// A client that has given up must not get messages: nobody else would, for a while.
+// A pop is retried for at most this long after its deadline. Messages taken for a client that has
+// timed out would stay invisible to all others.
 constexpr std::int64_t kLookOnMs = 1000;
 constexpr std::int64_t kFetchOnMs = 10'000;  // as long as clients wait beyond their poll time
 
-// The rules for who may read what, and the filter, are those of pulls.
+// POP uses the permission rules and filters of pulls.
 PullRequest as_pull(const PopRequest& request, std::string_view expression_type,
                     std::string_view expression) {
   PullRequest pull;
@@ -43,7 +44,7 @@ ReadQuota::Reader reader_of(const PopRequest& request) {
           hashed_key(request.session, request.client)};
 }
 
-// These only say how far the group has got.
+// Such queues are in the batch only to advance the group's offset.
 void drop_queues_without_messages(PopBatch& batch) {
   std::erase_if(batch.queues, [](const PoppedQueue& queue) { return queue.messages.empty(); });
 }
@@ -129,7 +130,7 @@ void PopService::take_turn(HeldPop pop) {
   execute(std::move(pop));
 }
 
-// Answers that wait for their commit will need the buffers of connections too. They get a quarter,
+// Uncommitted responses will need connection buffers too. They are limited to a quarter of those,
 // so that a slow disk does not make the broker close connections.
 bool PopService::has_capacity_for(std::size_t bytes) const {
   if (context_.buffers == nullptr) return true;
@@ -152,7 +153,7 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   return found;
 }
 
-// It has taken nothing, so no invisible time runs while it waits.
+// The pop has taken nothing yet, so no invisible time runs while it waits.
 void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
   ReadQuota& quota = quotas_.reads;
   const std::int64_t deadline_ms = pop.deadline_ms + (pop.request.poll_ms == 0 ? kLookOnMs / 2 : 0);
@@ -176,7 +177,7 @@ void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
 }
 
 void PopService::execute(HeldPop pop) {
-  // If the group was deleted while it waited, the next request creates it again or is refused.
+  // If the group was deleted during the wait, the next request recreates it or is rejected.
   if (!context_.storage.leading() ||
       context_.storage.proposals().find_group(pop.request.group) == nullptr) {
     return answer(pop, ResponseCode::kPollingTimeout);
@@ -199,28 +200,29 @@ void PopService::execute(HeldPop pop) {
     if (!may_stall(pop)) return;
     reader_.advance(pop.request, found);
     if (pop.request.only_asks) return fetch(std::move(pop), *found.missing);
-    // Or the next look would begin at the same place, which may have left the memory by then.
+    // Save the progress first, or the next read would start at data that may have been evicted.
     return note_progress(std::move(found.gone), std::move(batch),
                          [this, pop = std::move(pop), missing = *found.missing]() mutable {
                            fetch(std::move(pop), std::move(missing));
                          });
   }
   if (pop.request.only_asks) {
-    // It would never get further than this: only those that take messages do.
+    // A notification saves no progress, so a retry would stop at the same place. Report `more` as a
+    // success instead.
     if (batch.messages == 0 && !found.more) return hold(std::move(pop), false);
     drop_queues_without_messages(batch);
     reader_.put_back(pop.request, batch);
     pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
     return;
   }
-  // Consumers have not taken enough of their earlier answers.
+  // Backpressure: consumers have not read enough of their earlier responses.
   if (batch.records.size() > kSmallPopResponseBytes && !has_capacity_for(batch.records.size())) {
     reader_.put_back(pop.request, batch);
     return hold(std::move(pop), true);
   }
   reader_.advance(pop.request, found);
   if (batch.messages > 0) {
-    // A connection may take the records over, and there is room only for their size.
+    // A connection may take over this buffer, and only its size was admitted, not its capacity.
     if (batch.records.size() >= kSharedBytesMin) batch.records.shrink_to_fit();
     uncommitted_.add(pop.request.session, batch.records.size());
     if (allowance) quota.charge(*allowance, batch.messages, batch.records, batch.is_cold);
@@ -245,7 +247,7 @@ std::vector<state::PopStep> PopService::begin_takes(std::vector<state::PopStep> 
   return steps;
 }
 
-// How far the filter has left everything out.
+// Commits the progress past filtered-out messages, and the steps in `gone`.
 void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
                                std::move_only_function<void()> done) {
   std::vector<state::PopStep> steps = begin_takes(std::move(gone), batch);
@@ -263,7 +265,7 @@ void PopService::fetch(HeldPop pop, Missing missing) {
   }
   fetch_missing(context_, std::move(missing),
                 lifetime_.guard([this, pop = std::move(pop)](const Result<void>& fetched) mutable {
-                  // Other consumers leave out the queue that has failed.
+                  // After a failure, an ordinary pop reads again and skips the failing queue.
                   if (fetched || pop.request.lite_consumer.empty()) return execute(std::move(pop));
                   answer(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
                 }));
@@ -288,7 +290,7 @@ void PopService::hold(HeldPop pop, bool more) {
   polls_.hold(std::move(pop));
 }
 
-// False: too many do, and it has been answered.
+// If too many pops are stalled, rejects this one and returns false.
 bool PopService::may_stall(HeldPop& pop) {
   if (polls_.admit_stalled(pop)) return true;
   answer(pop, ResponseCode::kPollingFull,
@@ -321,7 +323,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     redelivery_timers_.set(queue.of);
   }
   if (!applied) {
-    const bool led = applied.error().code == ErrorCode::kUnavailable;  // the next leader has them
+    const bool led = applied.error().code == ErrorCode::kUnavailable;  // leadership was lost
     return answer(pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
                   numbered(applied.error()));
   }
@@ -331,7 +333,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     keep_taken(batch);
   }
   drop_queues_without_messages(batch);
-  // In a later turn, and only until its deadline: the next attempt may fail in the same way.
+  // Retry in a later loop iteration, and only until the deadline, since it may fail again.
   if (batch.messages == 0) return hold(std::move(pop), true);
   for (const PoppedQueue& queue : batch.queues) {
     pop.request.in_order ? ages_.forget(queue.of)
@@ -344,7 +346,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
   const bool got =
       pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
   if (!got) give_back(batch);
-  // What was too much for it may be for another one that waits.
+  // A full batch may have left messages for another waiting consumer.
   if (full) wake_another(pop.request);
 }
 
@@ -356,7 +358,7 @@ void PopService::wake_another(const PopRequest& request) {
   }
 }
 
-// Without those that were taken back before the step was applied: the group was moved.
+// Removes the messages that got no lease because the group's offset moved before the commit.
 void PopService::keep_taken(PopBatch& batch) const {
   std::string records;
   std::size_t at = 0;
@@ -390,7 +392,7 @@ void PopService::answer(HeldPop& pop, ResponseCode code, std::string remark) {
   pop.done({.code = code, .remark = std::move(remark), .was_held = pop.was_held});
 }
 
-// --- finishing -----------------------------------------------------------------------------------
+// --- acknowledging -------------------------------------------------------------------------------
 
 void PopService::ack(std::vector<Acks> all, WhenDone done) {
   std::vector<state::PopStep> steps;
@@ -410,7 +412,7 @@ void PopService::ack(std::vector<Acks> all, WhenDone done) {
            lifetime_.guard([this, queues = std::move(queues), done = when_applied(std::move(done))](
                                const Result<void>& applied) mutable {
              for (const state::QueueKey& of : queues) {
-               // There are many lite topics, and most of them are finished at once.
+               // Free the timer early: lite topics are many, and most are acknowledged at once.
                if (of.topic.starts_with(protocol::kLightPrefix)) redelivery_timers_.set(of);
                wake(of);
              }
@@ -452,7 +454,7 @@ void PopService::renew(const state::QueueKey& of, state::PopFinish::Delivery del
 void PopService::dead_letter(const state::QueueKey& of, state::PopFinish::Delivery delivery,
                              LogPosition position, WhenDone done) {
   const auto lite = protocol::split_lite_queue(of.topic);
-  // The position comes from the consumer.
+  // The position comes from the consumer, so the record's topic must be verified.
   auto is_its_topic = [own = std::string(lite ? lite->topic : of.topic)](
                           std::string_view topic, access::Actions) { return topic == own; };
   retries_.dead_letter(

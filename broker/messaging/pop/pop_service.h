@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// POP: consumers take messages from any queue for a while, and acknowledge each of them
-// (docs/adr/0019-pop.md). What they do is a step in the log, and they are answered when it is
-// committed. Knows neither connections nor requests. Leader only, log shard only.
+// POP: consumers lease messages from any queue, and acknowledge each one (docs/adr/0019-pop.md).
+// Every operation is a step in the log, and its response waits for the commit. Independent of the
+// wire protocol. Leader only, log shard only.
 #pragma once
 
 #include <expected>
@@ -41,54 +41,53 @@ class PopService final : private LifecycleListener, private storage::CommitObser
              RetryService& retries, Scheduler& scheduler);
   ~PopService() override;
 
-  // `done` runs once, unless the request is refused or cancelled, or its session ends before. An
-  // empty expression wants everything.
+  // `done` runs once, unless the request is rejected or cancelled, or its session ends first. An
+  // empty expression matches every message.
   std::expected<void, Refusal> pop(PopRequest request, std::string_view expression_type,
                                    std::string_view expression, OnPopped done);
-  // Lets one pop for lite topics look again. False: none waits.
+  // Wakes one pop of a lite consumer. Returns false if none is waiting.
   bool wake(const LiteConsumer& consumer);
-  // Those of a group that wait for messages of a queue, or of any if it is below 0.
+  // Counts the group's long polls for this queue, or for any queue if queue_id < 0.
   std::size_t held(std::string_view group, std::string_view topic, std::int32_t queue_id) const {
     return polls_.index().count(group, topic, queue_id);
   }
 
-  // Messages that a consumer has finished. What it does not have any more is left alone.
+  // The deliveries to acknowledge in one queue. Those that are not Standing::kHeld are ignored.
   struct Acks {
     state::QueueKey of;
     std::vector<state::PopFinish::Delivery> deliveries;
   };
   void ack(std::vector<Acks> all, WhenDone done);
-  // Nobody else gets the message for `invisible_ms` from now on. `done` gets what names the
-  // delivery then. `suspend`: its next delivery does not count as one more.
+  // Keeps the message invisible for `invisible_ms` from now. `done` receives the new popped_ms that
+  // identifies the delivery. With `suspend`, the next delivery does not count as a retry.
   using WhenHidden = std::move_only_function<void(std::expected<std::int64_t, Refusal>)>;
   void change_invisible_time(const state::QueueKey& of, state::PopFinish::Delivery delivery,
                              std::int64_t invisible_ms, bool suspend, WhenHidden done);
 
-  // The same, but the delivery keeps its name: the consumer does not learn of it.
+  // The same, but popped_ms is kept, so the consumer's receipt handle stays valid.
   void renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,
              std::int64_t invisible_ms, WhenDone done);
-  // The message becomes a dead letter, and is finished then. `position`: where its record is.
+  // Dead-letters the record at `position`, then acknowledges the delivery.
   void dead_letter(const state::QueueKey& of, state::PopFinish::Delivery delivery,
                    LogPosition position, WhenDone done);
 
   enum class Standing : std::uint8_t {
-    kHeld,        // it is the newest delivery of a message that is not finished
+    kHeld,        // the newest delivery of an unacknowledged message
     kSuperseded,  // the message was delivered again since
     kFinished,
   };
-  // As far as it is committed.
+  // Considers only the committed state.
   Standing standing(const state::QueueKey& of, state::PopFinish::Delivery delivery) const;
 
   PopAges& ages() { return ages_; }
 
  private:
-  // A term of this member begins.
   void on_leading(Term /*term*/) override {
     queues_.begin_term();
     ages_.clear();
   }
   void on_session_ended(SessionId session) override;
-  // Answers every held request with what there is now (shutdown, change of leader).
+  // Ends the waiting requests with kPollingTimeout.
   void on_following() override;
   void on_stopping() override { on_following(); }
   bool is_overdue(const HeldPop& pop) const;
@@ -110,7 +109,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   void keep_taken(PopBatch& batch) const;
   void give_back(const PopBatch& batch);
   void answer(HeldPop& pop, protocol::ResponseCode code, std::string remark = {});
-  // There may be something for a consumer in that queue.
+  // Wakes one consumer, because the queue may have messages for it.
   void wake(const state::QueueKey& of);
   void wake_another(const PopRequest& request);
 
@@ -136,7 +135,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   LongPolls<HeldPop, HeldPops> polls_;
   BacklogScheduler<HeldPop> backlog_;
   UncommittedAnswers uncommitted_;
-  std::vector<HeldPop> soon_;  // to look again
+  std::vector<HeldPop> soon_;  // retried when soon_timer_ fires
   std::unique_ptr<runtime::Timer> soon_timer_;
   Lifetime lifetime_;
 };

@@ -8,7 +8,7 @@ namespace gantry::broker {
 namespace {
 
 using std::chrono::milliseconds;
-constexpr std::int64_t kAlarmWaitMaxMs = 1000;  // a machine that was suspended looks again soon
+constexpr std::int64_t kAlarmWaitMaxMs = 1000;  // limits the lateness after a system suspend
 constexpr int kRingsPerRun = 500;
 
 }  // namespace

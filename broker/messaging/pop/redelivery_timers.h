@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says when messages that a consumer has taken and not acknowledged can be taken again. Leader
-// only, log shard only.
+// Reports each queue in which a lease's invisible time has ended. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +20,7 @@ class RedeliveryTimers final : private Scheduler::Source {
   RedeliveryTimers(MessagingContext& context, Scheduler& scheduler, Ring ring)
       : Source(scheduler), context_(context), ring_(std::move(ring)) {}
 
-  // What has been taken from that queue has changed.
+  // Updates the queue's timer. Call after its leases have changed.
   void set(const state::QueueKey& of);
 
  private:

@@ -17,7 +17,7 @@ bool must_dead_letter(std::string_view topic, std::int32_t redeliveries, std::in
 
 // The delay before each redelivery; the last one repeats. Never empty.
 std::vector<std::int64_t> retry_delays_ms(const protocol::GroupRetryPolicy& policy);
-// After the failure of a message that has been redelivered `returns` times.
+// The delay after the failure of a message that has been redelivered `returns` times.
 std::int64_t retry_delay_ms(const protocol::SubscriptionGroupConfig& group, std::int32_t returns);
 
 }  // namespace gantry::broker

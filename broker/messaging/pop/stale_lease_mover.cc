@@ -39,7 +39,7 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
     if (queue == nullptr) return;
     const QueueOffset overdue =
         span == kAnySpan ? QueueOffset(0) : pops_.ages().overdue_before(of, now_us);
-    // Nobody reads a queue that its topic has lost, so its messages would not come back.
+    // No consumer reads a queue beyond read_queue_nums, so it would never redeliver.
     const auto* const topic = context_.storage.proposals().find_topic(of.topic);
     const bool is_lost_queue = span != kAnySpan && topic != nullptr && topic->read_queue_nums > 0 &&
                                of.queue_id >= topic->read_queue_nums;
@@ -47,7 +47,7 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
       const bool spans =
           window.next() - offset > span || (is_lost_queue && lease.visible_ms <= passed_ms);
       const bool is_with_first_consumer = lease.returns == 0 && lease.visible_ms > passed_ms;
-      if (offset < overdue && !spans && is_with_first_consumer) continue;  // it has asked for time
+      if (offset < overdue && !spans && is_with_first_consumer) continue;  // still being processed
       const bool far_behind = spans || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
       if (offset < bounds.local_min) {
@@ -124,7 +124,7 @@ void StaleLeaseMover::move_far_behind() {
            [this] { moving_ = false; });
 }
 
-// A refusal may come at once, so each search waits for another turn of the loop.
+// A rejection may be synchronous, so each search waits for the next loop iteration.
 void StaleLeaseMover::move_all(std::function<bool(Round&)> find, Round round,
                                std::move_only_function<void()> done) {
   if (!context_.storage.leading() || !find(round)) return done();
@@ -156,7 +156,7 @@ void StaleLeaseMover::locate(Round round, WhenMoved done) {
   }));
 }
 
-// One after the other, in their order.
+// Relocates the round's leases one at a time, in order.
 void StaleLeaseMover::move(Round round, WhenMoved done) {
   std::erase_if(round.left,
                 [&](const StaleLease& l) { return round.stuck_groups.contains(l.of.group); });
@@ -185,8 +185,8 @@ const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& leftover) con
   return window == nullptr ? nullptr : window->find(leftover.offset);
 }
 
-// Whoever has it by now. If it is taken yet again meanwhile, it stays until the next round: trying
-// at once could write copies of it for ever.
+// Acknowledges the message's current delivery. If it is popped again meanwhile, its lease stays
+// until the next round, because retrying at once could write copies for ever.
 void StaleLeaseMover::ack(const StaleLease& moved, Round round, WhenMoved done) {
   const state::PopLease* const lease = lease_of(moved);
   if (lease == nullptr) return move(std::move(round), std::move(done));

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Moves messages out of the way that consumers have taken by POP and never acknowledge. Normally
-// such a message comes back where it is. But its log file may have to be deleted, and a single one
-// of them keeps its group's offset from moving on. Then it goes to a retry topic. Leader only, log
-// shard only.
+// Moves POP messages that are never acknowledged to a retry topic. Normally a message is
+// redelivered from its own queue, but there it pins its log file and holds back its group's offset.
+// Leader only, log shard only.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +24,7 @@ namespace gantry::broker {
 
 class StaleLeaseMover final : public RetentionHold {
  public:
-  // How far consumers may get before a message that nobody acknowledges is moved.
+  // An unacknowledged message is moved once its group is this many messages past it.
   static constexpr std::int64_t kSpanMax = 1'000'000;
 
   StaleLeaseMover(MessagingContext& context, PopService& pops, LeaseRelocator& relocator);
@@ -33,7 +32,7 @@ class StaleLeaseMover final : public RetentionHold {
   std::string_view needs() const override { return "unacknowledged POP messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
-  // The same for messages that are about to expire. `done` hears whether all have been moved.
+  // Moves the messages that are about to expire. `done` receives whether all were moved.
   void move_before(const std::string& topic, const state::TopicStart& start,
                    std::move_only_function<void(bool)> done);
 
@@ -44,27 +43,26 @@ class StaleLeaseMover final : public RetentionHold {
     std::optional<LogPosition> position;  // nullopt: it has to be looked up
     std::int32_t returns = 0;
   };
-  // One attempt to move messages. A group whose message cannot be moved is passed over from then
-  // on, so that it holds up no others.
+  // One attempt to move messages. After a failure a group is skipped, so that it blocks no others.
   struct Round {
     std::vector<StaleLease> left;
     std::set<std::string> stuck_groups;
   };
   using WhenMoved = std::move_only_function<void(Round)>;
-  // Those that lie before `limit` in the log. With a `span`, also those that are more than so many
-  // messages behind the newest one that was taken, and those that are overdue (PopAges).
-  // visit(leftover) returns false to end.
+  // Calls visit(StaleLease) for the leases before `limit` in the log, until it returns false.
+  // Unless `span` is kAnySpan, it also visits leases that are overdue (PopAges) or more than `span`
+  // messages behind the newest one taken.
   template <class Visit>
   void visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
                  Visit&& visit) const;
-  // Adds some of them to the round. False: there are none.
+  // Adds a batch of such leases to the round. Returns false if there are none.
   bool find_old(LogPosition limit, std::int64_t span, Round& round) const;
   bool find_before(const std::string& topic, const state::TopicStart& start, Round& round) const;
   void move_all(std::function<bool(Round&)> find, Round round,
                 std::move_only_function<void()> done);
   void locate(Round round, WhenMoved done);
   void move(Round round, WhenMoved done);
-  const state::PopLease* lease_of(const StaleLease& leftover) const;  // null: it is finished
+  const state::PopLease* lease_of(const StaleLease& leftover) const;  // null if it has ended
   void ack(const StaleLease& moved, Round round, WhenMoved done);
   void move_far_behind();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the bytes of the answers to pops whose steps are not committed yet. Log shard only.
+// Counts the bytes of POP responses that wait for their commit. Log shard only.
 #pragma once
 
 #include <cassert>

@@ -29,7 +29,7 @@ struct PullResponse {
   std::int64_t next_from = 0;  // the brokerId to pull from the next time
   std::int32_t group_sys_flag = 0, topic_sys_flag = 0;
   bool was_held = false;
-  const Error* failure = nullptr;  // of the bucket, with kSystemBusy
+  const Error* failure = nullptr;  // the bucket's error, with kSystemBusy
 };
 using OnPulled = std::move_only_function<void(const PullResponse&)>;
 
@@ -39,14 +39,14 @@ struct HeldPull {
   OnPulled done;
   Congested congested{};
   std::int64_t deadline_ms = 0;  // by the monotonic clock
-  std::int64_t arrived_us = 0;   // or when it was woken: waiting for messages is no latency
+  std::int64_t arrived_us = 0;   // reset on wakeup, so that latency excludes long polling
   bool was_held = false;
   std::uint16_t futile_fetches = 0;        // in a row, without getting past `read_from`
-  QueueOffset read_from = request.offset;  // what lies between them is not wanted
-  memory::Pool::Claim stall{};             // while it waits for the disk or for room
+  QueueOffset read_from = request.offset;  // [request.offset, read_from) has no match
+  memory::Pool::Claim stall{};             // held while waiting for the disk or buffer space
   QuotaTicket ticket{};
 
-  // What `done` keeps beside itself: a request to be answered, and when it came.
+  // An estimate of the heap memory that `done` captures: the request and its arrival time.
   static constexpr std::size_t kDoneBytes = 96;
 
   bool is_congested() const { return congested && congested(); }
@@ -61,19 +61,18 @@ class HeldPulls : public HeldRequests {
   using HeldRequests::HeldRequests;
 
   void hold(HeldPull pull);
-  // Takes out the pulls of the queue that a message with this tag code and these properties at
-  // `offset` wakes. Once the budget is spent, it takes out all of them, and each looks for itself.
+  // Takes out the pulls that this message wakes. Once the filter budget is spent, it takes out all
+  // pulls of the queue, and each applies its own filter when it reads.
   void take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                      std::int64_t tags_code, std::string_view properties,
                      std::vector<HeldPull>& out);
-  // Takes out those whose time is up.
   void take_expired(std::int64_t now_ms, std::vector<HeldPull>& out);
-  // Takes out those for which `advanced(topic, queue_id, offset)` says there is more now.
+  // Takes out the pulls for which `advanced(topic, queue_id, offset)` reports new messages.
   void take_advanced(
       const std::function<bool(std::string_view, std::int32_t, QueueOffset)>& advanced,
       std::vector<HeldPull>& out);
   void take_all(std::vector<HeldPull>& out);
-  // Takes out those whose client can be sent away.
+  // Takes out the pulls whose clients understand kGoAway.
   void take_movable(std::vector<HeldPull>& out);
 
  private:

@@ -17,11 +17,11 @@ class HeldRequests {
   // `bytes_max`: the memory budget of all requests together.
   explicit HeldRequests(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  // False: the budget is used up, and a request must be answered now.
+  // Returns false if the memory budget is used up, so that no more requests may be held.
   bool has_capacity() const { return pressure_limit_.has_capacity(bytes_max_, bytes_); }
   void renew_budget() { budget_ = FilterBudget::for_commit(); }
-  // Its requests are never taken out. Finding them needs a walk over all, so they count in size()
-  // until take_expired() makes that walk anyway.
+  // The session's requests will never be resumed. Finding them needs a full scan, so they count in
+  // size() until take_expired() scans anyway.
   void drop_session(SessionId session) {
     if (size_ > 0) ended_.insert(session);
   }
@@ -37,7 +37,7 @@ class HeldRequests {
     bytes_ -= bytes;
   }
   bool has_ended(SessionId session) const { return ended_.contains(session); }
-  // After a walk over all requests.
+  // Call after a scan of all requests.
   void forget_ended_sessions() { ended_.clear(); }
   FilterBudget& budget() { return budget_; }
 

@@ -37,20 +37,20 @@ class LongPolls {
   const Index& index() const { return index_; }
 
   bool has_capacity() const { return index_.has_capacity() && !woken_.backpressured(); }
-  // Until it is woken, or until its deadline.
+  // Holds the request until it is woken or its deadline passes.
   void hold(Request request) {
     request.was_held = true;
     request.stall = nullptr;
     index_.hold(std::move(request));
   }
-  // Charges a request that waits for the disk or for buffer space. False: too many do.
+  // Charges a request that waits for the disk or for buffer space. Returns false if over budget.
   bool admit_stalled(Request& request) {
     if (!request.stall) request.stall = stalled_.claim(request.memory());
     return static_cast<bool>(request.stall);
   }
 
   // `take(Index&, std::vector<Request>&)` moves requests into the vector. They resume at the end of
-  // the loop iteration. False: there were none.
+  // the loop iteration. Returns false if there were none.
   bool wake(auto&& take) {
     if (index_.size() == 0) return false;
     const std::size_t before = woken_.added().size();

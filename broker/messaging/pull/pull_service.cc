@@ -81,7 +81,7 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   const auto allowed = rules_.may_pull(request);
   if (!allowed) return std::unexpected(allowed.error());
   if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
-    // Otherwise the consumer would go on without knowing that its progress is not kept.
+    // Reject the pull if its offset cannot be stored, or the consumer would never notice.
     const auto admitted =
         context_.storage.offsets().admit(request.group, request.topic, request.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
@@ -90,10 +90,10 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   if (!filter) return std::unexpected(std::move(filter).error());
   if (allowed->is_new_group) groups_.find_or_create(request.group, request.user);
   filters_.note(request);
-  // The filter has all that is needed of these, and they may be large.
+  // Free these strings: they may be large, and the filter no longer needs them.
   std::string().swap(request.subscription);
   std::string().swap(request.expression_type);
-  commit_offset(request);  // now: after a wait, it could replace a newer one
+  commit_offset(request);  // after a wait, it could overwrite a newer offset
   HeldPull pull{.request = std::move(request),
                 .filter = std::move(*filter),
                 .done = std::move(done),
@@ -113,7 +113,7 @@ bool PullService::has_backlog(const PullRequest& request) const {
   return queue != nullptr && request.offset.v < queue->max().v - kBacklogMessages;
 }
 
-// As a RocketMQ slave does, a follower leaves it: the client commits at the master as well.
+// Like a RocketMQ slave, a follower ignores the offset. The client also commits it at the leader.
 void PullService::commit_offset(const PullRequest& request) {
   if (request.has(PullRequest::kFlagCommitOffset) && request.commit_offset.v >= 0 &&
       context_.storage.leading() && stale_offsets_.admit_commit(request)) {
@@ -127,7 +127,7 @@ void PullService::fetch(HeldPull pull, Missing missing) {
   auto fetched = [this, pull = std::move(pull)](const Result<void>& outcome) mutable {
     if (!outcome)
       return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});
-    // At once if possible, because what was fetched may soon leave the cache.
+    // Read at once if possible, because the fetched data may soon leave the cache.
     if (!pull.is_congested()) return execute(std::move(pull), Pass::kWoken);
     pull.stall = nullptr;
     backlog_.add(std::move(pull));
@@ -160,8 +160,8 @@ PullResult PullService::read(const HeldPull& pull, const ReadQuota::Allowance* a
                       budget);
 }
 
-// If its time runs out, the client is told to pull again from the same offset. It is not told that
-// there is nothing, which a tool would take for the end of the queue.
+// On a timeout, the client is told to pull again from the same offset. A tool would mistake
+// kPullNotFound for the end of the queue.
 void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
                                  const PullResult& found) {
   ReadQuota& quota = quotas_.reads;
@@ -222,7 +222,7 @@ void PullService::execute(HeldPull pull, Pass pass) {
     return fetch(std::move(pull), *std::move(result.missing));
   }
   pull.futile_fetches = 0;
-  // Nothing was wanted up to the end: the next pull begins there.
+  // The filter matched nothing up to the end of the queue, so the next pull begins there.
   if (result.status == PullStatus::kOffsetOverflowOne && pull.read_from > request.offset) {
     result.status = PullStatus::kNoMatchedMessage;
   }
@@ -256,15 +256,15 @@ void PullService::execute(HeldPull pull, Pass pass) {
   answer(pull, result, code);
 }
 
-// False: too many do, and it has been answered.
+// If too many pulls are stalled, rejects this one and returns false.
 bool PullService::may_stall(HeldPull& pull) {
   if (polls_.admit_stalled(pull)) return true;
   pull.done({.code = ResponseCode::kSystemBusy});
   return false;
 }
 
-// Small answers go at once, whoever crowds the memory. Large ones would close connections of others
-// that read as fast as they can.
+// Small responses are always sent. Large ones wait for buffer space, or they would make the broker
+// close the connections of other clients that are reading at full speed.
 bool PullService::has_capacity_for(const PullResult& result) const {
   return result.records.size() <= kSmallAnswerBytes || context_.buffers == nullptr ||
          context_.buffers->ensure_capacity(reader_.memory_of(result));
@@ -277,7 +277,7 @@ void PullService::serve_backpressured() {
     HeldPull pull = std::move(backpressured_.front());
     backpressured_.pop_front();
     execute(std::move(pull), Pass::kWoken);
-    if (backpressured_.size() == left) return;  // it is back: no room for it yet
+    if (backpressured_.size() == left) return;  // the pull was queued again
     if (context_.clock.steady_us() >= end_us) return;
   }
   backpressure_timer_.reset();
@@ -290,10 +290,10 @@ void PullService::on_session_ended(SessionId session) {
                 [&](const HeldPull& pull) { return pull.request.session == session; });
 }
 
-// The brokerId of the follower to which consumers are sent that read what has left the memory: the
-// live one that is furthest; the leader's 0 when there is none. A follower keeps them, unless it is
-// about to go: until their next route, clients would dial an address where nobody is.
-// whichBrokerWhenConsumeSlowly names a number that nobody may have here.
+// Returns the brokerId for consumers of messages that are no longer in memory. The leader names the
+// live follower with the longest log, or else 0. A follower names itself unless it is draining,
+// since clients would dial its dead address until their next route update.
+// whichBrokerWhenConsumeSlowly is ignored, because no member may have that number.
 std::int64_t PullService::reader_of_old_messages(const replog::RaftStatus& status) {
   const auto number_of = [&](const raft::MemberId& id) -> std::int64_t {
     const raft::Member* member = status.membership().find(id);

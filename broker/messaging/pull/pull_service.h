@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives consumers their messages, now or as soon as there are some (long polling). Knows neither
-// connections nor requests. Log shard only.
+// Serves pulls, at once or by long polling. Independent of the wire protocol. Log shard only.
 #pragma once
 
 #include <deque>
@@ -26,19 +25,18 @@ class PullService final : private LifecycleListener, private storage::CommitObse
               GroupFilters& filters, StaleOffsets& stale_offsets);
   ~PullService() override;
 
-  // `done` runs once, unless the pull is refused or its session ends before.
+  // `done` runs once, unless the pull is rejected or its session ends first.
   std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
                                         Congested congested = {});
   std::size_t held() const { return polls_.index().size(); }
-  // Tells clients whose pulls are held to dial the address of the broker again, and to pull there.
-  // They do it without an error. A connection that is closed while they wait costs them a second,
-  // or half a minute if the stock client happens to dial at that moment: it then forgets the pulls.
-  // Clients that do not know the answer go on waiting.
+  // Responds to held pulls with kGoAway, so that their clients reconnect and retry without an
+  // error. Closing the connection would cost them a second, or half a minute if the stock client is
+  // dialing just then and forgets its pulls. Clients that do not know kGoAway keep waiting.
   void send_away();
 
  private:
   void on_session_ended(SessionId session) override;
-  // Answers every held pull with what there is now (shutdown, change of leader).
+  // Resumes every held pull, which then responds with the messages available now.
   void on_following() override;
   void on_stopping() override { on_following(); }
   enum class Pass : std::uint8_t { kFirst, kWoken };
@@ -72,7 +70,7 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   QueueReader reader_;
   LongPolls<HeldPull, HeldPulls> polls_;
   BacklogScheduler<HeldPull> backlog_;
-  // Their answers are large, and clients have not taken enough of the earlier ones.
+  // Pulls with large responses, which wait until clients have read earlier ones.
   std::deque<HeldPull> backpressured_;
   std::unique_ptr<runtime::Timer> backpressure_timer_;
   std::unique_ptr<runtime::Timer> advanced_timer_;

@@ -16,7 +16,7 @@ namespace {
 constexpr Logger kLog("retention");
 constexpr std::chrono::milliseconds kPeriod{10000}, kPeriodIfNearlyFull{200};
 constexpr std::int64_t kMsPerHour = 3600 * 1000;
-// The last record of a file begins at most this far before its end: a record did not fit behind it.
+// max_message_size + kRecordOverheadBytes bounds a record, and so the unused end of a file.
 constexpr std::int64_t kRecordOverheadBytes = 64 << 10;
 
 int local_hour(const Clock& clock) {
@@ -84,7 +84,7 @@ void Retention::begin_round(const Round& round) {
 }
 
 bool Retention::old(LogPosition position, std::int64_t store_ms, const Round& round) const {
-  // Leadership may have ended since the round began; then nothing comes of it.
+  // Leadership may have ended since the round began. That is harmless: the trim is then rejected.
   return context_.storage.store_time().now_ms(position) - store_ms > round.reserved_ms;
 }
 
@@ -94,7 +94,7 @@ bool Retention::complete(LogPosition file) const {
   return next + log.file_bytes() <= log.files_end() && next < log.committed();
 }
 
-// Messages are in the order of their store times: what precedes an old message is old.
+// Store times ascend through the log, so every message before an old one is old too.
 LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round& round) const {
   const replog::Log& log = context_.storage.log();
   LogPosition file = log.begin();
@@ -108,7 +108,7 @@ LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round&
   return file;
 }
 
-// Between a file's last message and the next file's first one may lie days without traffic.
+// The next file's first message may be days newer than this file's last, so check that one too.
 void Retention::check_last_message(LogPosition file, const Round& round) {
   if (!complete(file)) return finish(file, round);
   const replog::Log& log = context_.storage.log();
@@ -126,7 +126,7 @@ void Retention::check_last_message(LogPosition file, const Round& round) {
   });
 }
 
-// After a fetch, so from memory.
+// The caller has fetched the end of the file, so this does not wait for the disk.
 std::optional<std::int64_t> Retention::scan_last_message_ms(LogPosition file) const {
   const replog::Log& log = context_.storage.log();
   replog::EpochTable epochs = log.epochs();

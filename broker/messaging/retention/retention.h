@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// When old log files may go, by RocketMQ's rules: older than fileReservedTime at the hour
-// deleteWhen (or at any hour when the disk is fuller than diskMaxUsedSpaceRatio), regardless of age
-// above diskSpaceCleanForciblyRatio; above diskSpaceWarningLevelRatio messages are refused. A file
-// is old when its last message is; the file that is being written, and the one before if the log
-// goes on in an empty one, always stay. Whoever needs something in what goes (retention_hold.h) is
-// asked to make way before. The decision is a replicated trim; files are deleted when it is
-// applied. With tiered storage, only offloaded files go, and nothing is given up. They also go by
-// tierLocalTime, by tierLocalBytes and when the disk is nearly full. Leader only, log shard only;
-// never waits for the disk.
+// Decides when old log files are deleted. Each RetentionHold first relocates the records it needs.
+// The leader then proposes a trim, and members delete the files when they apply it.
+//
+// The rules are RocketMQ's. A file expires when its last message is older than fileReservedTime.
+// Expired files are deleted at the hour deleteWhen, or at any hour above diskMaxUsedSpaceRatio.
+// Above diskSpaceCleanForciblyRatio age is ignored, and above diskSpaceWarningLevelRatio messages
+// are rejected. The newest file that has records always stays.
+//
+// With tiered storage, only offloaded files are deleted, and nothing is lost. "Early" rounds also
+// delete them by tierLocalTime, by tierLocalBytes and when the disk is nearly full.
+// Log shard only; never waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +31,7 @@ class Retention final : private LifecycleListener {
  public:
   struct Users {
     std::vector<RetentionHold*> waiting;  // their messages are never offloaded
-    RetentionHold* timers = nullptr;      // one of them
+    RetentionHold* timers = nullptr;      // one of `waiting`
     std::vector<RetentionHold*> leases;   // they can read offloaded messages
   };
   Retention(MessagingContext& context, Tiering& tiering, Users users)
@@ -38,9 +40,9 @@ class Retention final : private LifecycleListener {
         tiering_(tiering),
         users_(std::move(users)) {}
 
-  // One round. `at_any_hour` (code 329): expired files go now.
+  // Starts a round. `at_any_hour` (request code 329) ignores deleteWhen.
   void run(bool at_any_hour);
-  // Used part of the log's disk, 0 to 1; -1: unknown.
+  // The used fraction of the log's disk, from 0 to 1, or -1 if unknown.
   double disk_ratio() const;
 
  private:
@@ -50,21 +52,21 @@ class Retention final : private LifecycleListener {
     repeat_timer_.reset();
   }
   void on_leading(Term /*term*/) override { run(false); }  // only a leader trims
-  // One search for what may go: begun by run(), ends in finish().
+  // One search for files to delete, from begin_round() to end_round().
   struct Round {
-    std::int64_t reserved_ms = 0;  // fileReservedTime
+    std::int64_t reserved_ms = 0;  // fileReservedTime, or tierLocalTime if is_early
     Reach reach = Reach::kNothing;
-    bool is_early = false;  // by the rules for offloaded files
+    bool is_early = false;  // the rules for offloaded files apply
   };
   void begin_round(const Round& round);
   void begin_early_round();
   std::vector<RetentionHold*> users() const;
   bool is_over_local_bytes(LogPosition begin) const;
-  // How far the log may go for lack of disk space.
+  // The position to trim to when the disk is nearly full.
   LogPosition end_of_forced_trim() const;
-  // Up to where `user` is asked to make way.
+  // The position below which `hold` must relocate its records.
   LogPosition relocation_limit(const RetentionHold& user, LogPosition keep, const Round& round);
-  // Whether the record at `position` has been stored for longer than is reserved.
+  // Whether the record at `position` is older than round.reserved_ms.
   bool old(LogPosition position, std::int64_t store_ms, const Round& round) const;
   void refuse_messages_if_full(double used_percent);
   // Whether the file that begins there is complete and another with messages follows.
@@ -74,9 +76,9 @@ class Retention final : private LifecycleListener {
   void check_last_message(LogPosition file, const Round& round);
   std::optional<std::int64_t> scan_last_message_ms(LogPosition file) const;
   void finish(LogPosition keep, const Round& round);
-  // Asks those users that need something below `keep` to make way, from the one at `first` on.
+  // Lets each hold from index `first` on relocate its records below `keep`, then trims.
   void ask_users(std::size_t first, LogPosition keep, const Round& round);
-  // Up to where nobody needs the log any more.
+  // Lowers `keep` to spare the files that a hold or deduplication still needs.
   LogPosition spare_needed(LogPosition keep, const Round& round) const;
   void trim(LogPosition keep);
 
@@ -94,9 +96,9 @@ class Retention final : private LifecycleListener {
   bool is_early_round_due_ = false;
   bool is_disk_nearly_full_ = false;
   RelocationBudget budget_;
-  LogPosition trimmed_to_;  // by this process
-  bool running_ = false;    // a round or its trim
-  bool asked_ = false;      // somebody asked for a round meanwhile; it follows
+  LogPosition trimmed_to_;  // the last trim that this process proposed and committed
+  bool running_ = false;    // a round or its trim is in progress
+  bool asked_ = false;      // run(true) was called meanwhile, and is repeated afterwards
   std::optional<LastMessage> last_message_;
   std::unique_ptr<runtime::Timer> timer_, repeat_timer_;
 };

@@ -9,16 +9,16 @@
 namespace gantry::broker {
 
 enum class Reach : std::uint8_t {
-  kNothing,  // not now
+  kNothing,  // no files
   kExpired,  // files whose messages are all older than fileReservedTime
-  kOldest,   // those; if there are none, the oldest file whatever its age
+  kOldest,   // expired files, or else the oldest file whatever its age
 };
 
-// `used_percent`: of the log's disk; below 0 if it is not known. `hour`: local, 0 to 23.
-// `at_any_hour`: a tool asks for it (code 329).
+// `used_percent` is the usage of the log's disk, negative if unknown. `hour` is local, 0 to 23.
+// `at_any_hour` (request code 329) ignores deleteWhen.
 Reach retention_reach(const config::BrokerConfig& config, double used_percent, int hour,
                       bool at_any_hour);
-// The disk is so full that messages are refused.
+// Whether the disk is so full that messages are rejected.
 bool refuses_messages(const config::BrokerConfig& config, double used_percent);
 
 }  // namespace gantry::broker

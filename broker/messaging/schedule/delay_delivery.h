@@ -26,7 +26,7 @@ class DelayDelivery final : private storage::CommitObserver, public RetentionHol
   };
   std::vector<LevelStatus> status() const;  // levels that have a queue
 
-  // RetentionHold: messages that wait. They become timers.
+  // RetentionHold: pending messages are relocated by converting them into timers.
   std::string_view needs() const override { return "delayed messages and retries"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override {

@@ -22,8 +22,8 @@ constexpr int kDeliveriesPerRun = 512;
 constexpr milliseconds kRetryAfter{200};
 constexpr std::size_t kRelocationsAtOnce = 64;
 
-// Without the properties that would give a timer another time or meaning. If TIMER_OUT_MS does not
-// fit, those that only name the broker make room for it.
+// Returns the properties for a timer at `out_ms`, without any that would change its time or
+// meaning. If TIMER_OUT_MS does not fit, properties that only describe the broker are dropped.
 std::string as_timer(std::string_view stored, std::int64_t out_ms) {
   namespace property = protocol::property;
   auto properties = protocol::Properties::parse(stored);
@@ -54,8 +54,8 @@ Scheduler::Source::Next DelayLevel::begin() {
   return kAtOnce;
 }
 
-// The log has lost its end, or an earlier release has imported such an offset. In the second case,
-// nothing that was sent after the import has been delivered.
+// This happens if the log has lost its end, or if an earlier release imported such an offset. In
+// the second case, no message sent after the import has been delivered.
 void DelayLevel::correct_offset_beyond_end() {
   index::ConsumeQueue* const waiting = queue();
   const QueueOffset end = waiting == nullptr ? QueueOffset(0) : waiting->max();
@@ -86,7 +86,7 @@ void DelayLevel::propose_correction() {
       }));
 }
 
-// A delivery carries the progress in its record. A skipped message has none.
+// A delivery's record advances the level's offset. A skipped message needs a command for that.
 void DelayLevel::save_progress() {
   if (!std::exchange(has_skipped_, false)) return;
   // If this fails, the next delivery saves it, or the next leader skips them again.
@@ -99,8 +99,7 @@ void DelayLevel::on_message(const protocol::RecordView& record, std::int64_t del
   wake(due_in({record.position, record.store_timestamp_ms, deliver_ms}));
 }
 
-// When as much time has passed as its level had when it was stored, or as the level has now, if
-// that is less.
+// The delay is min(the level's delay when the message was stored, its delay now).
 milliseconds DelayLevel::due_in(const Stored& message) const {
   const std::int64_t delay_ms = std::min(message.deliver_ms - message.store_ms,
                                          context_.storage.delay_levels().delay_ms(level_));
@@ -112,7 +111,7 @@ milliseconds DelayLevel::due_in(const Stored& message) const {
 Scheduler::Source::Next DelayLevel::run() {
   if (correction_ == Correction::kNeeded) propose_correction();
   if (context_.storage.is_importing() || correction_ != Correction::kNone) return kRetryAfter;
-  next_ = std::max(next_, context_.storage.state().delays().next(level_));  // an import ends
+  next_ = std::max(next_, context_.storage.state().delays().next(level_));  // moved by an import
   std::optional<Wait> wait;
   for (int i = 0; i < kDeliveriesPerRun && !wait; ++i) wait = deliver_head();
   save_progress();
@@ -165,7 +164,7 @@ DelayLevel::Wait DelayLevel::fetch(const index::QueueEntry& entry) {
 }
 
 std::optional<DelayLevel::Wait> DelayLevel::deliver(const protocol::RecordView& record) {
-  const std::string bytes(record.bytes);  // the log may move them when it appends
+  const std::string bytes(record.bytes);  // an append may invalidate the view
   const auto stored = protocol::decode_record(bytes);
   assert(stored);
   const auto target = storage::real_target(stored->properties);
@@ -244,7 +243,7 @@ void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> don
   });
 }
 
-// One record ends the wait in this level and begins the timer. False: the log does not take it.
+// One record both advances this level and creates the timer. Returns false if the append fails.
 bool DelayLevel::make_timer(const index::QueueEntry& entry, std::string_view bytes) {
   const auto stored = protocol::decode_record(bytes);
   const auto target = stored ? storage::real_target(stored->properties) : std::nullopt;

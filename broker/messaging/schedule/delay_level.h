@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Delivers the messages of one delay level when they are due, in the order of its queue: a message
-// goes to its real topic in a record that names the level and offset it came from, so that applying
-// it advances the level (one record, one step). Before retention deletes a log file, the messages
-// that still wait in it become timers. Leader only, log shard only.
+// Delivers the due messages of one delay level, in queue order. The delivered record names its
+// source level and offset, so applying it also advances the level. Before retention deletes a log
+// file, the pending messages in it become timers. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +19,7 @@ class DelayLevel final : private Scheduler::Source {
              Scheduler& scheduler, std::int32_t level)
       : Source(scheduler), context_(context), appender_(appender), timers_(timers), level_(level) {}
 
-  // One came to its queue.
+  // Called when a message in this level's queue is committed.
   void on_message(const protocol::RecordView& record, std::int64_t deliver_ms);
 
   std::int32_t level() const { return level_; }
@@ -33,7 +32,7 @@ class DelayLevel final : private Scheduler::Source {
   void relocate(LogPosition limit, std::move_only_function<void()> done);
 
  private:
-  // What is known of a stored message without reading all of it.
+  // The facts about a message that are available without reading its whole record.
   struct Stored {
     LogPosition position;
     std::int64_t store_ms, deliver_ms;
@@ -41,7 +40,7 @@ class DelayLevel final : private Scheduler::Source {
 
   Next begin() override;
   Next run() override;
-  // Nullopt: it is delivered or skipped, and the next one can follow.
+  // The functions below return a Wait to end the run, or nullopt to go on to the next message.
   struct Wait {
     Next next;
   };
@@ -66,7 +65,7 @@ class DelayLevel final : private Scheduler::Source {
   bool fetching_ = false;
   // Unless kNone, the committed offset is still beyond the end of the queue.
   enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
-  bool has_skipped_ = false;  // the log does not know `next_`
+  bool has_skipped_ = false;  // `next_` is ahead of the offset in the log
   std::unique_ptr<runtime::Timer> relocate_timer_;
 };
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs what comes back later: messages of the delay levels, and checks of open transactions. Each
-// of them is a source that says when it wants to run next. Sources run only while this member
-// leads. Log shard only.
+// Runs time-driven work: delay levels, timers, POP redeliveries and transaction checks. Each is a
+// Source that says when it runs next. Sources run only while this member leads. Log shard only.
 #pragma once
 
 #include <chrono>
@@ -23,9 +22,9 @@ class Scheduler {
   Scheduler(const Scheduler&) = delete;
   Scheduler& operator=(const Scheduler&) = delete;
 
-  // This member leads, and may decide.
+  // Call when this member has become the leader and may append.
   void start();
-  // It does not any more, or is about to stop.
+  // Call when leadership ends, or before shutdown.
   void stop();
 
  private:
@@ -35,9 +34,9 @@ class Scheduler {
 
 class Scheduler::Source {
  public:
-  // How long it can wait.
+  // The delay until the next run().
   using Next = std::optional<std::chrono::milliseconds>;
-  static constexpr Next kAtOnce{std::chrono::milliseconds(0)};  // others have their turn before
+  static constexpr Next kAtOnce{std::chrono::milliseconds(0)};  // yields to other work first
   static constexpr Next kWhenWoken{};
 
   // The scheduler outlives its sources.
@@ -47,16 +46,16 @@ class Scheduler::Source {
   Source& operator=(const Source&) = delete;
 
  protected:
-  // Continues where the committed state says.
+  // Resumes from the committed state at the start of a term.
   virtual Next begin() = 0;
-  // Does what is due, or a part of it that does not keep others waiting.
+  // Does the work that is due, or a part of it that is short enough not to block the loop.
   virtual Next run() = 0;
 
   bool active() const { return tenure_.has_value(); }  // between start() and stop()
   bool armed() const { return timer_ != nullptr; }
-  // Replaces the time that was set. Only while active.
+  // Reschedules the next run(). Requires active().
   void wake(std::chrono::milliseconds in);
-  // For what a source waits for: it does nothing when a stop() has come between. Only while active.
+  // Wraps a callback so that it does nothing after stop() or destruction. Requires active().
   template <class Function>
   auto guard(Function function) const {
     return tenure_->guard(std::move(function));

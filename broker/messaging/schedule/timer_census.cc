@@ -63,7 +63,7 @@ void TimerCensus::read_piece(LogLookup& lookup) {
   for (const StoredTimer& stored : *piece) {
     const std::string bytes = lookup.record(stored.timer.key.position).value_or("");
     const auto record = protocol::decode_record(bytes);
-    if (!record) continue;  // damaged: it will not be delivered
+    if (!record) continue;  // a corrupt timer is never delivered
     const storage::RecordFacts facts = storage::RecordFacts::of(record->properties);
     const storage::TimerEntry timer{
         {facts.timer_out_ms, record->position}, stored.timer.size, !facts.recalled_key.empty()};
@@ -83,7 +83,7 @@ void TimerCensus::read_piece(LogLookup& lookup) {
 }
 
 void TimerCensus::stored(const protocol::RecordView& record) {
-  if (!complete_) return;  // it will be read
+  if (!complete_) return;  // the scan will count it
   if (const auto target = storage::timer_target(record.properties)) change(target->topic, 1);
 }
 

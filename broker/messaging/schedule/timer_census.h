@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// How many messages wait for their time, by the topics that they go to. Only their records name
-// these. So the first question reads all that wait, a piece at a time, and from then on the numbers
-// are kept. A message that was recalled counts until its time. Leader only, log shard only.
+// Counts pending timers by target topic. Only a timer's record names that topic, so the first
+// request scans all pending records in batches. Afterwards the counts are updated incrementally. A
+// recalled timer counts until it is due. Leader only, log shard only.
 #pragma once
 
 #include <expected>
@@ -27,14 +27,14 @@ class TimerCensus {
   TimerCensus(MessagingContext& context, const TimerDelivery& timers)
       : context_(context), timers_(timers) {}
 
-  // This member leads from now on, and knows nothing yet.
+  // Discards the counts at the start of a term.
   void begin();
-  // Answers at once, or when all have been read.
+  // Calls `done` as soon as the scan is complete, which may be at once.
   void ask(Done done);
 
-  // A message came into the timer topic.
+  // Counts a message that was committed to the timer topic.
   void stored(const protocol::RecordView& record);
-  // The one at this position waits no longer.
+  // Notes that the timer at this position is no longer pending.
   void over(LogPosition timer, std::string_view topic);
 
  private:
@@ -46,8 +46,8 @@ class TimerCensus {
   MessagingContext& context_;
   const TimerDelivery& timers_;
   protocol::TimerMetrics metrics_;
-  QueueOffset next_;           // in the timer topic: those before have been counted,
-  LogPosition counted_below_;  // and lie below this position
+  QueueOffset next_;           // the scan's watermark in the timer topic
+  LogPosition counted_below_;  // the same watermark as a log position
   bool complete_ = false;
   std::vector<Done> waiting_;
   std::optional<Lifetime> tenure_;

@@ -27,14 +27,15 @@ using storage::TimerEntry;
 constexpr Logger kLog("schedule");
 constexpr int kTimersPerRun = 512;
 constexpr milliseconds kRetryTimersAfter{200};
-constexpr std::int64_t kWaitMaxMs = 1000;           // a machine that was suspended looks again soon
+constexpr std::int64_t kWaitMaxMs = 1000;           // limits the lateness after a system suspend
 constexpr std::int32_t kTimerQueue = 0;             // the only one of the timer topic
 constexpr std::int64_t kPostponeMaxMs = 3'600'000;  // the clock may be corrected meanwhile
 constexpr std::size_t kMovesAtOnce = 64;
 constexpr std::size_t kHandedOverMax = 10'000;
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
-// The sender sees to that. Timers of earlier releases and of Apache RocketMQ may have none.
+// Whether the properties added at delivery still fit. MessageSender reserves space for them, but
+// earlier releases and Apache RocketMQ did not.
 bool has_capacity_for_notes(std::string_view properties) {
   constexpr std::size_t kNotesBytes = 80;
   return properties.size() + kNotesBytes + protocol::kCrcPropertyBytes <=
@@ -57,7 +58,7 @@ TimerDelivery::~TimerDelivery() { context_.storage.remove_observer(*this); }
 
 // --- storing -------------------------------------------------------------------------------------
 
-// Behind all that have been delivered, also when an earlier leader's clock was ahead of this one's.
+// The result is later than every delivered timer, even if a former leader's clock was ahead.
 std::int64_t TimerDelivery::out_ms_in(std::int64_t wait_ms) const {
   const std::int64_t deliver_ms = context_.storage.store_time().passed_ms() + wait_ms;
   return std::max(timer_out_ms(context_.config, deliver_ms), newest_.out_ms + 1);
@@ -113,7 +114,7 @@ Scheduler::Source::Next TimerDelivery::begin() {
 
 bool TimerDelivery::waits(const TimerEntry& timer) const {
   if (timer.key.position < moved_below_) return false;
-  // An import moves the state without us.
+  // An import advances the committed state without updating this object.
   const state::TimerTable& committed = context_.storage.state().timers();
   if (timer.recall) return timer.key.out_ms >= std::max(time_ms_, committed.delivered().out_ms);
   return timer.key > newest_ && committed.waits(timer.key);
@@ -121,7 +122,7 @@ bool TimerDelivery::waits(const TimerEntry& timer) const {
 
 Scheduler::Source::Next TimerDelivery::run() {
   if (context_.storage.is_importing()) return kRetryTimersAfter;
-  newest_ = std::max(newest_, context_.storage.state().timers().delivered());  // an import ends
+  newest_ = std::max(newest_, context_.storage.state().timers().delivered());  // after an import
   uncommitted_from_ms_ = kNever;
   uncommitted_.each([this](std::int64_t out_ms) {
     uncommitted_from_ms_ = std::min(uncommitted_from_ms_, out_ms);
@@ -168,7 +169,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::take_first() {
     return std::nullopt;
   }
   if (const Wait wait = wait_until_due(timer.key.out_ms); *wait.next > milliseconds(0)) return wait;
-  // What is on its way into the log may come before it, or recall it.
+  // An uncommitted record may be an earlier timer, or a recall of this one.
   if (uncommitted_from_ms_ <= timer.key.out_ms) {
     held_ = true;
     return Wait{kWhenWoken};
@@ -212,7 +213,7 @@ bool TimerDelivery::recalled(std::string_view topic, std::string_view unique_key
 
 std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::RecordView& record,
                                                           const state::TimerKey& timer) {
-  const std::string bytes(record.bytes);  // the log may move them when it appends
+  const std::string bytes(record.bytes);  // an append may invalidate the view
   const auto stored = protocol::decode_record(bytes);
   assert(stored);
   const auto target = storage::real_target(stored->properties);
@@ -222,7 +223,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
     kLog.error("the timer message at {} has no target topic and is skipped", timer.position.v);
   } else if (!recalled(target->topic, unique_key)) {
     const std::int64_t early_ms = too_early_ms(*stored);
-    // Not worth a record: the clocks of two leaders may differ by so much.
+    // Two leaders' clocks may differ by this much, so wait instead of writing a record.
     if (early_ms > 0 && early_ms <= kWaitMaxMs) return Wait{milliseconds(early_ms)};
     const auto done =
         early_ms > 0 ? postpone(*stored, timer, early_ms) : send_to_topic(*stored, *target, timer);
@@ -237,7 +238,7 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
   return std::nullopt;
 }
 
-// 0 also for a timer that cannot be postponed.
+// Returns 0 if the timer is due by the wall clock, or cannot be postponed.
 std::int64_t TimerDelivery::too_early_ms(const protocol::RecordView& stored) const {
   storage::StoreView& storage = context_.storage;
   if (storage.proposals().feature_level() < state::kPostponedTimersLevel ||
@@ -278,7 +279,7 @@ Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
   return {};
 }
 
-// Somebody has set the wall clock back since the timer came. One record ends it and begins another.
+// The wall clock was set back after the timer was stored. One record replaces it with a later one.
 Result<void> TimerDelivery::postpone(const protocol::RecordView& stored,
                                      const state::TimerKey& timer, std::int64_t by_ms) {
   const std::int64_t out_ms =
@@ -385,7 +386,7 @@ void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> 
   });
 }
 
-// False: the log takes nothing.
+// Returns false if the append fails.
 bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
   const auto record = protocol::decode_record(bytes);
   const auto facts = record ? storage::RecordFacts::of(record->properties) : storage::RecordFacts{};
@@ -413,7 +414,7 @@ bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
 
 // --- Apache RocketMQ -----------------------------------------------------------------------------
 
-// From the index, because RocketMQ's entries in the timer topic's queue have no time.
+// Reads the timer index, because queue entries that RocketMQ wrote carry no time.
 Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size_t max) const {
   storage::TimerIndex& index = context_.storage.timers();
   std::map<LogPosition, TimerEntry> first;
@@ -434,8 +435,8 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
   return first;
 }
 
-// It delivers what lies in the queue from an offset on, so what waits must lie behind what has been
-// delivered.
+// RocketMQ delivers everything in the timer queue from one offset on, so all pending timers must
+// follow all delivered ones.
 void TimerDelivery::on_stopping() {
   const storage::StoreView& storage = context_.storage;
   const index::ConsumeQueue* const queue =

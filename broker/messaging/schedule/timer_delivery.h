@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Delivers messages that have a delivery time of their own (docs/adr/0017-timers.md). Such a
-// message waits in rmq_sys_wheel_timer and goes to its real topic in a record that names the one it
-// came from. They go in the order of their times, so the newest one says which have been delivered.
-// Before the log file of one that waits is deleted, it is written again. Leader only, log shard
-// only.
+// Delivers timers: messages with their own delivery time (docs/adr/0017-timers.md). A timer waits
+// in rmq_sys_wheel_timer, and its delivered record names the timer's position. Timers fire in time
+// order, so one watermark records which have fired. Pending timers are relocated before their log
+// file is deleted. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +27,7 @@
 
 namespace gantry::broker {
 
-// An entry of the timer topic's queue; time 0: Apache RocketMQ has written it, the record says
-// more.
+// An entry of the timer queue. If RocketMQ wrote it, out_ms is 0 and only the record has the time.
 struct StoredTimer {
   QueueOffset offset;
   storage::TimerEntry timer;
@@ -43,20 +41,20 @@ class TimerDelivery final : private LifecycleListener,
   TimerDelivery(MessagingContext& context, MessageAppender& appender, Scheduler& scheduler);
   ~TimerDelivery() override;
 
-  // The TIMER_OUT_MS of a message that comes now and waits so long.
+  // The TIMER_OUT_MS of a message that is due `wait_ms` from now.
   std::int64_t out_ms_in(std::int64_t wait_ms) const;
   // The same, but not rounded up to timerPrecisionMs.
   std::int64_t exact_out_ms_in(std::int64_t wait_ms) const;
-  // Whether one with this TIMER_OUT_MS, if there is one, can still be kept from its topic.
+  // Whether a timer with this TIMER_OUT_MS would still be pending.
   bool can_recall(std::int64_t out_ms) const { return out_ms > newest_.out_ms; }
-  // Puts a timer, or a recall, into the log. `out_ms` is what out_ms_in() said.
+  // Appends a timer or a recall. Requires can_recall(out_ms).
   Result<Appended> append(const OutgoingMessage& timer, std::int64_t out_ms);
   // Cancels a pending timer. `text` is the recall handle that its sender got. `done` receives the
   // message's unique key.
   using WhenRecalled = std::move_only_function<void(std::expected<std::string, Refusal>)>;
   void recall(std::string_view topic, std::string_view text, WhenRecalled done);
 
-  // Of one topic, since this process started.
+  // Counters for one topic since the process started.
   struct TopicCounts {
     std::uint64_t stored = 0, delivered = 0;
   };
@@ -64,36 +62,36 @@ class TimerDelivery final : private LifecycleListener,
   void keep_counts_only(const std::function<bool(std::string_view topic)>& exists) {
     std::erase_if(counts_, [&](const auto& entry) { return !exists(entry.first); });
   }
-  // How long the first one has been due; 0: none is.
+  // How long the earliest pending timer has been due, or 0 if none is due.
   std::int64_t behind_ms() const;
-  // How far it has come. RocketMQ has files of its own for timers; those fields are 0.
+  // The delivery progress. Fields that describe RocketMQ's own timer files are 0.
   protocol::TimerCheckpoint checkpoint() const;
   TimerCensus& census() { return census_; }
 
   // For the census.
   bool delivers() const { return active(); }
   bool waits(const storage::TimerEntry& timer) const;
-  // The next ones that wait below `limit`, in the order of the log, among so many entries. `from`:
-  // where to begin; moves to the first of them, or behind all that do not wait. They are fewer
-  // if their records are large.
+  // Returns up to `max` pending timers below `limit` in log order, or fewer if they are large.
+  // Scans at most `entries_max` entries from `from`, which it advances past leading entries that
+  // are not pending.
   Result<std::vector<StoredTimer>> next_stored(QueueOffset& from, LogPosition limit,
                                                std::size_t max, std::int64_t entries_max) const;
 
-  // RetentionHold: those that wait.
+  // RetentionHold:
   std::string_view needs() const override { return "pending timer messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
 
  private:
-  // Before the clean stop of the store, when nothing is delivered any more. A broker that is alone
-  // leaves its timers as Apache RocketMQ expects them.
+  // A broker without replicas leaves its timers as Apache RocketMQ expects them. Delivery has
+  // stopped by then.
   void on_stopping() override;
   Next begin() override;
   Next run() override;
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_committed(LogPosition position) override;
 
-  // Nullopt: it is done with, and the next one can follow.
+  // The functions below return a Wait to end the run, or nullopt to go on to the next timer.
   struct Wait {
     Next next;
   };
@@ -118,16 +116,16 @@ class TimerDelivery final : private LifecycleListener,
   MessagingContext& context_;
   MessageAppender& appender_;
   TimerWindow window_;
-  // What this leader has done, committed or not.
+  // The watermarks of delivery and relocation, including uncommitted records.
   state::TimerKey newest_;
   LogPosition moved_below_;
-  replog::CommitQueue<std::int64_t> uncommitted_;  // TIMER_OUT_MS of those that were appended
+  replog::CommitQueue<std::int64_t> uncommitted_;  // TIMER_OUT_MS of the timers in flight
   std::int64_t uncommitted_from_ms_ = 0;           // the earliest of them, when run() began
-  std::int64_t time_ms_ = 0;                       // TIMER_OUT_MS of what is being delivered
-  std::set<std::pair<std::string, std::string>> recalled_;  // topics and keys of that time
-  std::int64_t armed_for_ms_ = 0;  // what will be due when the scheduler calls
+  std::int64_t time_ms_ = 0;                       // the TIMER_OUT_MS being delivered
+  std::set<std::pair<std::string, std::string>> recalled_;  // (topic, key) recalled at time_ms_
+  std::int64_t armed_for_ms_ = 0;  // the TIMER_OUT_MS that the next run() is scheduled for
   bool fetching_ = false, held_ = false;
-  mutable QueueOffset stored_from_;  // in the timer topic: nothing before waits
+  mutable QueueOffset stored_from_;  // no timer below this offset is pending
   StringMap<TopicCounts> counts_;
   TimerCensus census_{context_, *this};
   std::unique_ptr<runtime::Timer> move_timer_;

@@ -18,7 +18,7 @@ namespace {
 namespace property = protocol::property;
 using protocol::ResponseCode;
 
-// The handle's time is the millisecond behind.
+// handle.deliver_ms == TIMER_OUT_MS + 1
 std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
   return saturating_sub(handle.deliver_ms, 1);
 }
@@ -79,7 +79,7 @@ void TimerDelivery::recall(std::string_view topic, std::string_view text, WhenRe
   message.topic = state::kTimerTopic;
   message.born_timestamp_ms = context_.clock.wall_ms();
   message.born_host = context_.store_host;
-  message.body = "0";  // RocketMQ takes no message without a body
+  message.body = "0";  // RocketMQ rejects an empty body
   message.properties = properties;
   const auto appended = append(message, out_ms);
   if (!appended) return done(std::unexpected(put_failure(appended.error())));

@@ -16,9 +16,9 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::int64_t kMsPerSecond = 1000;
-constexpr std::int64_t kSameTimeMs = 10;  // store time may differ so much from the wall clock
+constexpr std::int64_t kSameTimeMs = 10;  // tolerance between store time and the wall clock
 
-// A time far away rather than an overflow.
+// Clamps the result, so that later arithmetic cannot overflow.
 std::optional<std::int64_t> parse_ms(std::string_view text, std::int64_t unit_ms) {
   std::int64_t value = 0;
   const char* const end = text.data() + text.size();

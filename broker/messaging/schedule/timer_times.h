@@ -13,8 +13,7 @@
 
 namespace gantry::broker {
 
-// TIMER_OUT_MS names the second before the one in which the message is due: a stored timer is
-// delivered so much later.
+// delivery time == TIMER_OUT_MS + kTimerOutBeforeMs
 inline constexpr std::int64_t kTimerOutBeforeMs = 1000;
 
 // The TIMER_OUT_MS of a message that is due at `deliver_ms`, which is rounded up to
@@ -25,8 +24,8 @@ std::int64_t timer_out_ms(const config::BrokerConfig& config, std::int64_t deliv
 // has come, or the timer has a delay instead.
 std::int64_t ms_until_time_of_day(std::string_view properties, const replog::StoreClock& clock);
 
-// How long the client wants the message to wait; 0: the time is over. `wall_ms`: for those that
-// name a time of day.
+// The delay that the client asks for, or 0 if the message is already due. An absolute delivery time
+// is compared with `wall_ms`.
 std::expected<std::int64_t, Refusal> wait_ms(const config::BrokerConfig& config,
                                              const TimerProperties& timer, std::int64_t wall_ms);
 

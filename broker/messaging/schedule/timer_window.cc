@@ -12,8 +12,7 @@ using storage::TimerEntry;
 constexpr int kReadsPerFill = 64;
 constexpr std::size_t kTimerEntriesPerRead = 256;
 
-// For a heap whose first element is the one that comes first. A recall comes before the timers of
-// its time.
+// Orders a min-heap by time. A recall precedes the timers of the same time.
 bool later(const TimerEntry& a, const TimerEntry& b) {
   if (a.key.out_ms != b.key.out_ms) return a.key.out_ms > b.key.out_ms;
   if (a.recall != b.recall) return b.recall;
@@ -73,7 +72,7 @@ Result<bool> TimerWindow::fill(const state::TimerTable& progress) {
   return false;
 }
 
-// Keeps those that come first, and all of a time or none.
+// Drops the latest timers of the part. Timers with the same time are kept or dropped together.
 void TimerWindow::shorten() {
   auto& found = part_->found;
   const auto middle = found.begin() + static_cast<std::ptrdiff_t>(entries_max_);
@@ -82,7 +81,7 @@ void TimerWindow::shorten() {
   const std::int64_t first_ms = std::ranges::min_element(found, {}, [](const TimerEntry& t) {
                                   return t.key.out_ms;
                                 })->key.out_ms;
-  // More than there is room for, all due at the same time.
+  // The timers with the earliest time are kept even if they exceed entries_max_.
   part_->end_ms = std::max(end_ms, first_ms + 1);
   std::erase_if(found, [&](const TimerEntry& t) { return t.key.out_ms >= part_->end_ms; });
 }

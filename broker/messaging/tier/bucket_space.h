@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the leader knows about the space in its bucket. Servers report a full bucket in many ways,
-// so it counts as full while it answers reads and refuses writes. Plain value.
+// Tracks whether the bucket is full. Servers report that in many ways, so a bucket counts as full
+// while it serves reads and rejects writes. Plain value.
 #pragma once
 
 namespace gantry::broker {
@@ -8,7 +8,7 @@ namespace gantry::broker {
 class BucketSpace {
  public:
   bool is_full() const { return refusals_ >= 2; }
-  // Since the bucket was last full, not all expired messages have been removed from their segments.
+  // True from when the bucket fills up until all expired messages have been removed.
   bool is_reclaiming() const { return is_reclaiming_; }
   // False after a rewrite has not fitted, until space has been freed.
   bool may_rewrite() const { return may_rewrite_ || !is_full(); }

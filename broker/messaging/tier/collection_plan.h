@@ -17,7 +17,7 @@ class CollectionPlan {
   // Adds the segments that are new, that the start of a topic has passed since the last call, that
   // have failed, or that have been dirty since `dirty_before_ms`.
   void update(const state::StateMachine& state, std::int64_t dirty_before_ms);
-  // Removes the next one from the plan; null: there is none.
+  // Removes the next segment from the plan. Returns null if there is none.
   const state::Segment* take(const state::TierTable& tier);
   void retry_later(LogPosition from) { failed_.insert(from); }
   bool has_failures() const { return !failed_.empty(); }

@@ -13,12 +13,12 @@ namespace gantry::broker {
 LogPosition upload_start(storage::StoreView& storage);
 // Recreates such files, and starts their repair. Leader only; blocks.
 Result<void> recreate_lost_files(storage::StoreView& storage);
-// The next upload would fail before a repair has ended, or an operator has accepted a loss.
+// Whether the next upload must wait for a repair, or for an operator to accept a loss.
 bool upload_awaits_repair(storage::StoreView& storage);
 // `seen_at`: the end of the log when the upload was planned.
 void report_damage(storage::StoreView& storage, const tier::FoundDamage& damage,
                    LogPosition seen_at);
-// For the operator. Empty: no known corruption is left.
+// Describes the known corruption for the operator. Empty if there is none.
 std::string describe_damage(storage::StoreView& storage);
 
 }  // namespace gantry::broker

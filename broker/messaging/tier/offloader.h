@@ -40,13 +40,13 @@ class Offloader {
   void step();
   // Looks for expired messages in the bucket.
   void collect() { is_collection_due_ = true; }
-  // The segment at this position has disappeared, and its log file is still local.
+  // Call if the segment at `from` has disappeared while its log file is still local.
   void upload_again(LogPosition from) { missing_ = from; }
 
-  // It is freeing space in a full bucket, and needs what is left.
+  // Whether a job is freeing space in a full bucket, so that other writers should pause.
   bool needs_all_space() const { return is_busy_ && space_.is_reclaiming() && job_ != kUpload; }
   const std::string& error() const;
-  // In complete log files that are not offloaded.
+  // The size of the complete log files that are not yet offloaded.
   std::int64_t pending_bytes() const;
 
  private:
@@ -85,7 +85,7 @@ class Offloader {
   // Runs `work` on the worker if this set may write to the bucket, then `then` on the shard.
   template <class Work, class Then>
   void run(Work work, Then then);
-  // Without `then`, the job ends with it.
+  // Commits `change` and calls `then`. Finishes the job instead on failure, or if `then` is empty.
   void commit(Change change, std::move_only_function<void()> then = {});
   void finish(const Result<void>& outcome);
 
@@ -97,7 +97,7 @@ class Offloader {
   bool has_erased_former_points_ = false;
   Job job_ = kCatalog;  // the running or last one
   std::array<Failure, kJobs> failures_;
-  std::string damage_;  // of a segment that cannot be collected
+  std::string damage_;  // the error of a corrupt segment that cannot be collected
   BucketSpace space_;
   LogPosition last_replaced_at_;
   std::int64_t reserve_pieces_ = 0, next_reclaim_us_ = 0;
@@ -105,7 +105,7 @@ class Offloader {
   std::optional<LogPosition> collecting_;  // the segment of the running job
   std::optional<LogPosition> missing_;
   Lifetime lifetime_;
-  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first job on
+  std::unique_ptr<runtime::TaskRunner> worker_;  // created on first use
 };
 
 template <class Work, class Then>

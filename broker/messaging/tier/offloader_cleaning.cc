@@ -46,7 +46,7 @@ bool Offloader::erase_former_points(const state::TierSettings& settings) {
 }
 
 // The delay covers readers in flight, lagging followers, and late writes of a former leader. A full
-// bucket takes no new recovery point, so there the garbage does not wait for one.
+// bucket rejects new recovery points, so its garbage does not wait for one.
 bool Offloader::delete_garbage(const state::TierSettings& settings) {
   const std::int64_t freed_before_ms =
       context_.storage.store_time().passed_ms() - 1000 * settings.delete_after_s;
@@ -87,7 +87,7 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
   return true;
 }
 
-// Space for rewriting one segment when the bucket is full. It is at most a quarter of the segments.
+// Reserves space to rewrite one segment in a full bucket: reserve <= stored bytes / 4.
 bool Offloader::fill_reserve() {
   const std::int64_t file_bytes = context_.storage.log().file_bytes();
   const std::int64_t piece_bytes = std::min<std::int64_t>(4 << 20, file_bytes);

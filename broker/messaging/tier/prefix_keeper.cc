@@ -13,7 +13,7 @@ constexpr std::int64_t kHeartbeatSecondsMax = 30, kHeartbeatRetryUs = 5'000'000;
 
 }  // namespace
 
-// A restore gives nobody up, because the original may still be running.
+// A restore has an empty `given_up`, because the original broker set may still be running.
 tier::Claim claim_of(storage::StoreView& storage, bool takes_over) {
   const state::TierTable& catalog = storage.state().tier();
   tier::Claim claim{{catalog.id()}, !catalog.segments().empty()};

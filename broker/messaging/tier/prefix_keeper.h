@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the set's heartbeat in the bucket, and knows from it what the set may write and delete. It
-// has its own thread, so that a long upload does not look like silence. Leader only, log shard
-// only.
+// Runs the broker set's heartbeat in the bucket, which determines its rights to write and delete.
+// It has its own thread, so that a long upload cannot delay it. Leader only, log shard only.
 #pragma once
 
 #include <stop_token>
@@ -39,7 +38,7 @@ class PrefixKeeper {
   tier::DeletionRights rights_;
   std::int64_t next_us_ = 0;
   Lifetime lifetime_;
-  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first heartbeat on
+  std::unique_ptr<runtime::TaskRunner> worker_;  // created on first use
 };
 
 }  // namespace gantry::broker

@@ -12,7 +12,7 @@ constexpr Logger kLog("tier");
 constexpr std::int64_t kPruneOnlySeconds = 600;
 // A point keeps its log files open even if they are deleted, so it takes only a few at a time.
 constexpr std::size_t kFilesPerPoint = 3;
-// More files than that are left to the uploader of segments for so long.
+// With more files than that, a point waits this long for the Offloader to upload them.
 constexpr std::int64_t kBacklogWaitUs = 20'000'000;
 constexpr std::int64_t kOverdueIntervals = 5, kOverdueSecondsMin = 20;
 
@@ -173,7 +173,7 @@ void RecoverySchedule::write(Writer::Source source) {
       written);
 }
 
-// Old points are deleted all the same, because the bucket may be full.
+// Old points are deleted even after a failure, because the bucket may be full.
 void RecoverySchedule::fail(const Error& error) {
   if (const auto& damage = writer_->damage())
     context_.storage.log_repair().report_damage(damage->from, damage->to);

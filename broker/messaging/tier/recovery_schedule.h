@@ -20,12 +20,12 @@ class RecoverySchedule {
 
   // `term_end` is requested when this member stops leading.
   void begin_term(std::stop_token term_end);
-  // Starts writing one if that is due.
+  // Starts writing a recovery point if one is due.
   void step();
 
-  // The state of the oldest point knows everything before this position.
+  // The log position of the oldest point's snapshot.
   LogPosition oldest_end() const { return oldest_end_; }
-  // This lineage has a point, or wants none.
+  // Whether this lineage has a recovery point, or recovery points are disabled.
   bool is_established() const { return up_to_date_ms_ > 0 || interval_s() == 0; }
   void describe(protocol::TierStatus& status) const;
 
@@ -56,7 +56,7 @@ class RecoverySchedule {
   std::int64_t up_to_date_ms_ = 0, term_begin_ms_ = 0;
   std::string error_;
   Lifetime lifetime_;
-  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first point on
+  std::unique_ptr<runtime::TaskRunner> worker_;  // created on first use
 };
 
 }  // namespace gantry::broker

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Looks whether the bucket still has the segments of log files that are about to be deleted. Log
-// shard only.
+// Verifies that the bucket has the segments of log files before they are deleted. Log shard only.
 #pragma once
 
 #include "base/lifetime.h"
@@ -16,9 +15,9 @@ class SegmentAudit {
 
   struct Found {
     LogPosition complete_end;  // all segments before it are complete
-    bool is_missing = false;   // the one that begins there is not; false: it is not known
+    bool is_missing = false;   // the segment at complete_end is known to be incomplete
   };
-  // From the start of the local log. `done` runs later.
+  // Checks the segments from the start of the local log to `end`. `done` runs asynchronously.
   void check(LogPosition end, std::move_only_function<void(const Found&)> done);
   void stop() { lifetime_.end(); }
 
@@ -26,7 +25,7 @@ class SegmentAudit {
   MessagingContext& context_;
   bucket::Bucket& bucket_;
   Lifetime lifetime_;
-  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first check on
+  std::unique_ptr<runtime::TaskRunner> worker_;  // created on first use
 };
 
 }  // namespace gantry::broker

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the settings that delete data from the bucket in the replicated state. The largest value of
-// any voter applies, and a voter that is away counts with the stored one. Log shard only.
+// Replicates the settings that control deletion from the bucket. The largest value of any voter
+// applies, and the stored value stands in for an unreachable voter. Log shard only.
 #pragma once
 
 #include <functional>
@@ -14,14 +14,14 @@ state::TierSettings tier_settings_of(const config::BrokerConfig& config);
 
 class SharedSettings {
  public:
-  // nullopt: that member is not connected, or runs an earlier release.
+  // Returns nullopt if the member is unreachable, or runs an earlier release.
   using AskVoter = std::function<std::optional<state::TierSettings>(const raft::MemberId&)>;
   SharedSettings(MessagingContext& context, AskVoter ask)
       : context_(context), ask_(std::move(ask)) {}
 
-  // nullopt: a voter has never told its settings, so nothing may be deleted.
+  // Returns nullopt if a voter's settings are unknown. Nothing may be deleted then.
   std::optional<state::TierSettings> effective() const;
-  // Only the leader does anything.
+  // Proposes the effective settings if they have changed. Does nothing on a follower.
   void replicate();
 
  private:

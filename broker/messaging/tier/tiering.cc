@@ -70,7 +70,7 @@ void Tiering::step() {
   const auto settings = settings_.effective();
   tier::Claim claim = claim_of(context_.storage, settings && !settings->spares_inherited);
   if (!recovery_.is_established() || !buckets_.staged.is_done())
-    claim.replaced.clear();  // an owner can be restored
+    claim.replaced.clear();  // take over only once this set can be restored from the bucket
   if (!buckets_.staged.is_done()) claim.has_segments = false;
   prefix_.step(std::move(claim));
   if (prefix_.rights().own && buckets_.staged.is_done() && !offloader_.needs_all_space())

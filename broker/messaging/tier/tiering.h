@@ -23,17 +23,17 @@ class Tiering final : private LifecycleListener {
   ~Tiering() override { on_stopping(); }
 
   void collect() { offloader_.collect(); }
-  // Tells how far the log may be trimmed towards `end`. A file whose segment has disappeared stays,
-  // and is uploaded again. While the bucket does not answer, files go only if `needs_space`.
+  // Reports how far the log may be trimmed towards `end`. A file whose segment has disappeared is
+  // kept and uploaded again. If the bucket is unreachable, only `needs_space` allows a trim.
   void confirm_trim(LogPosition end, bool needs_space,
                     std::move_only_function<void(LogPosition)> done);
 
   SharedSettings& settings() { return settings_; }
   const bucket::Traffic& traffic() const { return buckets_.traffic; }
   protocol::TierStatus status() const;
-  // Adds some segments, and the unused uploads if these are the last ones.
+  // Adds one page of segments to `status`. The last page also lists the unused uploads.
   void list(LogPosition from, protocol::TierStatus& status) const;
-  // Gives its messages up.
+  // Removes a segment from the catalog. Its messages are lost.
   void drop_segment(const std::string& upload, WhenDone done);
 
  private:

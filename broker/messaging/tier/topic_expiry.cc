@@ -127,7 +127,7 @@ state::TopicStart TopicExpiry::find_start(LogLookup& lookup, std::int64_t retent
   const auto is_retained = [&](LogPosition position, std::int64_t store_ms) {
     return !is_old(position, store_ms, retention_ms);
   };
-  // A topic that is created again is another question.
+  // `begin` identifies the search, so that a recreated topic does not reuse earlier results.
   const std::int64_t begin =
       context_.storage.state().topics().begin(topic_).value_or(LogPosition()).v;
   state::TopicStart start{context_.storage.log().committed(), {}};
@@ -141,7 +141,7 @@ state::TopicStart TopicExpiry::find_start(LogLookup& lookup, std::int64_t retent
   return start;
 }
 
-// A message that POP has delivered, and nobody has acknowledged, gets another chance.
+// Unacknowledged POP messages are relocated before they would expire.
 void TopicExpiry::move_leases(const state::TopicStart& start) {
   stale_leases_.move_before(topic_, start, lifetime_.guard([this, start](bool has_moved_all) {
     if (!has_moved_all) return visit_later();

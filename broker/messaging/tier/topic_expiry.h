@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Retention per topic: moves the start of each topic behind its messages that are older than its
+// Retention per topic: advances each topic's start past the messages that are older than its
 // reserve.time. Leader only, log shard only.
 #pragma once
 
@@ -26,12 +26,12 @@ class TopicExpiry final : private LifecycleListener {
 
  private:
   void on_stopping() override;
-  // nullopt: its messages stay as long as their log files.
+  // Returns nullopt if the topic's messages stay as long as their log files.
   std::optional<std::int64_t> retention_ms(const protocol::TopicConfig& topic) const;
   bool is_old(LogPosition position, std::int64_t store_ms, std::int64_t retention_ms) const;
   void visit_next();
   void visit_later();
-  // Has only the offsets that move. Means nothing until `lookup` is complete.
+  // The result lists only the offsets that change, and is valid only if `lookup` is complete.
   state::TopicStart find_start(LogLookup& lookup, std::int64_t retention_ms) const;
   void move_leases(const state::TopicStart& start);
   void commit(const state::TopicStart& start);
@@ -40,7 +40,7 @@ class TopicExpiry final : private LifecycleListener {
   Tiering& tiering_;
   StaleLeaseMover& stale_leases_;
   LiteLeases& lite_leases_;
-  std::string topic_;  // that the round has reached
+  std::string topic_;  // the topic that the round has reached
   bool is_running_ = false, is_asked_ = false;
   std::int64_t next_round_us_ = 0;
   std::unique_ptr<runtime::Timer> timer_;

@@ -34,7 +34,7 @@ Result<void> append_op(MessagingContext& context, MessageAppender& appender,
   return appended ? Result<void>() : std::unexpected(appended.error());
 }
 
-// For the half messages below `to`, from the first open one on, that are not open.
+// Appends op records for the ended transactions in [open.front(), to).
 Result<void> append_ops(MessagingContext& context, MessageAppender& appender,
                         const std::vector<QueueOffset>& open, QueueOffset to) {
   std::vector<QueueOffset> ended;

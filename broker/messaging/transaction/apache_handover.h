@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What Apache RocketMQ needs to go on with our transactions: the offset up to which its check
-// service need not look, and op records for what has ended behind that. Log shard only.
+// Lets Apache RocketMQ take over this store's transactions. Writes the offset at which its check
+// service starts, and op records for the ended transactions after that offset. Log shard only.
 #pragma once
 
 #include "broker/messaging/context.h"
@@ -8,8 +8,8 @@
 
 namespace gantry::broker {
 
-// Before a clean stop of a broker that is alone; without effect elsewhere. What is appended is
-// committed with the log's last sync.
+// Call before a clean stop. Does nothing if the broker has replicas. The log's last sync commits
+// the appended records.
 void leave_transactions(MessagingContext& context, MessageAppender& appender,
                         const TransactionEnder& ender);
 

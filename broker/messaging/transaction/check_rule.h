@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a round of checks does with an open transaction, by RocketMQ's rules. Pure.
+// Decides by RocketMQ's rules whether an open transaction is checked or discarded. Pure.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +12,13 @@ struct CheckLimits {
   std::int64_t timeout_ms = 0;   // transactionTimeOut
   std::int32_t checks_max = 0;   // transactionCheckMax
   std::int64_t reserved_ms = 0;  // fileReservedTime
-  bool asks_old_ones = false;    // an outage may have kept them open for longer than that
+  bool asks_old_ones = false;    // check even beyond reserved_ms: an outage may be the cause
 };
 
 enum class CheckVerdict : std::uint8_t {
   kLeave,   // too young
   kAsk,     // its producer is asked
-  kGiveUp,  // asked often enough, or as old as log files get
+  kGiveUp,  // discard it: checks_max or reserved_ms is reached
 };
 
 CheckVerdict check_verdict(const state::OpenTransaction& open, std::int64_t now_ms,

@@ -17,7 +17,7 @@ namespace {
 
 constexpr Logger kLog("transaction");
 constexpr std::size_t kSliceMax = 64;     // records in memory, and in one command
-constexpr std::size_t kLooksMax = 10000;  // at open transactions, before others have their turn
+constexpr std::size_t kLooksMax = 10000;  // open transactions examined per run()
 constexpr std::int64_t kHourMs = 3600 * 1000;
 
 }  // namespace
@@ -30,8 +30,7 @@ CheckLimits CheckService::limits() const {
 
 Scheduler::Source::Next CheckService::begin() { return end_round(); }
 
-// Rounds begin at the multiples of the interval, whoever leads then: changes of leader that follow
-// each other quickly do not put them off.
+// Rounds begin at multiples of the interval, so that frequent leader changes do not delay them.
 Scheduler::Source::Next CheckService::end_round() {
   next_ = LogPosition(0);
   const std::int64_t interval_ms = context_.config.transaction_check_interval_ms;
@@ -40,7 +39,7 @@ Scheduler::Source::Next CheckService::end_round() {
 }
 
 Scheduler::Source::Next CheckService::run() {
-  // In maintenance and with a full disk, commits are refused: asking would use up the checks.
+  // Commits are rejected in maintenance and on a full disk, so checks would be used up in vain.
   if (context_.refuses_messages || !context_.storage.accepting() ||
       context_.storage.log().disk_full()) {
     return end_round();
@@ -147,7 +146,7 @@ void CheckService::act(const std::shared_ptr<Slice>& slice) {
       }));
 }
 
-// In several turns if it takes long: for a gRPC producer, each message has to be unpacked.
+// May span several loop iterations, because each message for a gRPC producer must be unpacked.
 void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
   constexpr std::int64_t kIterationUs = 5000;
   const std::int64_t end_us = context_.clock.steady_us() + kIterationUs;
@@ -178,8 +177,8 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
   wake(*kAtOnce);
 }
 
-// One after the other: any producer of the group can answer. The question contains the message, so
-// it goes only to those who may send to its topic.
+// Chooses by round robin, since any producer of the group can respond. A check contains the
+// message, so the producer must be allowed to send to its topic.
 ClientSession* CheckService::producer(std::string_view group, std::string_view topic,
                                       std::size_t turn) {
   const ProducerGroup* producers = clients_.producers(group);

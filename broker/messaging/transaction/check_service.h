@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Asks producers about transactions that stay open, every transactionCheckInterval, and gives up
-// those that were asked about often enough. A check is counted in the log before it is sent: who
-// does not lead any more asks nobody, and the next leader goes on counting. Leader only, log shard
-// only; owned by Transactions.
+// Asks producers about open transactions every transactionCheckInterval, and discards a transaction
+// after too many checks. A check is counted in the log before it is sent, so a deposed leader sends
+// none and the next leader continues the count. Leader only, log shard only; owned by Transactions.
 #pragma once
 
 #include <chrono>
@@ -33,15 +32,15 @@ class CheckService final : private Scheduler::Source {
         clients_(clients),
         ender_(ender) {}
 
-  // The half messages before `limit` are about to be deleted. With tiered storage they are written
-  // again; otherwise their transactions are given up. `done` when all of them have been tried.
+  // Relocates the half messages before `limit` if tiered storage is enabled, and otherwise discards
+  // their transactions. Calls `done` when all have been tried.
   void relocate(LogPosition limit, std::move_only_function<void()> done);
 
   std::uint64_t asked() const { return asked_; }      // checks that a producer got
   std::uint64_t unheard() const { return unheard_; }  // no producer of the group was there
 
  private:
-  // Some due transactions with their records, which the log does not move.
+  // A due transaction. `bytes` is a copy of its record, so it stays valid across appends.
   struct Due {
     LogPosition half;
     CheckVerdict verdict;
@@ -67,7 +66,7 @@ class CheckService final : private Scheduler::Source {
   MessageAppender& appender_;
   const ClientManager& clients_;
   TransactionEnder& ender_;
-  LogPosition next_;  // where the round goes on; 0: a new one begins
+  LogPosition next_;  // where the round continues; 0 between rounds
   std::uint64_t asked_ = 0, unheard_ = 0;
   std::unique_ptr<runtime::Timer> relocation_timer_;
 };

@@ -42,7 +42,7 @@ void EndRequests::take(EndRequest request, WhenDone done) {
   if (request.half < log.committed() || request.half >= log.end()) {
     return find_half(std::move(request), std::move(done));
   }
-  // The producer did not wait for its half message to be stored (WAIT=false): the outcome does.
+  // The half message is still in flight (it was sent with WAIT=false), so wait for its commit.
   appender_.when_committed(log.end(), [this, request = std::move(request), done = std::move(done)](
                                           MessageAppender::Outcome outcome) mutable {
     if (outcome == MessageAppender::Outcome::kCommitted) {
@@ -74,7 +74,7 @@ Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView
                   "the message is for a topic to which this user may not send");
   }
   const state::OpenTransaction* const open = ender_.find(half.position);
-  // Beyond the time that the producer has asked for, only answers to checks count.
+  // After the immunity time that the producer asked for, only responses to checks are accepted.
   const std::int64_t immunity = storage::immunity_ms(half.properties);
   const std::int64_t age_ms =
       saturating_sub(context_.storage.store_time().now_ms(half.position),

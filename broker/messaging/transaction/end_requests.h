@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ends transactions as their producers ask: commit or rollback, checked by RocketMQ's rules and
-// answered when the outcome is committed. Leader only, log shard only; owned by Transactions.
+// Handles producers' requests to commit or roll back. Validates them by RocketMQ's rules, and
+// responds when the outcome is committed. Leader only, log shard only; owned by Transactions.
 #pragma once
 
 #include <optional>
@@ -35,7 +35,7 @@ class EndRequests {
  private:
   void find_half(EndRequest request, WhenDone done);
   void end(const EndRequest& request, const protocol::RecordView& half, WhenDone done);
-  // Why the request must not end that half message; nullopt: it may.
+  // Succeeds if the request may end the transaction of `half`.
   Verdict check(const EndRequest& request, const protocol::RecordView& half) const;
 
   MessagingContext& context_;

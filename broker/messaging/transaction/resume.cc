@@ -15,7 +15,7 @@ namespace {
 
 using protocol::ResponseCode;
 
-// Without its number of checks, it is a half message as its producer sent it.
+// Removes the check count, which restores the properties of the original half message.
 std::string original_properties(const protocol::RecordView& record) {
   auto properties = protocol::Properties::parse(protocol::fields_of(record).properties);
   properties.erase(protocol::property::kTransactionCheckTimes);

@@ -118,7 +118,7 @@ Result<Appended> TransactionEnder::append_final(const protocol::RecordView& half
   return appender_.append(message);
 }
 
-// As Apache RocketMQ writes it: the half message's queue offset.
+// As in Apache RocketMQ, the body of an op record is the half message's queue offset.
 Result<Appended> TransactionEnder::append_op(const protocol::RecordView& half,
                                              OutgoingMessage message) {
   const std::string body = storage::op_body({half.queue_offset});

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the record that ends a transaction: the committed message, an op record for a rollback, or
-// the message in TRANS_CHECK_MAX_TIME_TOPIC when it is given up. Each names the half message, so
-// that applying it closes the transaction (docs/adr/0010-transactions.md). Knows what this leader
-// has ended and is not applied yet, so that no transaction is ended twice. Leader only, log shard
-// only; owned by Transactions.
+// Writes the record that ends a transaction: the final message for a commit, an op record for a
+// rollback, or a copy in TRANS_CHECK_MAX_TIME_TOPIC for a discard. Each names the half message, so
+// applying it closes the transaction (docs/adr/0010-transactions.md). Tracks the records in flight,
+// so that no transaction ends twice. Leader only, log shard only; owned by Transactions.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +22,7 @@ enum class TransactionEnd : std::uint8_t { kCommit, kRollback, kGiveUp };
 
 class TransactionEnder final : private storage::CommitObserver {
  public:
-  // Of one topic, since this process started.
+  // Counters for one topic since the process started.
   struct TopicCounts {
     std::uint64_t committed = 0, rolled_back = 0, given_up = 0;
     metrics::HistogramSnapshot latency;  // from born to committed or rolled back, in seconds
@@ -32,14 +31,14 @@ class TransactionEnder final : private storage::CommitObserver {
   TransactionEnder(MessagingContext& context, MessageAppender& appender);
   ~TransactionEnder() override;
 
-  // As this leader sees it. Null: there was none, or it has ended.
+  // Returns null if no transaction is open at `half`, or if its end is in flight.
   const state::OpenTransaction* find(LogPosition half) const;
-  // `half`: the record of an open transaction, in memory that the log does not move. Errors: those
-  // of an append; kNotFound: the message's topic is gone, and with it whoever could read it.
+  // `half` must be a copy of an open transaction's record, since an append may invalidate views of
+  // the log. Fails like an append, or with kNotFound if the topic has been deleted.
   Result<Appended> end(const protocol::RecordView& half, TransactionEnd how);
   // Writes the half message again, so that its log file can be deleted. It stays open.
   Result<Appended> relocate(const protocol::RecordView& half);
-  // Leadership is over, or begins: what is not committed may vanish.
+  // Call when leadership begins or ends, because uncommitted records may be truncated.
   void forget_pending();
 
   // A producer has sent the half message again, and begins its local transaction only now.
@@ -70,8 +69,8 @@ class TransactionEnder final : private storage::CommitObserver {
   MessagingContext& context_;
   MessageAppender& appender_;
   replog::CommitQueue<Pending> pending_;
-  std::set<LogPosition> ending_;                    // of pending_, by their first positions
-  std::map<LogPosition, std::int64_t> retried_ms_;  // of open transactions, in elapsed time
+  std::set<LogPosition> ending_;                    // the first positions of pending_
+  std::map<LogPosition, std::int64_t> retried_ms_;  // time of the last retry, by passed_ms()
   LogPosition term_begin_;
   std::int64_t term_begin_ms_ = 0;
   StringMap<TopicCounts> counts_;

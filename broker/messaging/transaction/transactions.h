@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Transactional messages of a broker: outcomes from producers, checks with them, and what is left
-// behind for Apache RocketMQ. Half messages are stored by MessageSender; which transactions are
-// open is part of the replicated state. Owned by BrokerApp, log shard only.
+// Transactional messages: outcomes from producers, checks, and compatibility with Apache RocketMQ
+// at shutdown. MessageSender stores the half messages, and the replicated state records which
+// transactions are open. Log shard only.
 #pragma once
 
 #include <functional>
@@ -27,12 +27,12 @@ class Transactions final : private LifecycleListener, public RetentionHold {
   void end(EndRequest request, WhenDone done) {
     end_requests_.take(std::move(request), std::move(done));
   }
-  // Opens a transaction again that was given up: its producer is asked from the beginning.
-  // `given_up` is the message's position in TRANS_CHECK_MAX_TIME_TOPIC.
+  // Reopens a discarded transaction, and resets its check count. `given_up` is the log position of
+  // the message in TRANS_CHECK_MAX_TIME_TOPIC.
   void resume(LogPosition given_up, TopicCheck check, WhenDone done);
   void note_retry(LogPosition half) { ender_.note_retry(half); }
 
-  // RetentionHold: those that are open.
+  // RetentionHold:
   std::string_view needs() const override { return "open transactions"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override {
@@ -46,9 +46,7 @@ class Transactions final : private LifecycleListener, public RetentionHold {
   const CheckService& checks() const { return checks_; }
 
  private:
-  // This member begins to lead, or ceases to: what was not committed may have vanished.
   void on_following() override { ender_.forget_pending(); }
-  // Before the clean stop of the store.
   void on_stopping() override;
   void on_leading(Term /*term*/) override { ender_.forget_pending(); }
   MessagingContext& context_;
