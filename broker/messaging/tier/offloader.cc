@@ -88,7 +88,7 @@ void Offloader::finish(const Result<void>& outcome) {
                        context_.clock.steady_us() + kJobRetryUs};
   }
   static RateLimit limit(30'000);
-  kLog.error(limit, "tiered storage has failed, and tries again: {}", this->error());
+  kLog.error(limit, "tiered storage has failed, and will retry: {}", this->error());
 }
 
 void Offloader::step() {

@@ -61,7 +61,7 @@ void PrefixKeeper::step(tier::Claim claim) {
         if (rights_.error.empty()) return;
         next_us_ = std::min(next_us_, now_us + kHeartbeatRetryUs);
         static RateLimit limit(30'000);
-        kLog.error(limit, "tiered storage has failed, and tries again: {}", rights_.error);
+        kLog.error(limit, "tiered storage has failed, and will retry: {}", rights_.error);
       });
   if (!worker_) worker_ = context_.loop.make_worker("tier-heartbeat");
   worker_->post([this, heartbeat = heartbeat_, claim = std::move(claim), now,

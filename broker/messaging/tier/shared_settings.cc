@@ -40,7 +40,7 @@ void SharedSettings::replicate() {
   }
   const auto settings = effective();
   if (!settings || settings == state.tier().settings()) return;
-  kLog.info("the set's settings change retention_hours={} delete_after_s={} erase_within_s={}",
+  kLog.info("changing the tier settings retention_hours={} delete_after_s={} erase_within_s={}",
             settings->retention_hours, settings->delete_after_s, settings->erase_within_s);
   is_proposing_ = true;
   context_.storage.proposals().change_tier(

@@ -79,7 +79,7 @@ void StagedUpload::finish(Result<Uploads> listed) {
   error_ = listed ? "" : numbered(Cause::kBucketFails, listed.error().message);
   if (!listed) {
     static RateLimit limit(30'000);
-    kLog.error(limit, "tiered storage has failed to take the restored segments: {}", error_);
+    kLog.error(limit, "tiered storage has failed to upload the restored segments: {}", error_);
     retry_timer_ = loop_.after(kStagedRetry, [this] { step(); });
     return;
   }

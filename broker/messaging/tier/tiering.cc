@@ -138,7 +138,7 @@ void Tiering::drop_segment(const std::string& upload, WhenDone done) {
     return done(refuse(protocol::ResponseCode::kSystemError, Cause::kNotFound,
                        "this broker set has no such segment"));
   }
-  kLog.warn("the messages between {} and {} are given up with the segment {}", segment->from.v,
+  kLog.warn("the messages between {} and {} are lost: dropping the segment {}", segment->from.v,
             segment->to.v, upload);
   buckets_.cache.forget_error();
   collect();

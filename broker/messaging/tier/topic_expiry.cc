@@ -158,7 +158,7 @@ void TopicExpiry::commit(const state::TopicStart& start) {
   context_.storage.proposals().set_topic_starts(
       {{topic_, start}}, lifetime_.guard([this](const Result<void>& done) {
         if (!done)
-          kLog.warn("old messages of {} have not expired: {}", topic_, done.error().message);
+          kLog.warn("expiring old messages of {} failed: {}", topic_, done.error().message);
         visit_later();
       }));
 }
