@@ -52,7 +52,7 @@ bool LiteLeases::needs_before(std::string_view topic, LogPosition limit) const {
   });
 }
 
-void LiteLeases::forget_finished() {
+void LiteLeases::forget_acked() {
   const std::vector<Lease> leases = maybe_before({}, LogPosition(INT64_MAX));
   auto earlier = std::exchange(found_, {});
   for (const Lease& lease : leases) found_.insert(earlier.extract({lease.of.topic, lease.offset}));
@@ -60,7 +60,7 @@ void LiteLeases::forget_finished() {
 
 void LiteLeases::relocate_in(std::string_view topic, LogPosition limit,
                              std::move_only_function<void()> done) {
-  forget_finished();
+  forget_acked();
   Round round{std::string(topic), limit, maybe_before(topic, limit), 0, std::move(done)};
   std::ranges::reverse(round.left);
   go_on(std::move(round));

@@ -54,7 +54,7 @@ class LiteLeases final : public RetentionHold {
   };
 
   std::vector<Lease> maybe_before(std::string_view topic, LogPosition limit) const;  // empty: any
-  void forget_finished();
+  void forget_acked();
   void go_on(Round round);
   void go_on_later(Round round);
 

@@ -22,7 +22,7 @@ std::size_t bytes_of(const state::PopStep& step) {
 }
 
 // Most clients acknowledge the messages of a pop one by one.
-bool join_finishes(state::PopStep& last, const state::PopStep& next) {
+bool merge_acks(state::PopStep& last, const state::PopStep& next) {
   auto* const earlier = std::get_if<state::PopFinish>(&last.what);
   const auto* const later = std::get_if<state::PopFinish>(&next.what);
   if (earlier == nullptr || later == nullptr || last.of != next.of) return false;
@@ -39,7 +39,7 @@ void PopLog::add(std::vector<state::PopStep> steps, Done done) {
   if (!done_.empty() && bytes_ + bytes > state::kCommandBytesMax) write();
   bytes_ += bytes;
   for (state::PopStep& step : steps) {
-    if (steps_.empty() || !join_finishes(steps_.back(), step)) steps_.push_back(std::move(step));
+    if (steps_.empty() || !merge_acks(steps_.back(), step)) steps_.push_back(std::move(step));
   }
   done_.push_back(std::move(done));
   context_.loop.schedule(*this);

@@ -25,14 +25,15 @@ PopQueues::View PopQueues::view(const state::QueueKey& of) const {
   return view;
 }
 
-void PopQueues::on_its_way(const state::QueueKey& of, const state::PopTake& take) {
+void PopQueues::begin_take(const state::QueueKey& of, const state::PopTake& take) {
   Taking& taking = queues_.at(of.group, of.topic, of.queue_id);
   ++taking.takes;
   taking.next = take.to;
   taking.again.insert(take.again.begin(), take.again.end());
 }
 
-bool PopQueues::landed(const state::QueueKey& of, const state::PopTake& take, std::uint64_t term) {
+bool PopQueues::end_take(const state::QueueKey& of, const state::PopTake& take,
+                         std::uint64_t term) {
   const auto& [group, topic, queue_id] = of;
   const state::PopWindow* const window =
       context_.storage.state().pops().find(group, topic, queue_id);

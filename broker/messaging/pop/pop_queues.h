@@ -26,10 +26,10 @@ class PopQueues {
   };
   View view(const state::QueueKey& of) const;
 
-  void on_its_way(const state::QueueKey& of, const state::PopTake& take);
+  void begin_take(const state::QueueKey& of, const state::PopTake& take);
   // Call when the take is applied or has failed. `term` is term() at the time of its proposal.
   // Returns false if some of its messages were not leased.
-  bool landed(const state::QueueKey& of, const state::PopTake& take, std::uint64_t term);
+  bool end_take(const state::QueueKey& of, const state::PopTake& take, std::uint64_t term);
   void begin_term() {
     queues_.clear();
     ++term_;

@@ -72,16 +72,16 @@ struct PopReader::Pass {
   std::int64_t bytes_max;
   bool skips_cold = request.skips_cold;
   bool has_skipped_cold = false;
-  bool has_displaced_new = false;       // redeliveries have kept a queue's new messages out
-  const Source* served = nullptr;       // the first queue with messages, or else the last read
-  std::optional<Missing> failing{};     // the last queue needs this from a bucket that fails
-  bool missed = false;                  // the last queue needs something that is not in memory
-  const Source* last = nullptr;         // the queue that was read last
-  const Source* replayed = nullptr;     // the last queue whose new messages are in the bucket
-  bool keeps_turn = false;              // `replayed` is read first by the next pop
-  bool has_unforeseen_miss = false;     // a missing piece was not being read ahead
-  std::size_t finished_iterations = 0;  // counts only offloaded queues
-  std::size_t queues = 0;               // the number of queues in the rotation
+  bool has_displaced_new = false;    // redeliveries have kept a queue's new messages out
+  const Source* served = nullptr;    // the first queue with messages, or else the last read
+  std::optional<Missing> failing{};  // the last queue needs this from a bucket that fails
+  bool missed = false;               // the last queue needs something that is not in memory
+  const Source* last = nullptr;      // the queue that was read last
+  const Source* replayed = nullptr;  // the last queue whose new messages are in the bucket
+  bool keeps_turn = false;           // `replayed` is read first by the next pop
+  bool has_unforeseen_miss = false;  // a missing piece was not being read ahead
+  std::size_t finished_turns = 0;    // counts only offloaded queues
+  std::size_t queues = 0;            // the number of queues in the rotation
   FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
@@ -96,11 +96,11 @@ struct PopReader::Pass {
   // turn.
   void note_replay(const PullResult& read, bool is_first_read, tier::FetchCache& cache) {
     if (!read.is_offloaded || (read.missing && !missed)) return;
-    const bool is_crowded = queues * read.offloaded_block_bytes > cache.windows().share();
+    const bool exceeds_cache = queues * read.offloaded_block_bytes > cache.windows().share();
     replayed = last;
     keeps_turn =
-        is_first_read && !read.has_finished_block && (missed || is_crowded || last != served);
-    if (!keeps_turn) ++finished_iterations;
+        is_first_read && !read.has_finished_block && (missed || exceeds_cache || last != served);
+    if (!keeps_turn) ++finished_turns;
   }
   // If the batch already has messages, they are returned without waiting for a fetch.
   void miss(const Missing& missing, tier::FetchCache& cache) {
@@ -254,11 +254,10 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
                            Pass& pass) {
   if (pass.request.only_asks) return;
   tier::History& history = context_.history;
-  tier::ReadWindow window =
-      history.cache().windows().note_read(reader, pass.finished_iterations > 0);
+  tier::ReadWindow window = history.cache().windows().note_read(reader, pass.finished_turns > 0);
   std::uint8_t& until = pass.outcome.rotation.turns_until_read_ahead;
-  until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_iterations));
-  if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_iterations == 0)) return;
+  until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_turns));
+  if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_turns == 0)) return;
 
   std::vector<std::pair<const Source*, QueueOffset>> coming;
   for (std::size_t i = 0;

@@ -69,7 +69,7 @@ PopService::PopService(MessagingContext& context, Quotas& quotas, GroupResolver&
       polls_(context.loop, context.clock, [this](HeldPop pop) { execute(std::move(pop)); }),
       backlog_(
           context.loop, context.clock, [this](const HeldPop& pop) { return must_wait(pop); },
-          [this](HeldPop pop) { take_turn(std::move(pop)); }) {
+          [this](HeldPop pop) { resume_from_backlog(std::move(pop)); }) {
   context_.storage.add_observer(*this);
 }
 
@@ -124,9 +124,9 @@ bool PopService::must_wait(const HeldPop& pop) const {
   return (has_enough || pop.is_congested()) && !is_overdue(pop);
 }
 
-void PopService::take_turn(HeldPop pop) {
+void PopService::resume_from_backlog(HeldPop pop) {
   if (pop.is_cancelled()) return;
-  if (is_overdue(pop)) return answer(pop, ResponseCode::kPollingTimeout);
+  if (is_overdue(pop)) return respond(pop, ResponseCode::kPollingTimeout);
   execute(std::move(pop));
 }
 
@@ -160,8 +160,8 @@ void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
   ReadQuota::Waiter waiter{pop.request.session, reader_of(pop.request),          pop.request.group,
                            deadline_ms,         quota.claim(line, pop.memory()), {}};
   if (!waiter.claim) {
-    return answer(pop, ResponseCode::kPollingFull,
-                  numbered(Cause::kQuotaExceeded, "too many POP requests wait for a quota"));
+    return respond(pop, ResponseCode::kPollingFull,
+                   numbered(Cause::kQuotaExceeded, "too many POP requests wait for a quota"));
   }
   pop.ticket.passed |= line.bit();
   pop.was_held = true;
@@ -171,7 +171,7 @@ void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
     if (has_turn && !pop.is_cancelled()) return execute(std::move(pop));
     note_rare<"a pop times out while it waits for a quota">();
     wake_another(pop.request);
-    answer(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
+    respond(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
   };
   quota.wait(line, std::move(waiter));
 }
@@ -180,7 +180,7 @@ void PopService::execute(HeldPop pop) {
   // If the group was deleted during the wait, the next request recreates it or is rejected.
   if (!context_.storage.leading() ||
       context_.storage.proposals().find_group(pop.request.group) == nullptr) {
-    return answer(pop, ResponseCode::kPollingTimeout);
+    return respond(pop, ResponseCode::kPollingTimeout);
   }
   PopBatch batch;
   ReadQuota& quota = quotas_.reads;
@@ -234,14 +234,15 @@ void PopService::execute(HeldPop pop) {
                     }));
   }
   note_progress(std::move(found.gone), std::move(batch), [] {});
-  if (found.no_capacity) return answer(pop, ResponseCode::kSystemError, found.no_capacity->message);
+  if (found.no_capacity)
+    return respond(pop, ResponseCode::kSystemError, found.no_capacity->message);
   hold(std::move(pop), found.more);
 }
 
 std::vector<state::PopStep> PopService::begin_takes(std::vector<state::PopStep> steps,
                                                     const PopBatch& batch) {
   for (const PoppedQueue& queue : batch.queues) {
-    queues_.on_its_way(queue.of, queue.take);
+    queues_.begin_take(queue.of, queue.take);
     steps.push_back({queue.of, queue.take});
   }
   return steps;
@@ -254,20 +255,20 @@ void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
   if (steps.empty()) return done();
   log_.add(std::move(steps), lifetime_.guard([this, batch = std::move(batch),
                                               done = std::move(done)](const Result<void>&) mutable {
-    land(batch);
+    end_takes(batch);
     done();
   }));
 }
 
 void PopService::fetch(HeldPop pop, Missing missing) {
   if (context_.clock.steady_us() / 1000 - kFetchOnMs > pop.deadline_ms) {
-    return answer(pop, ResponseCode::kPollingTimeout);
+    return respond(pop, ResponseCode::kPollingTimeout);
   }
   fetch_missing(context_, std::move(missing),
                 lifetime_.guard([this, pop = std::move(pop)](const Result<void>& fetched) mutable {
                   // After a failure, an ordinary pop reads again and skips the failing queue.
                   if (fetched || pop.request.lite_consumer.empty()) return execute(std::move(pop));
-                  answer(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
+                  respond(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
                 }));
 }
 
@@ -281,11 +282,11 @@ void PopService::hold(HeldPop pop, bool more) {
   }
   if (pop.deadline_ms <= now_ms) {
     ++context_.stats.get_miss;
-    return answer(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
+    return respond(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
   }
   if (!polls_.has_capacity()) {
-    return answer(pop, ResponseCode::kPollingFull,
-                  numbered(Cause::kBusy, "too many consumers are long polling"));
+    return respond(pop, ResponseCode::kPollingFull,
+                   numbered(Cause::kBusy, "too many consumers are long polling"));
   }
   polls_.hold(std::move(pop));
 }
@@ -293,10 +294,10 @@ void PopService::hold(HeldPop pop, bool more) {
 // If too many pops are stalled, rejects this one and returns false.
 bool PopService::may_stall(HeldPop& pop) {
   if (polls_.admit_stalled(pop)) return true;
-  answer(pop, ResponseCode::kPollingFull,
-         numbered(Cause::kBusy,
-                  "backpressure: too many POP requests wait for the disk, or for clients to read "
-                  "their responses"));
+  respond(pop, ResponseCode::kPollingFull,
+          numbered(Cause::kBusy,
+                   "backpressure: too many POP requests wait for the disk, or for clients to read "
+                   "their responses"));
   return false;
 }
 
@@ -311,21 +312,21 @@ void PopService::run_soon() {
   });
 }
 
-void PopService::land(const PopBatch& batch) {
-  for (const PoppedQueue& queue : batch.queues) queues_.landed(queue.of, queue.take, batch.term);
+void PopService::end_takes(const PopBatch& batch) {
+  for (const PoppedQueue& queue : batch.queues) queues_.end_take(queue.of, queue.take, batch.term);
 }
 
 void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied) {
   uncommitted_.remove(pop.request.session, batch.records.size());
   bool whole = true;
   for (const PoppedQueue& queue : batch.queues) {
-    whole = queues_.landed(queue.of, queue.take, batch.term) && whole;
+    whole = queues_.end_take(queue.of, queue.take, batch.term) && whole;
     redelivery_timers_.set(queue.of);
   }
   if (!applied) {
     const bool led = applied.error().code == ErrorCode::kUnavailable;  // leadership was lost
-    return answer(pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
-                  numbered(applied.error()));
+    return respond(pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
+                   numbered(applied.error()));
   }
   if (!whole) {
     for (const PoppedQueue& queue : batch.queues) wake(queue.of);
@@ -345,7 +346,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
   const bool full = batch.messages >= pop.request.messages_max || batch.is_cut_short;
   const bool got =
       pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
-  if (!got) give_back(batch);
+  if (!got) make_visible(batch);
   // A full batch may have left messages for another waiting consumer.
   if (full) wake_another(pop.request);
 }
@@ -378,7 +379,7 @@ void PopService::keep_taken(PopBatch& batch) const {
   batch.records = std::move(records);
 }
 
-void PopService::give_back(const PopBatch& batch) {
+void PopService::make_visible(const PopBatch& batch) {
   for (const PoppedQueue& queue : batch.queues) {
     for (const PoppedMessage& message : queue.messages) {
       note_rare<"a POP response cannot be delivered">();
@@ -388,7 +389,7 @@ void PopService::give_back(const PopBatch& batch) {
   }
 }
 
-void PopService::answer(HeldPop& pop, ResponseCode code, std::string remark) {
+void PopService::respond(HeldPop& pop, ResponseCode code, std::string remark) {
   pop.done({.code = code, .remark = std::move(remark), .was_held = pop.was_held});
 }
 
@@ -397,13 +398,13 @@ void PopService::answer(HeldPop& pop, ResponseCode code, std::string remark) {
 void PopService::ack(std::vector<Acks> all, WhenDone done) {
   std::vector<state::PopStep> steps;
   std::vector<state::QueueKey> queues;
-  for (Acks& finished : all) {
-    std::erase_if(finished.deliveries, [&](const state::PopFinish::Delivery& delivery) {
-      return standing(finished.of, delivery) != Standing::kHeld;
+  for (Acks& acks : all) {
+    std::erase_if(acks.deliveries, [&](const state::PopFinish::Delivery& delivery) {
+      return standing(acks.of, delivery) != Standing::kHeld;
     });
-    if (finished.deliveries.empty()) continue;
-    queues.push_back(finished.of);
-    steps.push_back({std::move(finished.of), state::PopFinish{std::move(finished.deliveries)}});
+    if (acks.deliveries.empty()) continue;
+    queues.push_back(acks.of);
+    steps.push_back({std::move(acks.of), state::PopFinish{std::move(acks.deliveries)}});
   }
   if (steps.empty()) return done({});
   std::ranges::sort(queues);
@@ -422,13 +423,13 @@ void PopService::ack(std::vector<Acks> all, WhenDone done) {
 
 void PopService::change_invisible_time(const state::QueueKey& of,
                                        state::PopFinish::Delivery delivery,
-                                       std::int64_t invisible_ms, bool suspend, WhenHidden done) {
-  const state::PopHide hidden{
+                                       std::int64_t invisible_ms, bool suspend, WhenChanged done) {
+  const state::PopHide change{
       .delivery = delivery,
       .popped_ms = std::max(context_.clock.wall_ms(), saturating_add(delivery.popped_ms, 1)),
       .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms,
       .suspend = suspend};
-  log_.add({{of, hidden}}, lifetime_.guard([this, of, popped_ms = hidden.popped_ms,
+  log_.add({{of, change}}, lifetime_.guard([this, of, popped_ms = change.popped_ms,
                                             at_once = invisible_ms <= 0, done = std::move(done)](
                                                const Result<void>& applied) mutable {
     redelivery_timers_.set(of);
@@ -440,11 +441,11 @@ void PopService::change_invisible_time(const state::QueueKey& of,
 
 void PopService::renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,
                        std::int64_t invisible_ms, WhenDone done) {
-  const state::PopHide hidden{
+  const state::PopHide change{
       .delivery = delivery,
       .popped_ms = delivery.popped_ms,
       .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms};
-  log_.add({{of, hidden}}, lifetime_.guard([this, of, done = when_applied(std::move(done))](
+  log_.add({{of, change}}, lifetime_.guard([this, of, done = when_applied(std::move(done))](
                                                const Result<void>& applied) mutable {
     redelivery_timers_.set(of);
     done(applied);
@@ -509,7 +510,7 @@ void PopService::on_following() {
   std::vector<HeldPop> waiting = std::exchange(soon_, {});
   polls_.index().take_all(waiting);
   backlog_.take_all(waiting);
-  for (HeldPop& pop : waiting) answer(pop, ResponseCode::kPollingTimeout);
+  for (HeldPop& pop : waiting) respond(pop, ResponseCode::kPollingTimeout);
 }
 
 }  // namespace gantry::broker

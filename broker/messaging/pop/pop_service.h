@@ -60,9 +60,9 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   void ack(std::vector<Acks> all, WhenDone done);
   // Keeps the message invisible for `invisible_ms` from now. `done` receives the new popped_ms that
   // identifies the delivery. With `suspend`, the next delivery does not count as a retry.
-  using WhenHidden = std::move_only_function<void(std::expected<std::int64_t, Refusal>)>;
+  using WhenChanged = std::move_only_function<void(std::expected<std::int64_t, Refusal>)>;
   void change_invisible_time(const state::QueueKey& of, state::PopFinish::Delivery delivery,
-                             std::int64_t invisible_ms, bool suspend, WhenHidden done);
+                             std::int64_t invisible_ms, bool suspend, WhenChanged done);
 
   // The same, but popped_ms is kept, so the consumer's receipt handle stays valid.
   void renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,
@@ -92,7 +92,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   void on_stopping() override { on_following(); }
   bool is_overdue(const HeldPop& pop) const;
   bool must_wait(const HeldPop& pop) const;
-  void take_turn(HeldPop pop);
+  void resume_from_backlog(HeldPop pop);
   void execute(HeldPop pop);
   PopReader::Outcome read_within(const ReadQuota::Allowance& allowance, HeldPop& pop,
                                  PopBatch& batch);
@@ -105,10 +105,10 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   void fetch(HeldPop pop, Missing missing);
   void hold(HeldPop pop, bool more);
   void hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied);
-  void land(const PopBatch& batch);
+  void end_takes(const PopBatch& batch);
   void keep_taken(PopBatch& batch) const;
-  void give_back(const PopBatch& batch);
-  void answer(HeldPop& pop, protocol::ResponseCode code, std::string remark = {});
+  void make_visible(const PopBatch& batch);
+  void respond(HeldPop& pop, protocol::ResponseCode code, std::string remark = {});
   // Wakes one consumer, because the queue may have messages for it.
   void wake(const state::QueueKey& of);
   void wake_another(const PopRequest& request);

@@ -8,8 +8,8 @@ namespace gantry::broker {
 namespace {
 
 using std::chrono::milliseconds;
-constexpr std::int64_t kAlarmWaitMaxMs = 1000;  // limits the lateness after a system suspend
-constexpr int kRingsPerRun = 500;
+constexpr std::int64_t kRedeliveryWaitMaxMs = 1000;  // limits the lateness after a system suspend
+constexpr int kDueQueuesPerRun = 500;
 
 }  // namespace
 
@@ -43,7 +43,8 @@ void RedeliveryTimers::unset(const state::QueueKey& of) {
 Scheduler::Source::Next RedeliveryTimers::until_first() const {
   if (due_.empty()) return kWhenWoken;
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-  return milliseconds(std::clamp<std::int64_t>(due_.begin()->first - now_ms, 0, kAlarmWaitMaxMs));
+  return milliseconds(
+      std::clamp<std::int64_t>(due_.begin()->first - now_ms, 0, kRedeliveryWaitMaxMs));
 }
 
 Scheduler::Source::Next RedeliveryTimers::begin() {
@@ -58,12 +59,12 @@ Scheduler::Source::Next RedeliveryTimers::begin() {
 
 Scheduler::Source::Next RedeliveryTimers::run() {
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-  for (int i = 0; i < kRingsPerRun; ++i) {
+  for (int i = 0; i < kDueQueuesPerRun; ++i) {
     if (due_.empty() || due_.begin()->first > now_ms) break;
     const state::QueueKey of = due_.begin()->second;
     due_.erase(due_.begin());
     set_for_ms_.erase(of.group, of.topic, of.queue_id);
-    ring_(of);
+    on_due_(of);
     set(of);
   }
   return until_first();

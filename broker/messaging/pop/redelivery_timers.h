@@ -16,9 +16,9 @@ namespace gantry::broker {
 
 class RedeliveryTimers final : private Scheduler::Source {
  public:
-  using Ring = std::function<void(const state::QueueKey&)>;
-  RedeliveryTimers(MessagingContext& context, Scheduler& scheduler, Ring ring)
-      : Source(scheduler), context_(context), ring_(std::move(ring)) {}
+  using OnDue = std::function<void(const state::QueueKey&)>;
+  RedeliveryTimers(MessagingContext& context, Scheduler& scheduler, OnDue on_due)
+      : Source(scheduler), context_(context), on_due_(std::move(on_due)) {}
 
   // Updates the queue's timer. Call after its leases have changed.
   void set(const state::QueueKey& of);
@@ -30,7 +30,7 @@ class RedeliveryTimers final : private Scheduler::Source {
   void unset(const state::QueueKey& of);
 
   MessagingContext& context_;
-  const Ring ring_;
+  const OnDue on_due_;
   std::set<std::pair<std::int64_t, state::QueueKey>> due_;  // one for each queue
   state::QueueTree<std::int64_t> set_for_ms_;               // the same, by queue
 };

@@ -69,8 +69,8 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
 }
 
 bool StaleLeaseMover::find_old(LogPosition limit, std::int64_t span, Round& round) const {
-  visit_old(limit, span, round.stuck_groups, [&](StaleLease leftover) {
-    round.left.push_back(std::move(leftover));
+  visit_old(limit, span, round.stuck_groups, [&](StaleLease stale) {
+    round.left.push_back(std::move(stale));
     return round.left.size() < kLeaseMovesAtOnce;
   });
   return !round.left.empty();
@@ -105,8 +105,8 @@ void StaleLeaseMover::move_before(const std::string& topic, const state::TopicSt
 
 std::optional<LogPosition> StaleLeaseMover::needed_before(LogPosition limit) const {
   std::optional<LogPosition> oldest;
-  visit_old(limit, kAnySpan, {}, [&](const StaleLease& leftover) {
-    if (!oldest || leftover.position < *oldest) oldest = leftover.position;
+  visit_old(limit, kAnySpan, {}, [&](const StaleLease& stale) {
+    if (!oldest || stale.position < *oldest) oldest = stale.position;
     return true;
   });
   return oldest;
@@ -179,10 +179,10 @@ void StaleLeaseMover::move(Round round, WhenMoved done) {
       }));
 }
 
-const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& leftover) const {
-  const auto& [group, topic, queue_id] = leftover.of;
+const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& stale) const {
+  const auto& [group, topic, queue_id] = stale.of;
   const auto* const window = context_.storage.state().pops().find(group, topic, queue_id);
-  return window == nullptr ? nullptr : window->find(leftover.offset);
+  return window == nullptr ? nullptr : window->find(stale.offset);
 }
 
 // Acknowledges the message's current delivery. If it is popped again meanwhile, its lease stays

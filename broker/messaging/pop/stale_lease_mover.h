@@ -62,7 +62,7 @@ class StaleLeaseMover final : public RetentionHold {
                 std::move_only_function<void()> done);
   void locate(Round round, WhenMoved done);
   void move(Round round, WhenMoved done);
-  const state::PopLease* lease_of(const StaleLease& leftover) const;  // null if it has ended
+  const state::PopLease* lease_of(const StaleLease& stale) const;  // null if it has ended
   void ack(const StaleLease& moved, Round round, WhenMoved done);
   void move_far_behind();
 

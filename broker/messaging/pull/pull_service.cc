@@ -17,7 +17,7 @@ namespace {
 using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kBackpressurePeriod{5};
-constexpr std::size_t kSmallAnswerBytes = 64 << 10;
+constexpr std::size_t kSmallPullResponseBytes = 64 << 10;
 constexpr std::int64_t kBacklogMessages = 256;  // in one queue
 constexpr std::int64_t kQuotaWaitMinMs = 1000;  // also for a pull that does not want to wait
 constexpr int kFutileFetchesMax = 30;           // three seconds on a disk that fails
@@ -193,7 +193,7 @@ void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
     nothing.next_begin = pull.read_from;
     nothing.min = min;
     nothing.max = max;
-    answer(pull, nothing, ResponseCode::kPullRetryImmediately);
+    respond(pull, nothing, ResponseCode::kPullRetryImmediately);
   };
   quota.wait(line, std::move(waiter));
 }
@@ -250,10 +250,10 @@ void PullService::execute(HeldPull pull, Pass pass) {
                                                   result.next_begin);
   }
   stale_offsets_.note_served(request, result.next_begin);
-  count_answer(pull, result);
+  count_response(pull, result);
   if (allowance) quota.charge(*allowance, result.messages, result.records, result.lagging);
   reader_.share(result);
-  answer(pull, result, code);
+  respond(pull, result, code);
 }
 
 // If too many pulls are stalled, rejects this one and returns false.
@@ -266,14 +266,14 @@ bool PullService::may_stall(HeldPull& pull) {
 // Small responses are always sent. Large ones wait for buffer space, or they would make the broker
 // close the connections of other clients that are reading at full speed.
 bool PullService::has_capacity_for(const PullResult& result) const {
-  return result.records.size() <= kSmallAnswerBytes || context_.buffers == nullptr ||
+  return result.records.size() <= kSmallPullResponseBytes || context_.buffers == nullptr ||
          context_.buffers->ensure_capacity(reader_.memory_of(result));
 }
 
 void PullService::serve_backpressured() {
   const std::int64_t end_us = context_.clock.steady_us() + WakeupQueue<HeldPull>::kIterationUs;
   for (std::size_t left = backpressured_.size(); left > 0; left = backpressured_.size()) {
-    if (!context_.buffers->ensure_capacity(kSmallAnswerBytes)) return;
+    if (!context_.buffers->ensure_capacity(kSmallPullResponseBytes)) return;
     HeldPull pull = std::move(backpressured_.front());
     backpressured_.pop_front();
     execute(std::move(pull), Pass::kWoken);
@@ -319,7 +319,7 @@ std::int64_t PullService::suggested_broker(const HeldPull& pull, const PullResul
   return result.lagging ? reader_of_old_messages(context_.storage.raft()) : group->broker_id;
 }
 
-void PullService::count_answer(const HeldPull& pull, const PullResult& result) {
+void PullService::count_response(const HeldPull& pull, const PullResult& result) {
   BrokerStats& stats = context_.stats;
   if (result.messages == 0) {
     ++stats.get_miss;
@@ -330,7 +330,7 @@ void PullService::count_answer(const HeldPull& pull, const PullResult& result) {
                   result.records.size(), (context_.clock.steady_us() - pull.arrived_us) / 1000);
 }
 
-void PullService::answer(HeldPull& pull, const PullResult& result, ResponseCode code) {
+void PullService::respond(HeldPull& pull, const PullResult& result, ResponseCode code) {
   const auto* topic = context_.storage.proposals().find_topic(pull.request.topic);
   const auto* group = context_.storage.proposals().find_group(pull.request.group);
   pull.done({.code = code,

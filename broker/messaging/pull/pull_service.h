@@ -47,8 +47,8 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   void execute(HeldPull pull, Pass pass);
   PullResult read(const HeldPull& pull, const ReadQuota::Allowance* allowance);
   void wait_for_quota(HeldPull pull, const ReadQuota::Line& line, const PullResult& found);
-  void answer(HeldPull& pull, const PullResult& result, protocol::ResponseCode code);
-  void count_answer(const HeldPull& pull, const PullResult& result);
+  void respond(HeldPull& pull, const PullResult& result, protocol::ResponseCode code);
+  void count_response(const HeldPull& pull, const PullResult& result);
   static std::int64_t reader_of_old_messages(const replog::RaftStatus& status);
   std::int64_t suggested_broker(const HeldPull& pull, const PullResult& result) const;
 

@@ -159,13 +159,13 @@ void Retention::finish(LogPosition keep, const Round& round) {
   }
   if (keep <= log.begin()) return end_round();
   if (round.is_early && keep <= trimmed_to_) return end_round();  // its files are being deleted
-  ask_users(0, keep, round);
+  relocate_holds(0, keep, round);
 }
 
-std::vector<RetentionHold*> Retention::users() const {
-  std::vector<RetentionHold*> all = users_.waiting;
+std::vector<RetentionHold*> Retention::holds() const {
+  std::vector<RetentionHold*> all = holds_.waiting;
   if (!context_.storage.state().tier().is_enabled()) {
-    all.insert(all.end(), users_.leases.begin(), users_.leases.end());
+    all.insert(all.end(), holds_.leases.begin(), holds_.leases.end());
   }
   return all;
 }
@@ -183,25 +183,25 @@ LogPosition Retention::end_of_forced_trim() const {
 }
 
 // Transactions and delay levels soon end by themselves, so they move only for lack of space.
-LogPosition Retention::relocation_limit(const RetentionHold& user, LogPosition keep,
+LogPosition Retention::relocation_limit(const RetentionHold& hold, LogPosition keep,
                                         const Round& round) {
   if (!round.is_early) return keep;
   const replog::Log& log = context_.storage.log();
-  if (&user != users_.timers && !is_disk_nearly_full_ && !is_over_local_bytes(log.begin())) {
+  if (&hold != holds_.timers && !is_disk_nearly_full_ && !is_over_local_bytes(log.begin())) {
     return log.begin();
   }
   const std::int64_t period_ms = std::clamp<std::int64_t>(round.reserved_ms, 60'000, kMsPerHour);
   return std::min(keep, budget_.limit(log.end(), context_.clock.steady_us(), 1000 * period_ms));
 }
 
-void Retention::ask_users(std::size_t first, LogPosition keep, const Round& round) {
-  const std::vector<RetentionHold*> all = users();
+void Retention::relocate_holds(std::size_t first, LogPosition keep, const Round& round) {
+  const std::vector<RetentionHold*> all = holds();
   for (std::size_t i = first; i < all.size(); ++i) {
     const LogPosition limit = relocation_limit(*all[i], keep, round);
     if (!all[i]->needed_before(limit)) continue;
     return all[i]->relocate(limit, [this, i, keep, round, end = context_.storage.log().end()] {
       budget_.spend(context_.storage.log().end() - end);
-      ask_users(i + 1, keep, round);
+      relocate_holds(i + 1, keep, round);
     });
   }
   const LogPosition allowed = spare_needed(keep, round);
@@ -217,11 +217,11 @@ void Retention::ask_users(std::size_t first, LogPosition keep, const Round& roun
 LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const {
   const replog::Log& log = context_.storage.log();
   LogPosition allowed = keep;
-  for (const RetentionHold* user : users()) {
-    const auto oldest = user->needed_before(keep);
+  for (const RetentionHold* hold : holds()) {
+    const auto oldest = hold->needed_before(keep);
     if (!oldest) continue;
     if (round.reach == Reach::kOldest) {
-      kLog.warn("{} before {} are lost: the disk is full", user->needs(), keep.v);
+      kLog.warn("{} before {} are lost: the disk is full", hold->needs(), keep.v);
       continue;
     }
     const std::int64_t files = (*oldest - log.begin()) / log.file_bytes();

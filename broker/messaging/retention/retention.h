@@ -29,16 +29,16 @@ namespace gantry::broker {
 
 class Retention final : private LifecycleListener {
  public:
-  struct Users {
+  struct Holds {
     std::vector<RetentionHold*> waiting;  // their messages are never offloaded
     RetentionHold* timers = nullptr;      // one of `waiting`
     std::vector<RetentionHold*> leases;   // they can read offloaded messages
   };
-  Retention(MessagingContext& context, Tiering& tiering, Users users)
+  Retention(MessagingContext& context, Tiering& tiering, Holds holds)
       : LifecycleListener(context.lifecycle, Stage::kBackground),
         context_(context),
         tiering_(tiering),
-        users_(std::move(users)) {}
+        holds_(std::move(holds)) {}
 
   // Starts a round. `at_any_hour` (request code 329) ignores deleteWhen.
   void run(bool at_any_hour);
@@ -60,12 +60,12 @@ class Retention final : private LifecycleListener {
   };
   void begin_round(const Round& round);
   void begin_early_round();
-  std::vector<RetentionHold*> users() const;
+  std::vector<RetentionHold*> holds() const;
   bool is_over_local_bytes(LogPosition begin) const;
   // The position to trim to when the disk is nearly full.
   LogPosition end_of_forced_trim() const;
   // The position below which `hold` must relocate its records.
-  LogPosition relocation_limit(const RetentionHold& user, LogPosition keep, const Round& round);
+  LogPosition relocation_limit(const RetentionHold& hold, LogPosition keep, const Round& round);
   // Whether the record at `position` is older than round.reserved_ms.
   bool old(LogPosition position, std::int64_t store_ms, const Round& round) const;
   void refuse_messages_if_full(double used_percent);
@@ -77,7 +77,7 @@ class Retention final : private LifecycleListener {
   std::optional<std::int64_t> scan_last_message_ms(LogPosition file) const;
   void finish(LogPosition keep, const Round& round);
   // Lets each hold from index `first` on relocate its records below `keep`, then trims.
-  void ask_users(std::size_t first, LogPosition keep, const Round& round);
+  void relocate_holds(std::size_t first, LogPosition keep, const Round& round);
   // Lowers `keep` to spare the files that a hold or deduplication still needs.
   LogPosition spare_needed(LogPosition keep, const Round& round) const;
   void trim(LogPosition keep);
@@ -92,7 +92,7 @@ class Retention final : private LifecycleListener {
 
   MessagingContext& context_;
   Tiering& tiering_;
-  const Users users_;
+  const Holds holds_;
   bool is_early_round_due_ = false;
   bool is_disk_nearly_full_ = false;
   RelocationBudget budget_;

@@ -42,12 +42,12 @@ bool was_just_restored(MessagingContext& context, const SharedSettings& shared) 
 
 }  // namespace
 
-TopicExpiry::TopicExpiry(MessagingContext& context, Tiering& tiering, StaleLeaseMover& leftovers,
+TopicExpiry::TopicExpiry(MessagingContext& context, Tiering& tiering, StaleLeaseMover& stale_leases,
                          LiteLeases& lite_leases)
     : LifecycleListener(context.lifecycle, Stage::kBackground),
       context_(context),
       tiering_(tiering),
-      stale_leases_(leftovers),
+      stale_leases_(stale_leases),
       lite_leases_(lite_leases) {
   timer_ = context_.loop.every(kExpiryCheckPeriod, [this] {
     if (context_.clock.steady_us() >= next_round_us_) run();

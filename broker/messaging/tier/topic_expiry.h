@@ -18,7 +18,7 @@ namespace gantry::broker {
 
 class TopicExpiry final : private LifecycleListener {
  public:
-  TopicExpiry(MessagingContext& context, Tiering& tiering, StaleLeaseMover& leftovers,
+  TopicExpiry(MessagingContext& context, Tiering& tiering, StaleLeaseMover& stale_leases,
               LiteLeases& lite_leases);
 
   // Begins a round over all topics, now or when the running one has ended.
