@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/retention/retention.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <ctime>
 #include <utility>

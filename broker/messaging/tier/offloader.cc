@@ -71,7 +71,8 @@ void Offloader::commit(Change change, std::move_only_function<void()> then) {
                        then = std::move(then)](const Result<void>& applied) mutable {
         if (stop.stop_requested()) return finish({});
         if (replaces) last_replaced_at_ = context_.storage.log().end();
-        applied&& then ? then() : finish(applied);
+        if (applied && then) return then();
+        finish(applied);
       }));
 }
 

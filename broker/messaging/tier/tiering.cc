@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/tier/tiering.h"
 
-#include <fmt/format.h>
-
 #include "broker/common/memory_budgets.h"
 #include "broker/messaging/tier/local_damage.h"
 #include "logging/log.h"

@@ -165,13 +165,11 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
     const auto turn = static_cast<std::size_t>(open->queue_offset.v + open->checks - 1);
     ClientSession* const session = producer(group, topic.value_or(""), turn);
     if (session == nullptr) {
-      ++unheard_;
       static RateLimit limit(10000);
       kLog.warn(limit, "no producer of group {} is online to check the half message at {}", group,
                 due.half.v);
       continue;
     }
-    ++asked_;
     session->ask_outcome(*half, open->checks);
   }
   wake(*kAtOnce);

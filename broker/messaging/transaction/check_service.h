@@ -4,7 +4,6 @@
 // none and the next leader continues the count. Leader only, log shard only; owned by Transactions.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -36,9 +35,6 @@ class CheckService final : private Scheduler::Source {
   // their transactions. Calls `done` when all have been tried.
   void relocate(LogPosition limit, std::move_only_function<void()> done);
 
-  std::uint64_t asked() const { return asked_; }      // checks that a producer got
-  std::uint64_t unheard() const { return unheard_; }  // no producer of the group was there
-
  private:
   // A due transaction. `bytes` is a copy of its record, so it stays valid across appends.
   struct Due {
@@ -67,7 +63,6 @@ class CheckService final : private Scheduler::Source {
   const ClientManager& clients_;
   TransactionEnder& ender_;
   LogPosition next_;  // where the round continues; 0 between rounds
-  std::uint64_t asked_ = 0, unheard_ = 0;
   std::unique_ptr<runtime::Timer> relocation_timer_;
 };
 

@@ -3,7 +3,6 @@
 // responds when the outcome is committed. Leader only, log shard only; owned by Transactions.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "broker/common/log_lookup.h"

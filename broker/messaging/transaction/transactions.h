@@ -43,7 +43,6 @@ class Transactions final : private LifecycleListener, public RetentionHold {
     ender_.keep_counts_only(exists);
   }
   const TransactionEnder& ender() const { return ender_; }
-  const CheckService& checks() const { return checks_; }
 
  private:
   void on_following() override { ender_.forget_pending(); }
