@@ -166,13 +166,13 @@ void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
   pop.ticket.passed |= line.bit();
   pop.was_held = true;
   pop.stall = nullptr;
-  waiter.resume = [this, pop = std::move(pop)](bool has_turn) mutable {
+  waiter.resume = lifetime_.guard([this, pop = std::move(pop)](bool has_turn) mutable {
     pop.arrived_us = context_.clock.steady_us();
     if (has_turn && !pop.is_cancelled()) return execute(std::move(pop));
     note_rare<"a pop times out while it waits for a quota">();
     wake_another(pop.request);
     respond(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
-  };
+  });
   quota.wait(line, std::move(waiter));
 }
 

@@ -124,14 +124,15 @@ void PullService::commit_offset(const PullRequest& request) {
 
 void PullService::fetch(HeldPull pull, Missing missing) {
   if (!may_stall(pull)) return;
-  auto fetched = [this, pull = std::move(pull)](const Result<void>& outcome) mutable {
-    if (!outcome)
-      return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});
-    // Read at once if possible, because the fetched data may soon leave the cache.
-    if (!pull.is_congested()) return execute(std::move(pull), Pass::kWoken);
-    pull.stall = nullptr;
-    backlog_.add(std::move(pull));
-  };
+  auto fetched =
+      lifetime_.guard([this, pull = std::move(pull)](const Result<void>& outcome) mutable {
+        if (!outcome)
+          return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});
+        // Read at once if possible, because the fetched data may soon leave the cache.
+        if (!pull.is_congested()) return execute(std::move(pull), Pass::kWoken);
+        pull.stall = nullptr;
+        backlog_.add(std::move(pull));
+      });
   fetch_missing(context_, std::move(missing), std::move(fetched));
 }
 
@@ -183,18 +184,18 @@ void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
   pull.ticket.passed |= line.bit();
   pull.was_held = true;
   pull.stall = nullptr;
-  waiter.resume = [this, pull = std::move(pull), min = found.min,
-                   max = found.max](bool has_turn) mutable {
-    pull.arrived_us = context_.clock.steady_us();
-    if (has_turn) return execute(std::move(pull), Pass::kWoken);
-    note_rare<"a pull times out while it waits for a quota">();
-    PullResult nothing;
-    nothing.status = PullStatus::kNoMatchedMessage;
-    nothing.next_begin = pull.read_from;
-    nothing.min = min;
-    nothing.max = max;
-    respond(pull, nothing, ResponseCode::kPullRetryImmediately);
-  };
+  waiter.resume = lifetime_.guard(
+      [this, pull = std::move(pull), min = found.min, max = found.max](bool has_turn) mutable {
+        pull.arrived_us = context_.clock.steady_us();
+        if (has_turn) return execute(std::move(pull), Pass::kWoken);
+        note_rare<"a pull times out while it waits for a quota">();
+        PullResult nothing;
+        nothing.status = PullStatus::kNoMatchedMessage;
+        nothing.next_begin = pull.read_from;
+        nothing.min = min;
+        nothing.max = max;
+        respond(pull, nothing, ResponseCode::kPullRetryImmediately);
+      });
   quota.wait(line, std::move(waiter));
 }
 

@@ -6,6 +6,7 @@
 #include <expected>
 #include <memory>
 
+#include "base/lifetime.h"
 #include "broker/common/backlog_scheduler.h"
 #include "broker/messaging/client/group_resolver.h"
 #include "broker/messaging/client/pull_rules.h"
@@ -74,6 +75,7 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   std::deque<HeldPull> backpressured_;
   std::unique_ptr<runtime::Timer> backpressure_timer_;
   std::unique_ptr<runtime::Timer> advanced_timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker

@@ -75,10 +75,10 @@ void Retention::begin_early_round() {
 
 void Retention::begin_round(const Round& round) {
   running_ = true;
-  look_up(context_.storage.log(), [this, round](LogLookup& lookup) {
+  look_up(context_.storage.log(), lifetime_.guard([this, round](LogLookup& lookup) {
     const LogPosition file = first_not_followed_by_old(lookup, round);
     if (lookup.complete()) check_last_message(file, round);
-  });
+  }));
 }
 
 bool Retention::old(LogPosition position, std::int64_t store_ms, const Round& round) const {
@@ -117,11 +117,11 @@ void Retention::check_last_message(LogPosition file, const Round& round) {
   }
   const std::int64_t tail =
       std::min(log.file_bytes(), 2 * (context_.config.max_message_size + kRecordOverheadBytes));
-  log.fetch(next - tail, static_cast<std::size_t>(tail), [this, file, round] {
+  log.fetch(next - tail, static_cast<std::size_t>(tail), lifetime_.guard([this, file, round] {
     if (context_.storage.log().begin() > file) return finish(file, round);  // gone meanwhile
     last_message_ = {file, scan_last_message_ms(file)};
     check_last_message(file, round);
-  });
+  }));
 }
 
 // The caller has fetched the end of the file, so this does not wait for the disk.
@@ -197,19 +197,20 @@ void Retention::relocate_holds(std::size_t first, LogPosition keep, const Round&
   for (std::size_t i = first; i < all.size(); ++i) {
     const LogPosition limit = relocation_limit(*all[i], keep, round);
     if (!all[i]->needed_before(limit)) continue;
-    return all[i]->relocate(limit, [this, i, keep, round, end = context_.storage.log().end()] {
-      budget_.spend(context_.storage.log().end() - end);
-      relocate_holds(i + 1, keep, round);
-    });
+    return all[i]->relocate(
+        limit, lifetime_.guard([this, i, keep, round, end = context_.storage.log().end()] {
+          budget_.spend(context_.storage.log().end() - end);
+          relocate_holds(i + 1, keep, round);
+        }));
   }
   const LogPosition allowed = spare_needed(keep, round);
   if (allowed <= context_.storage.log().begin()) return end_round();
   if (!context_.storage.state().tier().is_enabled()) return trim(allowed);
   const bool needs_space =
       is_disk_nearly_full_ || is_over_local_bytes(context_.storage.log().begin());
-  tiering_.confirm_trim(allowed, needs_space, [this](LogPosition confirmed) {
+  tiering_.confirm_trim(allowed, needs_space, lifetime_.guard([this](LogPosition confirmed) {
     confirmed > context_.storage.log().begin() ? trim(confirmed) : end_round();
-  });
+  }));
 }
 
 LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const {
@@ -235,11 +236,11 @@ LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const 
 
 void Retention::trim(LogPosition keep) {
   kLog.info("log files before {} may be deleted disk_used={:.1f}", keep.v, disk_ratio() * 100);
-  context_.storage.propose_trim(keep, [this, keep](const Result<void>& done) {
+  context_.storage.propose_trim(keep, lifetime_.guard([this, keep](const Result<void>& done) {
     if (done) trimmed_to_ = keep;
     if (!done) kLog.warn("trimming the log was rejected: {}", done.error().message);
     end_round();
-  });
+  }));
 }
 
 }  // namespace gantry::broker

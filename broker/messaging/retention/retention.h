@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/queue/retention_hold.h"
@@ -101,6 +102,7 @@ class Retention final : private LifecycleListener {
   bool asked_ = false;      // run(true) was called meanwhile, and is repeated afterwards
   std::optional<LastMessage> last_message_;
   std::unique_ptr<runtime::Timer> timer_, repeat_timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker

@@ -209,38 +209,40 @@ std::optional<LogPosition> DelayLevel::needed_before(LogPosition limit) const {
 }
 
 void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> done) {
-  look_up(context_.storage.log(), [this, limit, done = std::move(done)](LogLookup& lookup) mutable {
-    storage::StoreView& storage = context_.storage;
-    index::ConsumeQueue* const waiting = queue();
-    if (!active() || waiting == nullptr || storage.is_importing() ||
-        correction_ != Correction::kNone ||
-        storage.proposals().feature_level() < state::kTimersLevel) {
-      return done();
-    }
-    next_ = std::max({next_, waiting->min(), storage.state().delays().next(level_)});
-    std::vector<std::pair<index::QueueEntry, std::string>> records;
-    std::size_t bytes = 0;
-    for (QueueOffset at = next_;
-         at < waiting->max() && records.size() < kRelocationsAtOnce && bytes < kLookupBytesMax;
-         ++at) {
-      const auto entry = waiting->at(at);
-      if (!entry || entry->position >= limit) break;
-      auto record = entry->blank() ? Result<std::string>() : lookup.record(entry->position);
-      if (lookup.complete() && is_transient_failure(record)) break;  // its file stays
-      records.emplace_back(*entry, std::move(record).value_or(""));
-      bytes += entry->blank() ? 0 : static_cast<std::size_t>(entry->size);
-    }
-    if (!lookup.complete()) return;
-    const bool goes_on =
-        !records.empty() && std::ranges::all_of(records, [this](const auto& record) {
-          return make_timer(record.first, record.second);
-        });
-    save_progress();
-    if (!goes_on) return done();
-    relocate_timer_ = context_.loop.after(
-        pause_after(bytes),
-        [this, limit, done = std::move(done)]() mutable { relocate(limit, std::move(done)); });
-  });
+  look_up(
+      context_.storage.log(),
+      lifetime_.guard([this, limit, done = std::move(done)](LogLookup& lookup) mutable {
+        storage::StoreView& storage = context_.storage;
+        index::ConsumeQueue* const waiting = queue();
+        if (!active() || waiting == nullptr || storage.is_importing() ||
+            correction_ != Correction::kNone ||
+            storage.proposals().feature_level() < state::kTimersLevel) {
+          return done();
+        }
+        next_ = std::max({next_, waiting->min(), storage.state().delays().next(level_)});
+        std::vector<std::pair<index::QueueEntry, std::string>> records;
+        std::size_t bytes = 0;
+        for (QueueOffset at = next_;
+             at < waiting->max() && records.size() < kRelocationsAtOnce && bytes < kLookupBytesMax;
+             ++at) {
+          const auto entry = waiting->at(at);
+          if (!entry || entry->position >= limit) break;
+          auto record = entry->blank() ? Result<std::string>() : lookup.record(entry->position);
+          if (lookup.complete() && is_transient_failure(record)) break;  // its file stays
+          records.emplace_back(*entry, std::move(record).value_or(""));
+          bytes += entry->blank() ? 0 : static_cast<std::size_t>(entry->size);
+        }
+        if (!lookup.complete()) return;
+        const bool goes_on =
+            !records.empty() && std::ranges::all_of(records, [this](const auto& record) {
+              return make_timer(record.first, record.second);
+            });
+        save_progress();
+        if (!goes_on) return done();
+        relocate_timer_ = context_.loop.after(
+            pause_after(bytes),
+            [this, limit, done = std::move(done)]() mutable { relocate(limit, std::move(done)); });
+      }));
 }
 
 // One record both advances this level and creates the timer. Returns false if the append fails.

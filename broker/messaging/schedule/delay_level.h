@@ -6,6 +6,7 @@
 
 #include <cstdint>
 
+#include "base/lifetime.h"
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/schedule/scheduler.h"
@@ -67,6 +68,7 @@ class DelayLevel final : private Scheduler::Source {
   enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
   bool has_skipped_ = false;  // `next_` is ahead of the offset in the log
   std::unique_ptr<runtime::Timer> relocate_timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker

@@ -364,26 +364,27 @@ std::optional<LogPosition> TimerDelivery::needed_before(LogPosition limit) const
 void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> done) {
   auto next = next_stored(limit, kMovesAtOnce);
   if (!next || next->empty() || !active()) return done();
-  look_up(context_.storage.log(), [this, limit, next = *std::move(next),
-                                   done = std::move(done)](LogLookup& lookup) mutable {
-    std::vector<Result<std::string>> records;
-    records.reserve(next.size());
-    for (const StoredTimer& stored : next) {
-      records.push_back(lookup.record(stored.timer.key.position));
-    }
-    if (!lookup.complete()) return;
-    std::size_t bytes = 0;
-    for (std::size_t i = 0; i < next.size(); ++i) {
-      if (is_transient_failure(records[i])) return done();  // its file stays
-      const std::string record = std::move(records[i]).value_or("");
-      bytes += record.size();
-      if (!active() || !write_again(next[i].timer, record)) return done();
-      stored_from_ = next[i].offset + 1;
-    }
-    move_timer_ = context_.loop.after(
-        pause_after(bytes),
-        [this, limit, done = std::move(done)]() mutable { relocate(limit, std::move(done)); });
-  });
+  look_up(
+      context_.storage.log(), lifetime_.guard([this, limit, next = *std::move(next),
+                                               done = std::move(done)](LogLookup& lookup) mutable {
+        std::vector<Result<std::string>> records;
+        records.reserve(next.size());
+        for (const StoredTimer& stored : next) {
+          records.push_back(lookup.record(stored.timer.key.position));
+        }
+        if (!lookup.complete()) return;
+        std::size_t bytes = 0;
+        for (std::size_t i = 0; i < next.size(); ++i) {
+          if (is_transient_failure(records[i])) return done();  // its file stays
+          const std::string record = std::move(records[i]).value_or("");
+          bytes += record.size();
+          if (!active() || !write_again(next[i].timer, record)) return done();
+          stored_from_ = next[i].offset + 1;
+        }
+        move_timer_ = context_.loop.after(
+            pause_after(bytes),
+            [this, limit, done = std::move(done)]() mutable { relocate(limit, std::move(done)); });
+      }));
 }
 
 // Returns false if the append fails.

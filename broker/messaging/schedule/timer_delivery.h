@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/string_hash.h"
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/append/message_appender.h"
@@ -129,6 +130,7 @@ class TimerDelivery final : private LifecycleListener,
   StringMap<TopicCounts> counts_;
   TimerCensus census_{context_, *this};
   std::unique_ptr<runtime::Timer> move_timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker

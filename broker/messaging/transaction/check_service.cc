@@ -108,22 +108,22 @@ void CheckService::relocate_from(LogPosition from, LogPosition limit,
     return appender_.when_committed(
         log.end(), [done = std::move(done)](MessageAppender::Outcome) mutable { done(); });
   }
-  read(std::move(slice),
-       [this, limit, relocates, done = std::move(done)](const std::shared_ptr<Slice>& due) mutable {
-         std::size_t bytes = 0;
-         for (const Due& each : *due) {
-           bytes += each.bytes.size();
-           const auto half = protocol::decode_record(each.bytes);
-           if (!half || ender_.find(each.half) == nullptr) continue;
-           if (!relocates) give_up(*half);
-           if (relocates && !ender_.relocate(*half)) return done();
-         }
-         relocation_timer_ = context_.loop.after(
-             pause_after(bytes),
-             [this, next = due->back().half + 1, limit, done = std::move(done)]() mutable {
-               relocate_from(next, limit, std::move(done));
-             });
-       });
+  read(std::move(slice), lifetime_.guard([this, limit, relocates, done = std::move(done)](
+                                             const std::shared_ptr<Slice>& due) mutable {
+    std::size_t bytes = 0;
+    for (const Due& each : *due) {
+      bytes += each.bytes.size();
+      const auto half = protocol::decode_record(each.bytes);
+      if (!half || ender_.find(each.half) == nullptr) continue;
+      if (!relocates) give_up(*half);
+      if (relocates && !ender_.relocate(*half)) return done();
+    }
+    relocation_timer_ = context_.loop.after(
+        pause_after(bytes),
+        [this, next = due->back().half + 1, limit, done = std::move(done)]() mutable {
+          relocate_from(next, limit, std::move(done));
+        });
+  }));
 }
 
 void CheckService::act(const std::shared_ptr<Slice>& slice) {

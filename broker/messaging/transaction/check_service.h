@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "broker/common/log_lookup.h"
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/client/client_manager.h"
@@ -64,6 +65,7 @@ class CheckService final : private Scheduler::Source {
   TransactionEnder& ender_;
   LogPosition next_;  // where the round continues; 0 between rounds
   std::unique_ptr<runtime::Timer> relocation_timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker

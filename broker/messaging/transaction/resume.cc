@@ -48,8 +48,8 @@ Verdict store_half(MessageAppender& appender, const protocol::RecordView& record
 }  // namespace
 
 void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done) {
-  look_up_messages(context_, [this, given_up, check = std::move(check),
-                              done = std::move(done)](LogLookup& lookup) mutable {
+  look_up_messages(context_, lifetime_.guard([this, given_up, check = std::move(check),
+                                              done = std::move(done)](LogLookup& lookup) mutable {
     if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
     const auto stored = lookup.record(given_up);
     if (!lookup.complete()) return;
@@ -64,7 +64,7 @@ void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done)
                          "the message is for a topic that this user may not update"));
     }
     if (auto ok = store_half(appender_, *record, done); !ok) done(ok);
-  });
+  }));
 }
 
 }  // namespace gantry::broker

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/lifetime.h"
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
@@ -53,6 +54,7 @@ class Transactions final : private LifecycleListener, public RetentionHold {
   TransactionEnder ender_;
   EndRequests end_requests_;
   CheckService checks_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker
