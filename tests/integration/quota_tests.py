@@ -30,6 +30,7 @@ from tier_tests import pop, topic_ext
 from wire import remoting
 
 FLOW_CONTROL, SEND_REPLY, PUSH_REPLY, GET_QUOTAS = 215, 325, 326, 290012
+PULL, HEARTBEAT, SEND_BACK, GET_ALL_GROUPS, RESET_OFFSET, GET_GROUP, SET_REQUEST_MODE = 11, 34, 36, 201, 222, 352, 401
 BURST_SECONDS = 1.5  # a full bucket, and the debt
 SECURED = ("authenticationEnabled=true", FIRST_USER, MEMBERS)
 
@@ -269,6 +270,34 @@ def counts(context):
         assert status(Client(leader.grpc, ALICE).route("first")) == "TOO_MANY_REQUESTS"
         rpc.close()
         until("the free place", lambda: third.call(310, send_ext("first", 0), b"x").code == 0)
+
+
+@test("quota.every-request-that-creates-a-group-counts-for-its-user")
+def group_creations(context):
+    _, leader, _ = secured_set(context)
+    assert call(leader.address, ADMIN, 17, topic_ext("T")).code == 0
+    position = int(call(leader.address, ADMIN, 310, send_ext("T", 0), b"x").ext["msgId"][16:], 16)
+    limit(leader, "user", "alice", ADMIN, groups=1)
+
+    def created_by(user, prefix):
+        # The broker handles so long a heartbeat in several parts.
+        consumers = [{"groupName": f"{prefix}{number}", "messageModel": "CLUSTERING"} for number in range(100)]
+        mode = {"topic": "T", "consumerGroup": prefix + "mode", "mode": "POP"}
+        with remoting.Connection(leader.address, user=user) as client:
+            assert client.call(HEARTBEAT, {}, json.dumps({"clientID": prefix, "consumerDataSet": consumers}).encode()).code == 0
+            client.call(PULL, {**pull_ext("T", 0, 0), "consumerGroup": prefix + "pull"})
+            pop(client, prefix + "pop", "T")
+            client.call(SEND_BACK, {"group": prefix + "back", "offset": str(position), "delayLevel": "1"})
+            client.call(310, send_ext(f"%RETRY%{prefix}send", 0), b"x")
+            client.call(RESET_OFFSET, {"topic": "T", "group": prefix + "reset", "timestamp": "0", "isForce": "true"})
+            client.call(GET_GROUP, {"group": prefix + "config"})
+            client.call(SET_REQUEST_MODE, {}, json.dumps(mode).encode())
+            assert client.call(310, send_ext("T", 0), b"commits all of that").code == 0
+        groups = json.loads(call(leader.address, ADMIN, GET_ALL_GROUPS, {}).body)["subscriptionGroupTable"]
+        return [name for name in groups if name.startswith(prefix)]
+
+    assert len(unlimited := created_by(ADMIN, "free_")) == 107, unlimited
+    assert (limited := created_by(ALICE, "alice_")) == ["alice_0"], limited
 
 
 @test("quota.a-connection-beyond-the-limit-completes-its-work")

@@ -21,6 +21,6 @@ target_compile_definitions(broker_rig_test PRIVATE
 gantry_test(NAME broker_clock_test LABEL unit SRCS broker_rig.cc clock_set_test.cc store_time_test.cc
             DEPS broker_app net protocol runtime)
 gantry_test(NAME broker_group_test LABEL unit
-            SRCS ha_status_test.cc leader_forwarder_test.cc state_comparison_test.cc
+            SRCS ha_status_test.cc leader_forwarder_test.cc lifecycle_test.cc state_comparison_test.cc
             DEPS broker_app net protocol runtime)
 set_tests_properties(broker_rig_test PROPERTIES COST 100)  # the longest, so it starts first
