@@ -15,10 +15,10 @@ namespace {
 
 constexpr Logger kLog("access");
 constexpr Logger kAudit("audit");
-constexpr std::size_t kAllowedMax = 8;  // that a session remembers
+constexpr std::size_t kAllowedMax = 8;  // cached permissions per session
 constexpr access::Actions kChanges = access::kCreate | access::kUpdate | access::kDelete;
 
-// `codes`: numbers with commas between them.
+// `codes` is a comma-separated list of numbers.
 bool is_listed(std::string_view codes, std::int32_t code) {
   if (codes.empty()) return false;
   const std::vector<std::string> items = config::split_list(codes, ',');
@@ -141,7 +141,7 @@ std::expected<void, std::string> AccessControl::authenticate(Session& session, c
   const access::User* const known = users.find(name);
   const bool is_member = is_by(claim, context_.member.get());
   const bool is_first = known == nullptr && is_by(claim, first_user_.get());
-  // An unknown user gets the same answer as a wrong signature: nobody learns who there is.
+  // An unknown user gets the same response as a wrong signature, so user names stay secret.
   if (!is_member && !is_first && (known == nullptr || !claim.is_signed_with(known->password))) {
     logins_.failed(address, now_us);
     session = {};
@@ -265,7 +265,7 @@ MessageCheck AccessControl::message_check(Client client, std::string_view source
 
 void AccessControl::note_change(const RequestTraits& traits, const Exchange& exchange,
                                 std::string_view user) {
-  // The member that serves it notes it.
+  // Only the member that serves the request writes the audit line.
   if (traits.decides != Decides::kAnyMember && !context_.storage.accepting()) return;
   find_needs(traits, exchange);
   std::vector<std::string> changes;

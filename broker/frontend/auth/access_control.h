@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets a request through if its user may make it: the user's password has signed it, and rules
-// allow what it wants (RequestTraits::needs). It is a filter before every handler, with the meaning
-// of RocketMQ's access control (ACL 2.0). For the requests with which clients send and consume, a
-// connection proves its user once and then from time to time. Log shard only.
+// Authenticates and authorizes each request before its handler runs, like RocketMQ's ACL 2.0. The
+// request must be signed with its user's password, and the user's rules must allow its
+// RequestTraits::needs. For sends and other frequent requests, authentication is cached per
+// connection for a limited time. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -29,15 +29,15 @@ using remoting::Exchange;
 
 class AccessControl final : private LifecycleListener {
  public:
-  // `first_user`: counts until there is a user of that name.
+  // `first_user` is a super user until the user table has an entry with that name.
   AccessControl(BrokerContext& context, access::LiveCredentials first_user)
       : LifecycleListener(context.lifecycle, Stage::kFrontend),
         context_(context),
         first_user_(std::move(first_user)) {}
 
-  // False: it has been refused and answered.
+  // Returns false if it has rejected the request and sent the response.
   bool admit(const RequestTraits& traits, Exchange& exchange);
-  // The same for a call of another protocol, which proves its user every time. Returns why not.
+  // check() admits the calls of other protocols, and authenticates every one of them.
   struct Claim {
     std::string_view user;
     const std::string& address;
@@ -49,10 +49,9 @@ class AccessControl final : private LifecycleListener {
   };
   std::expected<void, Denial> check(std::string_view call, const Claim& claim, const Needs& needs);
 
-  // Of a request that was admitted. Without access control everybody is one.
+  // Whether an admitted request has a super user's rights. All do if authentication is off.
   bool is_super(const protocol::CommandView& request) const;
-  // The user for whose quotas a request counts, if it is admitted. Empty: none, because it is
-  // anonymous or a member's own.
+  // The user whose quotas apply to an admitted request. Empty for anonymous users and members.
   std::string_view quota_user(const Exchange& exchange) const {
     return has_user_quotas() ? quota_user(exchange.request()) : std::string_view();
   }
@@ -60,9 +59,9 @@ class AccessControl final : private LifecycleListener {
     return !context_.storage.state().quotas().all(protocol::QuotaKind::kUser).empty();
   }
   std::string_view quota_user(std::string_view claimed) const;
-  // For what turns out after the request was admitted; may outlive it.
+  // Checks topics that become known only after admission. The result may outlive the request.
   TopicCheck topic_check(const Exchange& exchange) const;
-  // For the messages that an admitted request reads from `source`, or by position if that is empty.
+  // Checks the messages that a request reads from `source`, or by position if that is empty.
   MessageCheck message_check(const Exchange& exchange, std::string_view source,
                              access::Actions actions = access::kSub) const {
     if (!checks_messages_of(source)) return {};
@@ -80,14 +79,14 @@ class AccessControl final : private LifecycleListener {
 
   struct Stats {
     std::uint64_t anonymous = 0;    // admitted without a user
-    std::uint64_t not_proved = 0;   // refused: who it is
-    std::uint64_t not_allowed = 0;  // refused: what it wants
+    std::uint64_t not_proved = 0;   // rejected by authentication
+    std::uint64_t not_allowed = 0;  // rejected by authorization
   };
   const Stats& stats() const { return stats_; }
 
  private:
   void on_session_ended(net::ConnectionId id) override { sessions_.erase(id); }
-  // What a connection has proved.
+  // The cached authentication of one connection.
   struct Session {
     struct Allowed {
       access::Kind kind;
@@ -98,15 +97,14 @@ class AccessControl final : private LifecycleListener {
     bool is_super = false;
     bool is_member = false;  // of this broker set
     std::int64_t proved_until_us = 0;
-    std::uint64_t users_version = 0;  // of the table when it was proved
-    std::vector<Allowed> allowed{};   // the latest, so that clients that repeat themselves are fast
+    std::uint64_t users_version = 0;  // the user table's version at authentication
+    std::vector<Allowed> allowed{};   // caches the latest granted permissions
   };
 
   MessageCheck request_message_check(const Exchange& exchange, std::string_view source,
                                      access::Actions actions) const;
   std::string_view quota_user(const protocol::CommandView& request) const;
   void find_needs(const RequestTraits& traits, const Exchange& exchange);
-  // These return why not.
   std::expected<void, std::string> authenticate(Session& session, const Claim& claim);
   std::expected<void, std::string> authorize(Session& session, const Needs& needs,
                                              const std::string& address);
@@ -120,7 +118,7 @@ class AccessControl final : private LifecycleListener {
   const access::LiveCredentials first_user_;
   std::unordered_map<net::ConnectionId, Session> sessions_;
   access::LoginLimit logins_;
-  Needs needs_;  // of the request at hand
+  Needs needs_;  // reused for each request
   Stats stats_;
   RateLimit refusals_{1000};
 };

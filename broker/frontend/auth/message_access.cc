@@ -15,7 +15,7 @@
 namespace gantry::broker {
 namespace {
 
-// Its messages wait for delivery to their REAL_TOPIC.
+// A staging topic holds messages that wait for delivery to their REAL_TOPIC.
 bool is_staging_topic(std::string_view topic) {
   return topic == state::kScheduleTopic || topic == state::kTimerTopic ||
          topic == state::kTransHalfTopic || topic == state::kTransCheckMaxTimeTopic ||

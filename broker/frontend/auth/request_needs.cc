@@ -37,7 +37,7 @@ void Needs::group(std::string_view name, access::Actions actions) {
 namespace needs {
 namespace {
 
-// What the handler cannot read it refuses, so nothing is needed for it.
+// A malformed body needs no permission, because the handler rejects it.
 template <class Body, class Use>
 void with_body(const protocol::CommandView& request, Use use) {
   const auto body = Body::from_json(request.body);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a request wants to do to what, for access control. Each row of the request table names one
-// of these functions (RequestTraits::needs). The names of resources are read where the handler
-// reads them. Pure functions; the views are valid as long as the request and the Needs.
+// The permissions that a request needs. Each row of the request table names one of these pure
+// functions (RequestTraits::needs), which must read resource names from the same fields as the
+// handler. The views are valid as long as the request and the Needs.
 #pragma once
 
 #include <algorithm>
@@ -21,15 +21,14 @@ class Needs {
  public:
   // All of them must be allowed.
   const std::vector<access::Wanted>& all() const { return wanted_; }
-  // Only super users may make it.
   bool only_super() const { return only_super_; }
-  // The same, but only while authorization is off, because no rule can grant it then.
+  // The request needs a super user while authorization is off, because no rule can grant it then.
   bool is_privileged() const { return is_privileged_; }
-  // It returns messages whose topics cannot be checked.
+  // The request returns messages whose topics cannot be checked.
   bool reads_any_topic() const { return reads_any_topic_; }
 
-  // A group's retry topic stands for the group, and a lite topic for the topic that it is in.
-  // Without a name: nothing, the handler refuses the request.
+  // A retry topic stands for its group, and a lite topic for its parent topic. An empty name needs
+  // no permission, because the handler rejects the request.
   void topic(std::string_view name, access::Actions actions);
   void group(std::string_view name, access::Actions actions);
   void every_topic(access::Actions actions) { add(access::Kind::kTopic, {}, actions); }
@@ -38,14 +37,14 @@ class Needs {
   void super_user() { only_super_ = true; }
   void privileged() { is_privileged_ = true; }
   void any_topic() { reads_any_topic_ = true; }
-  // For the next request, to a broker of this cluster.
+  // Resets the object for the next request.
   void begin(std::string_view cluster) {
     cluster_ = cluster;
     wanted_.clear();
     kept_.clear();
     only_super_ = is_privileged_ = reads_any_topic_ = false;
   }
-  // For names that are not in the header.
+  // Owns a name that is not in the header, so that its view stays valid.
   std::string_view keep(std::string name) { return kept_.emplace_back(std::move(name)); }
 
  private:
@@ -71,7 +70,7 @@ struct Field {
   char value[N];
 };
 
-// Without empty names and surrounding blanks, as handlers read such lists.
+// Splits a list as the handlers do: trims blanks and drops empty names.
 std::vector<std::string_view> names_in(std::string_view text, char separator);
 
 template <Field Name, access::Actions Wanted>
@@ -111,7 +110,7 @@ template <NeedsOf... Parts>
 void all_of(const protocol::CommandView& request, Needs& out) {
   (Parts(request, out), ...);
 }
-// A topic that old clients leave out: then it concerns the cluster.
+// Old clients omit the topic. They need the permission on the cluster instead.
 template <Field Name, access::Actions Wanted>
 void topic_or_cluster(const protocol::CommandView& request, Needs& out) {
   if (request.ext.get(Name.view()).empty()) return out.cluster(Wanted);
@@ -121,13 +120,12 @@ void topic_or_cluster(const protocol::CommandView& request, Needs& out) {
 inline void only_super_users(const protocol::CommandView& /*request*/, Needs& out) {
   out.super_user();
 }
-// Every user may.
 inline void nothing(const protocol::CommandView& /*request*/, Needs& /*needs*/) {}
 
-// A consumer asks for messages of a topic, or answers for them.
+// A consumer reads or acks messages of a topic.
 inline constexpr NeedsOf consumes =
     all_of<topic<"topic", access::kSub>, group<"consumerGroup", access::kSub>>;
-// To a group's retry topic only its consumers send.
+// Only a group's consumers send to its retry topic.
 template <Field Name>
 void sends(const protocol::CommandView& request, Needs& out) {
   const std::string_view name = request.ext.get(Name.view());

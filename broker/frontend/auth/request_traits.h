@@ -12,23 +12,23 @@ enum class Decides : std::uint8_t {
   kAnyMember,
   // It changes state or must see every earlier change: sends, commits, locks, administration.
   kLeader,
-  // It only asks for what the leader knows best. Without a leader, any member answers as far as it
-  // knows. A follower may know an older offset, or none where there is one: a consumer would begin
-  // at the end of its queue then.
+  // A read that prefers the leader. A follower may lack an offset or have an older one, and without
+  // an offset a consumer starts at the end of its queue. If there is no leader, any member
+  // responds.
   kLeaderIfThereIsOne,
 };
 
 struct RequestTraits {
   Decides decides = Decides::kAnyMember;
-  bool at_fast_port = true;       // RocketMQ's "VIP" port answers it as well
-  bool carries_messages = false;  // which have a limit of their own (maxMessageSize)
-  // Clients send and consume with it: a connection proves its user only now and then.
+  bool at_fast_port = true;       // also served at RocketMQ's "VIP" port
+  bool carries_messages = false;  // maxMessageSize limits the body
+  // Clients send or consume with this request, so its authentication is cached.
   bool frequent = false;
   // Tools repeat it at every member, so followers always forward it.
   bool is_administration = false;
   NeedsOf needs = needs::only_super_users;
 };
-// Of consumers, which answer for each message.
+// The traits of requests that a consumer sends for each message.
 inline constexpr RequestTraits kAcknowledges{
     .decides = Decides::kLeader, .frequent = true, .needs = needs::consumes};
 constexpr RequestTraits anybody_serves(NeedsOf needs) { return {.needs = needs}; }

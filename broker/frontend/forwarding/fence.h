@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps a forwarded request from being served after its forwarder has abandoned it and moved on
-// (ADR 0046). The first forwarder gives each request a fencing token, further hops pass that on
-// unchanged, and the leader checks it just before it serves the request. Log shard only.
+// Keeps a forwarded request from being served after its forwarder has abandoned it (ADR 0046). The
+// first forwarder gives each request a fencing token, further hops leave the token unchanged, and
+// the leader checks it just before it serves the request. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ class FencingTokens {
   // `forwarder` stays the same across restarts, and the first epoch follows from `now_ms`.
   FencingTokens(std::string forwarder, std::int64_t now_ms);
 
-  // The term in which the leader of `set` is believed to be. `known`: from Raft, for the own set.
+  // The latest known term of `set`. For this broker's own set, `known` is Raft's term.
   Term term_of(std::string_view set, Term known) const;
   std::string token(Term term) const;
   // A request may still be in flight, although nobody waits for it. Later ones fence it off.
@@ -41,7 +41,7 @@ class FencingTokens {
 // The leader's side.
 class Fence {
  public:
-  // The response to a request whose token `text` is outdated in `term`; nullopt: serve it.
+  // Fails with the response to send if the token `text` is outdated in `term`.
   std::expected<void, protocol::Command> admit(std::string_view text, Term term);
 
  private:

@@ -7,9 +7,9 @@ namespace gantry::broker {
 
 // The born host of a forwarded request, "ip:port".
 inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
-// How often it has been forwarded: leadership may have gone on meanwhile, but not for ever.
+// The number of times that the request has been forwarded; see LeaderRoute::kHopsMax.
 inline constexpr std::string_view kForwardHops = "gantryForwardHops";
-// The user of a request that another member has passed on. Only members may say it.
+// The user of a forwarded request. Only members may send this field.
 inline constexpr std::string_view kForwardedUser = "gantryUser";
 
 }  // namespace gantry::broker

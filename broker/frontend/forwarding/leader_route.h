@@ -24,7 +24,7 @@ inline constexpr std::string_view kAfterStallRemark =
 
 class LeaderRoute {
  public:
-  // Leadership may move on while a request is in flight, but not for ever.
+  // Leadership may move while a request is in flight. The limit prevents forwarding loops.
   static constexpr std::int32_t kHopsMax = 3;
 
   LeaderRoute(runtime::Loop& loop, std::function<std::string()> address)

@@ -22,7 +22,7 @@ class StallDetector {
   StallDetector(runtime::Loop& loop, const Clock& clock)
       : clock_(clock), timer_(loop.every(std::chrono::milliseconds(100), [this] { tick(); })) {}
 
-  // Also before the timer has run again: sockets may be read first.
+  // Also detects a stall before the timer has run again, because sockets may be read first.
   bool is_after_stall() const {
     const std::int64_t now_us = clock_.steady_us();
     return now_us < until_us_ || now_us - ticked_us_ > kStallUs;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What consumers say about a message that they have: AckMessage, ChangeInvisibleDuration and
-// ForwardMessageToDeadLetterQueue. With Keep, a broker speaks for them.
+// AckMessage, ChangeInvisibleDuration and ForwardMessageToDeadLetterQueue, and the internal method
+// Keep, with which a broker renews or releases messages for a consumer.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -45,7 +45,7 @@ struct Held {
   Standing standing;
 };
 
-// nullopt: the call is taken care of.
+// Returns nullopt if the call was rejected, forwarded or deferred.
 template <class Request>
 std::optional<Held> find(Service& service, const CallPtr& call, const Request& request) {
   const auto receipt = Receipt::parse(request.receipt());
@@ -182,7 +182,7 @@ void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterReque
   }
   const auto held = find(service, call, request);
   if (!held) return;
-  // Clients repeat this call until it succeeds. Whoever has the message now decides about it.
+  // Clients repeat this call until it succeeds, so an outdated receipt succeeds without effect.
   if (held->standing != Standing::kHeld) return call->succeed();
   service.context.messaging.pops.dead_letter(held->of, held->receipt.delivery,
                                              held->receipt.position, service.answer_later(call));

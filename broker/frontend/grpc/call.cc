@@ -10,7 +10,7 @@
 namespace gantry::broker::grpc {
 namespace {
 
-constexpr std::size_t kFixedBytes = 1024;  // the call, and what waits with it
+constexpr std::size_t kFixedBytes = 1024;  // the estimated overhead of a waiting call
 constexpr std::size_t kProofBytesMax = 512;
 
 }  // namespace

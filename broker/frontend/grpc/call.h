@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One request until it is answered. It may come from a client, from another broker that passes it
-// on, or from this broker itself. A call that cannot be served yet is served again from its bytes,
-// so handlers have no effect before they know that they will answer. Log shard only.
+// One gRPC request in flight, from a client, a forwarding broker or this broker itself. A deferred
+// call is served again from its bytes, so a handler must have no effect until it knows that it will
+// respond. Log shard only.
 #pragma once
 
 #include <functional>
@@ -30,7 +30,7 @@ struct Caller {
 };
 
 Caller caller_of(const grpc_server::GrpcStream& stream);
-// nullopt: the caller may do what `needs` says.
+// Succeeds if the caller is authenticated and has the permissions in `needs`.
 std::expected<void, AccessControl::Denial> authorize_call(AccessControl& control,
                                                           std::string_view method,
                                                           const Caller& caller, const Needs& needs);
@@ -52,27 +52,27 @@ class Call {
   std::int64_t began_us = 0, deadline_us = 0;  // by the monotonic clock
 
   std::shared_ptr<grpc_server::GrpcStream> stream;  // set if the client is connected to this broker
-  net::ConnectionId via = 0;                        // set if another broker has passed it on
+  net::ConnectionId via = 0;                        // set if another broker has forwarded it
   const ConnectionDirectory* connections = nullptr;  // with `via`
   std::int32_t hops = 0;
-  std::string token;  // of its first forwarder, see Fence; empty: this broker would be the first
-  // With `token`: returns the call to that forwarder, which alone may repeat it.
+  std::string token;  // see Fence; empty if no broker has forwarded the call yet
+  // Returns a call that has a token to its first forwarder, which alone may repeat it.
   std::function<void(protocol::Command)> reject;
-  // What the first broker has chosen. The others do not choose again.
+  // The first broker chooses the destination, and later hops keep it.
   std::string chosen_set;
   std::int32_t chosen_queue = -1;
 
-  std::string order;        // calls with the same one do not overtake each other while they wait
-  bool is_watched = false;  // by Leases
+  std::string order;             // waiting calls with the same key keep their order
+  bool is_watched = false;       // by Leases
   std::string text_of_refusals;  // see wire::Answer
-  // Takes the answer: its status, and its messages with their prefixes.
+  // Receives the response: its status, and its length-prefixed messages.
   std::function<void(Call&, wire::Code, std::string frames)> on_answer;
 
   bool is_cancelled() const {
     return stream != nullptr ? !stream->is_open() : via != 0 && connections->find(via) == nullptr;
   }
 
-  // Only the first of these counts.
+  // Only the first response to a call is sent.
   void answer(wire::Code code, std::string frames);
   void answer(const auto& response) { answer(response.status().code(), frame_of(response)); }
   void succeed(std::string_view text = {});

@@ -58,7 +58,7 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
   }
   const auto session = service.clients.find_or_add(*call);
   if (session == nullptr) return;
-  settings.clear_retries();  // the broker decides about them
+  settings.clear_retries();  // the broker sets the retry policy
   use_stream(service, *call, *session);
   if (const auto ok = service.clients.set_settings(session, with_topics_of(*session, settings));
       !ok)
@@ -100,7 +100,7 @@ protocol::LiteSubscription subscription_of(const Call& call, const wire::LiteReq
   return wanted;
 }
 
-// The first failure is the answer, or else the last success.
+// Responds with the first failure, or else with the last success.
 void pass_to_all_sets(Service& service, const CallPtr& call, const wire::LiteRequest& request) {
   const Route* const route = service.relay.route_for(call, request.topic().name());
   if (route == nullptr) return;
@@ -137,7 +137,7 @@ void on_configure(Service& service, const CallPtr& call, wire::Telemetry& reques
 void on_heartbeat(Service& service, const CallPtr& call, wire::GroupRequest& request) {
   const auto session = service.clients.find_or_add(*call);
   if (session == nullptr) return;
-  // It is a few bytes, but registering a client of many topics is much work.
+  // Throttled: a heartbeat is small, but registering a client of many topics is expensive.
   const std::int64_t now_us = service.context.clock.steady_us();
   if (now_us < session->next_heartbeat_us) return call->succeed();
   session->next_heartbeat_us = now_us + kBetweenHeartbeatsUs;
@@ -159,8 +159,8 @@ void on_farewell(Service& service, const CallPtr& call, wire::GroupRequest& requ
   call->succeed();
 }
 
-// Each broker on the way takes note, so that commands find their way back. Whoever is nearer to the
-// stream of a client knows better.
+// Each hop records the connection, so that commands can travel back to the client. A broker that
+// already has a better path to the client's stream keeps its own settings for it.
 void on_announcement(Service& service, const CallPtr& call, wire::Announcement& request) {
   Clients& clients = service.clients;
   if (call->via != 0) {

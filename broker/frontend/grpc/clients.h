@@ -21,13 +21,13 @@ class Clients {
  public:
   explicit Clients(Service& service);
 
-  // Null: there is none. `key`: see Caller.
+  // `key` is Caller::key(). Returns null for an unknown client.
   std::shared_ptr<Session> find(std::string_view key) const;
   const StringMap<std::shared_ptr<Session>>& all() const { return sessions_; }
-  // Null: there is no room for another one, and the call has been refused.
+  // Rejects the call and returns null if the memory budget is exhausted.
   std::shared_ptr<Session> find_or_add(Call& call);
 
-  // Each of these counts as a heartbeat. They return why the client is not registered.
+  // Both count as a heartbeat, and fail if the client cannot be registered.
   std::expected<void, Problem> set_settings(const std::shared_ptr<Session>& session,
                                             wire::Settings settings);
   std::expected<void, Problem> note_alive(const std::shared_ptr<Session>& session);
@@ -37,7 +37,7 @@ class Clients {
   // Commands for the client go to the broker at the other end of that connection.
   void reach_via(Session& session, net::ConnectionId id);
   void remove(const std::shared_ptr<Session>& session);
-  // The same for a client whose Telemetry stream has ended, or which has said that it stops.
+  // Removes a client that has stopped or ended its Telemetry stream, and records the time.
   void note_left(const std::shared_ptr<Session>& session);
   // The client has left, and has not been heard since. `heard_us`: when the caller last heard it.
   bool has_left(const std::string& key, std::int64_t heard_us) const;
@@ -59,7 +59,7 @@ class Clients {
   const std::size_t bytes_max_;
   memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t bytes_ = 0;
-  std::size_t lookups_ = 0;  // of routes, for which announcements wait
+  std::size_t lookups_ = 0;  // route lookups in flight for announcements
   SessionId last_id_;
   StringMap<std::shared_ptr<Session>> sessions_;
   StringMap<std::int64_t> left_us_;  // by key, for channelExpiredTimeout

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Texts that clients get with a message and give back unchanged. They say all that is needed, so
-// any broker can act on them, also after a failover. Pure functions.
+// Opaque handles that clients receive and send back. They are self-contained, so any broker can act
+// on them, also after a failover. Pure functions.
 #pragma once
 
 #include <optional>

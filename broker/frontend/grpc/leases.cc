@@ -17,7 +17,7 @@ constexpr std::size_t kLeaseBytes = 768;
 constexpr std::chrono::milliseconds kPeriod{250};
 // A consumer that stops still acknowledges what it is working on.
 constexpr std::int64_t kAfterFarewellMs = 1000;
-// The messages of an unconfirmed response come back after this time.
+// The messages of an unconfirmed response are redelivered after this time.
 constexpr std::int64_t kUnconfirmedMaxUs = 120'000'000;
 // A client that makes a call this long after a response was not paused when that arrived.
 constexpr std::int64_t kArrivalUs = 500'000;
@@ -195,7 +195,7 @@ void Leases::give_back(const Caller& caller, const std::string& group, const std
   keep(batch, 0);
 }
 
-// After a third of the time, so that one renewal may fail.
+// Renews after a third of the invisible time, so that one renewal may fail.
 void Leases::renew_due() {
   const config::BrokerConfig& config = service_.context.config;
   const std::int64_t now_us = service_.context.clock.steady_us();

@@ -27,16 +27,16 @@ class Leases {
  public:
   explicit Leases(Service& service);
 
-  // Looks at the answer to this call of a client, and at what becomes of it.
+  // Hooks into the response to a receive, to renew its messages or release them if it is lost.
   void watch(Call& call, const wire::ReceiveRequest& request);
-  // Any call of a client.
+  // Called for every call of a client, as evidence that the client is running.
   void note_heard(const Call& call);
-  // The consumer has answered for the message.
+  // Stops renewing a message for which the consumer has responded.
   void forget(const Call& call, const std::string& group, const std::string& receipt);
-  // Empty: the consumer has no such message.
+  // Returns an empty string if the consumer holds no such message.
   std::string receipt_of(const Call& call, const std::string& group,
                          std::string_view message_id) const;
-  // The client has said that it stops.
+  // Makes the messages of a stopping client visible again after a short delay.
   void release(const Call& call, const std::string& group);
   // Makes messages that were not delivered visible again, also if the leader changes.
   void give_back(const Caller& caller, const std::string& group, const std::string& topic,
@@ -49,7 +49,7 @@ class Leases {
     std::int64_t heard_us = 0;
     std::vector<std::weak_ptr<Batch>> unconfirmed{};
   };
-  // One answer to a receive.
+  // One response to a receive.
   struct Batch {
     Caller caller;
     std::string group, topic;
@@ -59,7 +59,7 @@ class Leases {
     std::int64_t deadline_us = 0;  // of its call
     bool has_arrived = false;      // at the other end of the connection
     bool was_client_running = false;
-    bool is_client_gone = false;  // so it was not renewed the last time
+    bool is_client_gone = false;  // the last renewal was skipped for this reason
     std::shared_ptr<Holder> holder{};
     StringMap<std::string> messages{};  // their ids by receipt
 
@@ -74,7 +74,7 @@ class Leases {
   void forget(const std::string& consumer, const std::string& receipt);
   void forget_all(const Batch& batch);
   void renew_due();
-  // 0: gives the messages back.
+  // Renews the invisible time at the leader. A time of 0 makes the messages visible at once.
   void keep(const BatchPtr& batch, std::int64_t invisible_ms);
 
   Service& service_;

@@ -26,7 +26,7 @@ constexpr int kPropertiesMax = 128;
 constexpr std::size_t kPropertyBytesMax = 16U << 10;
 constexpr std::size_t kGroupBytesMax = 63;
 constexpr std::int64_t kFirstCheckMaxMs = 3'600'000;
-constexpr std::size_t kUnpackedBytesMax = 12U << 20;  // with the rest, it fits a frame of remoting
+constexpr std::size_t kUnpackedBytesMax = 12U << 20;  // the response must fit a remoting frame
 
 // Users neither set nor see these, except that producers name light message queues.
 bool is_system_property(std::string_view name) {
@@ -72,7 +72,7 @@ bool is_system_property(std::string_view name) {
   return kNames.contains(name) || name.starts_with("__GANTRY");
 }
 
-// Two of them separate stored properties.
+// Stored properties use two control characters as separators.
 bool has_control_character(std::string_view text) {
   return std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7F; });
 }
@@ -142,7 +142,7 @@ std::expected<void, Problem> check_properties(const wire::Message& message) {
                           message.properties_size(), bytes, kPropertiesMax, kPropertyBytesMax)});
 }
 
-// 0 if it is none.
+// Returns 0 if the text is not a number.
 template <class Number>
 Number number_in(std::string_view text) {
   Number number = 0;
@@ -191,7 +191,7 @@ std::string md5_of(std::string_view bytes) {
   return text;
 }
 
-// A body that cannot be unpacked is called compressed, so that no client takes it for the content.
+// A body that cannot be decompressed is marked as GZIP, so that no client treats it as plain.
 void fill_body(wire::Message& message, const protocol::RecordView& record) {
   wire::SystemProperties& system = *message.mutable_system();
   system.set_encoding(wire::IDENTITY);

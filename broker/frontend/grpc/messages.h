@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages as gRPC clients have them, and as they are stored. Pure functions.
+// Converts between gRPC messages and stored records. Pure functions.
 #pragma once
 
 #include <span>
@@ -11,18 +11,18 @@
 
 namespace gantry::broker::grpc {
 
-// By what the message carries. Only a transaction is known by what the client says.
+// Derives the type from the message's properties. The declared type counts only for transactions.
 wire::MessageType type_of(const wire::SystemProperties& system);
-// A topic without the attribute message.type takes what MIXED takes.
+// A topic without the attribute message.type accepts the same types as MIXED.
 std::span<const wire::MessageType> types_taken_by(const protocol::TopicConfig& topic);
 
-// Why the message cannot be stored, whatever its topic is.
+// Runs the checks that do not depend on the topic.
 std::expected<void, Problem> check(const wire::Message& message, std::size_t body_bytes_max);
-// Of a message that has passed check().
+// The message must have passed check().
 std::string stored_properties(const wire::Message& message);
 
-// Everything but what belongs to one delivery. Compressed bodies are unpacked, because gRPC clients
-// know other methods than remoting clients do.
+// Fills all fields except those of a single delivery. Bodies are decompressed, because gRPC and
+// remoting clients support different compression methods.
 void fill(wire::Message& message, const protocol::RecordView& record, std::string_view topic);
 
 }  // namespace gantry::broker::grpc

@@ -14,7 +14,7 @@
 namespace gantry::broker::grpc {
 namespace {
 
-// Two bytes of a request can become an object of a hundred, so only bodies may be large.
+// Parsing can turn two bytes into a 100-byte object, so only message bodies may be large.
 constexpr std::size_t kFieldBytesMax = 256U << 10;
 constexpr std::size_t kClientIdBytesMax = 255;
 constexpr std::size_t kArenaBytes = 2048;  // enough for usual requests
@@ -53,7 +53,7 @@ bool is_too_large(std::string_view bytes) {
   return true;
 }
 
-// The topics and groups that a request names, and what it wants to do with them.
+// Validates the topic and group names of a request, and checks the permissions for them.
 class Names {
  public:
   explicit Names(const Service& service) : service_(service) {}
@@ -80,7 +80,7 @@ class Names {
   }
 
   std::expected<void, Problem> check(const Call& call) const {
-    // A broker has checked the user: this one, or another that has proved who it is.
+    // Internal calls come from an authenticated broker, which has already checked the user.
     if (call.method.kind == Method::Kind::kInternal) return valid();
     const Caller& caller = call.caller;
     if (caller.client_id.empty() || caller.client_id.size() > kClientIdBytesMax) {
@@ -155,7 +155,7 @@ bool is_exempt_from_connection_quota(const Method& method) {
   return std::ranges::find(kExempt, method.name) != kExempt.end();
 }
 
-// The address of the peer stands for its connection, and differs from all ids of remoting.
+// The pointer to the peer identifies its connection. The top bit sets it apart from remoting ids.
 Verdict admit_connection(Service& service, const Call& call) {
   const std::string_view user = service.quota_user(call.caller);
   if (user.empty() || call.stream == nullptr || is_exempt_from_connection_quota(call.method))
@@ -185,7 +185,7 @@ void serve(Service& service, const CallPtr& call) {
          fmt::format("the request is not a valid request of {}, or a string in it is not UTF-8",
                      call->method.name)});
   }
-  // Java clients take the handle of the answer before they look at its status.
+  // Java clients take the handle of the response before they look at its status.
   if constexpr (std::is_same_v<Request, wire::InvisibleTimeRequest>)
     call->text_of_refusals = request.receipt();
   Names names(service);

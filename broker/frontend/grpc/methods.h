@@ -24,7 +24,7 @@ struct Method {
 };
 
 std::span<const Method> methods();
-// Null: there is none of that name.
+// Returns null for an unknown name.
 const Method* find_method(std::string_view name);
 
 // route_handlers.cc

@@ -10,7 +10,7 @@
 namespace gantry::broker::grpc {
 namespace {
 
-// A request must fit into a frame of remoting, to be passed on.
+// A request must fit into a remoting frame, so that it can be forwarded.
 constexpr std::size_t kRequestBytesMax = protocol::kFrameBytesMax - (128U << 10);
 
 }  // namespace
@@ -97,7 +97,7 @@ std::string_view status_name(std::int32_t code) { return wire::Code_Name(code); 
 
 namespace gantry::broker {
 
-// It names the address of a client, so only brokers may send it, which are super users.
+// A forwarded call states its client's address, so only super users such as brokers may send it.
 std::span<const Row> grpc_requests() {
   static constexpr auto kRows = std::to_array<Row>({
       {protocol::RequestCode::kGrpcCall,

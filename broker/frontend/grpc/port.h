@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The gRPC ports of a broker, and all that the rest of the broker knows of gRPC. Without a port, it
-// still serves the calls that other brokers pass on. Log shard only.
+// The gRPC ports, and the broker's only interface to gRPC. Even without a port, it serves the calls
+// that other brokers forward. Log shard only.
 #pragma once
 
 #include <functional>
@@ -31,7 +31,7 @@ class Port final : private LifecycleListener {
 
   // Does nothing if the configuration has no port.
   Result<void> listen();
-  std::uint16_t number() const { return number_; }  // 0: none
+  std::uint16_t number() const { return number_; }  // 0 if it does not listen
   // Accepts no more connections, sends GOAWAY, and gives short calls a second to finish. Clients
   // repeat a call that began after GOAWAY by themselves, but not one that was cut off.
   void drain(std::function<void()> done);
@@ -51,14 +51,14 @@ class Port final : private LifecycleListener {
 
   HandlerContext& context_;
   const std::unique_ptr<Service> service_;
-  std::unique_ptr<admin::AdminService> admin_;  // null: it is switched off
+  std::unique_ptr<admin::AdminService> admin_;  // null if the Admin service is disabled
   std::optional<Listener> listener_, admin_listener_;
   std::unique_ptr<runtime::Timer> drain_timer_;
   std::uint16_t number_ = 0;
   raft::MemberId leader_;
 };
 
-// For the keys of BrokerStats::grpc.
+// These decode the keys of BrokerStats::grpc.
 std::string_view method_name(std::int32_t number);
 std::string_view status_name(std::int32_t code);
 

@@ -22,26 +22,27 @@ namespace {
 using protocol::ResponseCode;
 
 constexpr std::int64_t kInvisibleMinMs = 1000;
-constexpr std::int64_t kAnswerMs = 500;  // of the client's time, for the answer to arrive
+constexpr std::int64_t kAnswerMs = 500;  // reserved for the response to reach the client
 constexpr std::size_t kExpressionBytesMax = 32U << 10;
-// Unpacked bodies can make an answer much larger than the records. The rest is given back.
+// Decompression can make a response much larger than its records. Messages beyond this size become
+// visible again.
 constexpr std::size_t kAnswerBytes = 1U << 20;
 
-// What is needed of a request when its messages are there.
+// The parts of a request that are needed to build its response.
 struct Asked {
   std::string topic, name_space;
   std::string expression;  // of tags
   std::int64_t invisible_ms = 0;
   std::int32_t retries_max = 0;
   bool receipts_expire = false;
-  std::set<std::string, std::less<>> tags{};  // of the expression, but not while it waits
+  std::set<std::string, std::less<>> tags{};  // parsed only when messages have arrived
 };
 
 Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "no new message"}; }
 
-// Counts the messages that are taken out of an answer. If all are, the call looks for others, but
-// only after these are finished: the same attempt would get them again. If finishing one fails, so
-// does the call, and the client pauses before its next one.
+// Tracks the messages that are acked or dead-lettered instead of delivered. If none is left to
+// deliver, the call pops again, but only after these complete: the same attempt would get them
+// again. If one fails, so does the call, and the client pauses before its next one.
 class LeftOut {
  public:
   WhenDone add() {
@@ -65,11 +66,11 @@ class LeftOut {
   std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
-// False: the consumer must not get it.
+// Returns false if it acks or dead-letters the message instead.
 bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey& of,
                      const Receipt& receipt, const protocol::RecordView& record,
                      LeftOut& left_out) {
-  // The core compares the hashes of tags. Unlike remoting clients, these do not look again.
+  // PopService compares only tag hashes, and gRPC clients do not filter again.
   if (!asked.tags.empty() &&
       !asked.tags.contains(
           protocol::find_property(record.properties, protocol::property::kTags).value_or(""))) {
@@ -94,7 +95,7 @@ std::size_t append_messages(Service& service, const Caller& caller, const Asked&
     const auto lite = protocol::split_lite_queue(queue.of.topic);
     for (const PoppedMessage& popped : queue.messages) {
       const protocol::RecordView record =
-          protocol::decode_record(records).value();  // as the core did
+          protocol::decode_record(records).value();  // PopService has validated it
       records.remove_prefix(popped.bytes);
       const Receipt receipt{context.config.broker_name,
                             queue.topic,
@@ -154,7 +155,7 @@ void answer(Service& service, const CallPtr& call, Asked asked, const PopRespons
   call->answer(wire::OK, std::move(frames));
 }
 
-// What is left of it: the call may have waited elsewhere.
+// The remaining long-polling time. The call may already have waited at another broker.
 std::int64_t poll_ms_of(const Call& call, const wire::ReceiveRequest& request,
                         std::int64_t now_us) {
   const std::int64_t wanted_ms =
@@ -227,7 +228,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
           }
         }
         take(popped);
-        return true;  // Leases gives back what does not arrive
+        return true;  // Leases releases the messages if the response is lost
       });
 }
 

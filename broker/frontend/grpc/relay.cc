@@ -19,9 +19,9 @@ using protocol::RequestCode;
 using protocol::ResponseCode;
 
 constexpr std::chrono::milliseconds kPause{20};
-// A call is refused this long before its deadline, so that the client learns why.
+// A call is rejected this long before its deadline, so that the client learns why.
 constexpr std::int64_t kMarginUs = 100'000;
-constexpr std::size_t kPassedBytesMax = 32U << 20;  // half of what may wait in a connection
+constexpr std::size_t kPassedBytesMax = 32U << 20;  // half of a connection's output limit
 constexpr std::int64_t kAvoidedForUs = 3'000'000;
 
 std::int32_t ms_of(std::int64_t us) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes calls to the broker that can serve them: the leader of the broker set that they concern. A
-// client may therefore talk to any broker (docs/adr/0026-grpc.md). Between brokers a call travels
-// inside a remoting request. While there is no leader it waits. Log shard only.
+// Forwards each call to the leader of the broker set that it concerns, so a client may talk to any
+// broker (docs/adr/0026-grpc.md). Between brokers, a call travels inside a remoting request. It
+// waits while there is no leader. Log shard only.
 #pragma once
 
 #include <functional>
@@ -26,14 +26,15 @@ class Relay final : private net::ConnectionHandler {
   Relay(Service& service, runtime::Shard& shard, const LeaderRoute& leader_route);
   ~Relay() override { lifetime_.end(); }
 
-  // The route has at least one set. Null: the call has been refused, or will be served again.
+  // Returns a route with at least one set, or null if the call was rejected or deferred.
   const Route* route_for(const CallPtr& call, const std::string& topic);
-  // True: this broker leads `set`, and the handler goes on. False: the call is taken care of.
+  // Returns true if this broker leads `set` and the handler may continue. Otherwise the call was
+  // forwarded, deferred or rejected.
   bool stays_here(const CallPtr& call, const std::string& topic, const std::string& set,
                   std::int32_t queue_id = -1);
-  // Serves the call again in a moment. If that is too late, it is refused with `problem`.
+  // Serves the call again in a moment. If that is too late, it is rejected with `problem`.
   void again(const CallPtr& call, const Problem& problem);
-  // For some seconds after a set has failed, messages that may go anywhere go elsewhere.
+  // For a few seconds, sends that may use any broker set avoid this one.
   void avoid(const std::string& set);
   bool answers(const Route::Set& set) const;
   bool own_leader_answers() const;
@@ -41,7 +42,7 @@ class Relay final : private net::ConnectionHandler {
   // Calls that still wait at the former leader of this set move to the new one.
   void on_leader_changed();
 
-  // A call that another broker passes on.
+  // Handles a call that another broker has forwarded.
   void on_call(Exchange& exchange);
 
  private:
@@ -53,7 +54,7 @@ class Relay final : private net::ConnectionHandler {
   };
 
   Term term_of(const std::string& set) const;
-  // `address`: where the call would go; empty: it would be served here.
+  // `address` is the call's destination, or empty if the call would be served here.
   bool waits_for_earlier(const CallPtr& call, const std::string& set, std::string_view address);
   void on_forwarded(const CallPtr& call, const std::string& topic, const Route::Set& to,
                     Result<protocol::Command> answer);
@@ -74,10 +75,10 @@ class Relay final : private net::ConnectionHandler {
   StringSet own_leaders_;  // the addresses to which calls for this set have gone
   std::unique_ptr<runtime::Timer> former_leaders_timer_;
   std::unique_ptr<runtime::Timer> waiting_timer_;
-  StringMap<std::size_t> passed_bytes_;       // of requests without an answer, by set
+  StringMap<std::size_t> passed_bytes_;       // of requests in flight, by set
   StringMap<std::int64_t> avoided_until_us_;  // by set
   std::unordered_map<net::ConnectionId, net::Connection*>
-      dialled_;  // those that have asked something
+      dialled_;  // outgoing connections on which a command has arrived
   Lifetime lifetime_;
   net::RemotingClient client_;
 };

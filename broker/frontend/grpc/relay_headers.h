@@ -13,7 +13,7 @@ namespace gantry::broker::grpc {
 // A call may need one more hop, to reach its broker set.
 inline constexpr std::int32_t kHopsMax = LeaderRoute::kHopsMax + 1;
 
-// 290001. The body is the request. The answer has the field `status`, and the frames as its body.
+// 290001. The body is the request. The response has the field `status`, and the frames as its body.
 struct CallHeader {
   std::string_view method, client_id, authorization, date, address, set;
   std::int32_t queue_id = -1;
@@ -36,7 +36,7 @@ struct CallHeader {
   }
 };
 
-// 290002. The bodies of the request and of its answer are wire::Telemetry.
+// 290002. The bodies of the request and of its response are wire::Telemetry.
 struct CommandHeader {
   std::string_view client;  // Caller::key()
   std::int32_t hops = 0;

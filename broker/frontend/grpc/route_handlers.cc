@@ -12,8 +12,9 @@ namespace {
 
 constexpr std::size_t kEndpointsBytesMax = 2048;  // every queue repeats them
 
-// What all queues of an answer share. Clients are told to go on using the address that they have:
-// nothing else is sure to be reachable. nullopt: the call is taken care of.
+// The fields that all queues of a response share. They repeat the client's own endpoints, because
+// no others are sure to be reachable. Returns nullopt if the call was rejected, forwarded or
+// deferred.
 template <class Request>
 std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
                                        const Request& request, const Route& route) {
@@ -39,7 +40,7 @@ std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
   return queue;
 }
 
-// The answer may have to pass through another broker, in one frame. True: the call is refused.
+// A forwarded response must fit into one frame. Returns true if it has rejected the call.
 bool refuse_long_answer(const CallPtr& call, const wire::Queue& pattern, const Route& route) {
   constexpr std::size_t kBytesMax = 15 << 20, kPlaceBytes = 24;
   std::size_t bytes = 0;
@@ -82,7 +83,7 @@ void on_route(Service& service, const CallPtr& call, wire::RouteRequest& request
   call->answer(response);
 }
 
-// All consumers of a group get the same: POP needs no owners.
+// All consumers of a group get the same assignment, because POP queues have no owners.
 void on_assignment(Service& service, const CallPtr& call, wire::AssignmentRequest& request) {
   const Route* const route = service.relay.route_for(call, request.topic().name());
   const auto pattern =

@@ -93,7 +93,7 @@ void Routes::doubt(const std::string& topic) {
   until_us = std::min(until_us, context_.clock.steady_us() + kDoubtedForUs);
 }
 
-// In a task of its own, because the answer may come at once.
+// Posted, because the registrar may call back at once, while the caller still uses `entry`.
 void Routes::ask(const std::string& topic, Entry& entry) {
   if (std::exchange(entry.is_asking, true)) return;
   context_.loop.post(lifetime_.guard([this, topic] {

@@ -22,7 +22,7 @@ struct Route {
     std::int32_t readable = 0, writable = 0;  // queues
     bool is_closed = false;                   // the NameServer says that it takes no messages
     bool deduplicates = false;
-    std::int64_t missing_since_us = 0;  // 0: the NameServer has named it
+    std::int64_t missing_since_us = 0;  // 0 while the NameServer lists the set
   };
   std::vector<Set> sets;  // by name; empty: there is no such topic
   std::string trouble;    // no NameServer has answered yet, so there may be more sets
@@ -34,11 +34,11 @@ class Routes {
  public:
   Routes(BrokerContext& context, NamesrvRegistrar& registrar);
 
-  // Null: not known yet. Valid until the next call of anything here.
+  // Returns null if the route is not known yet. The next call of any method invalidates the result.
   const Route* find(const std::string& topic);
   // Runs `then`, at once or later, at a moment when find() knows the topic.
   void when_known(const std::string& topic, std::move_only_function<void()> then);
-  // A set did not answer, so its address may be another one now.
+  // Refreshes the route soon, because an unreachable set may have a new address.
   void doubt(const std::string& topic);
 
  private:

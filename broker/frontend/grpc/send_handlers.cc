@@ -26,14 +26,14 @@ using protocol::ResponseCode;
 
 constexpr int kMessagesMax = 1024;
 
-// Messages with the same one stay in order. Empty: the order does not matter.
+// Messages with the same key stay in order. The key is empty if the order does not matter.
 const std::string& order_key(const wire::Message& message) {
   const wire::SystemProperties& system = message.system();
   return system.message_group().empty() ? system.lite() : system.message_group();
 }
 
-// Messages with the same one go to the same queue, so all attempts meet in one broker set. Empty:
-// any queue will do.
+// Messages with the same key go to the same queue, so all attempts reach one broker set. The key is
+// empty if any queue will do.
 std::string_view placement_key(const Route& route, const wire::Message& message) {
   if (!order_key(message).empty() || std::ranges::none_of(route.sets, &Route::Set::deduplicates)) {
     return order_key(message);
@@ -63,7 +63,7 @@ struct Place {
   std::int32_t queue_id = 0;
 };
 
-// Clients hash in different ways, so the broker chooses. nullopt: no queue may be written.
+// Clients hash in different ways, so the broker chooses. Returns nullopt if no queue is writable.
 std::optional<Place> choose(Service& service, const Route& route, std::string_view key) {
   std::vector<const Route::Set*> sets, avoided;
   for (const Route::Set& set : route.sets) {
@@ -81,7 +81,7 @@ std::optional<Place> choose(Service& service, const Route& route, std::string_vi
   return Place{(*set)->name, static_cast<std::int32_t>(at)};
 }
 
-// nullopt: the call is taken care of.
+// Returns nullopt if the call was rejected or deferred.
 std::optional<Place> place_for(Service& service, const CallPtr& call, const wire::Message& first) {
   if (!call->chosen_set.empty()) return Place{call->chosen_set, call->chosen_queue};
   const Route* const route = service.relay.route_for(call, first.topic().name());
@@ -116,7 +116,7 @@ std::expected<void, Problem> check_all(const config::BrokerConfig& config,
   return {};
 }
 
-// What only the leader checks. Bodies are unpacked as far as maxMessageSize allows, because
+// Runs the leader's checks. Also decompresses bodies as far as maxMessageSize allows, because
 // remoting clients cannot read gzip.
 std::expected<void, Problem> prepare(const HandlerContext& context, wire::SendRequest& request) {
   const config::BrokerConfig& config = context.config;
@@ -148,7 +148,7 @@ std::expected<void, Problem> prepare(const HandlerContext& context, wire::SendRe
     if (system.encoding() != wire::GZIP) continue;
     auto plain = protocol::decompress(protocol::Compression::kZlib, message.body(), room);
     if (!plain && protocol::is_too_large_to_decompress(plain.error())) {
-      room = 0;  // it is stored as it is, and so are those behind it
+      room = 0;  // this body and all later ones are stored compressed
       continue;
     }
     if (!plain) return std::unexpected(Problem{wire::MESSAGE_CORRUPTED, plain.error().message});
@@ -170,7 +170,7 @@ SendRequest send_of(const HandlerContext& context, const wire::Message& message,
   return send;
 }
 
-// Clients treat a request as failed if one of its messages is refused, so none may be stored then.
+// Clients treat a request as failed if one of its messages is rejected, so none may be stored then.
 std::expected<void, SendRefusal> check_sends(HandlerContext& context,
                                              const wire::SendRequest& request,
                                              const SendRequest& send) {
@@ -282,11 +282,11 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
                              : "expected the transaction id of a send or of a check"});
   const bool commits = request.resolution() == wire::COMMIT;
   if (!commits && request.resolution() != wire::ROLLBACK)
-    return call->succeed();  // it will be asked
+    return call->succeed();  // a transaction check will follow
   const std::string& topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, id->set)) return;
   HandlerContext& context = service.context;
-  // Calls are repeated when their answer was lost. The first outcome counts.
+  // Calls are repeated when their response was lost. The first outcome counts.
   if (id->position < context.storage.log().committed() &&
       context.messaging.transactions.ender().find(id->position) == nullptr) {
     if (context.storage.state().transactions().find(id->position) == nullptr)

@@ -107,7 +107,7 @@ CallPtr Service::make_own_call(std::string_view method, std::string set, Caller 
 }
 
 void Service::start(const CallPtr& call) {
-  // Those who wait for messages leave room for those who bring and acknowledge them.
+  // Long polls leave a quarter of the memory budget for sends and acks.
   const bool waits = call->method.name == "ReceiveMessage";
   const std::size_t of_others = *call_bytes_ - call->request.size();
   if (of_others <= pressure_limit_.of(waits ? call_bytes_max_ / 4 * 3 : call_bytes_max_, of_others))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The messaging service of RocketMQ 5: the parts that its handlers work with. The rules of
-// messaging are not here but in the core (broker/messaging/messaging.h). Log shard only.
+// The gRPC MessagingService of RocketMQ 5, and the parts that its handlers share. The rules of
+// messaging are in broker/messaging. Log shard only.
 #pragma once
 
 #include <random>
@@ -28,24 +28,23 @@ class Service {
 
   CallPtr make_call(const Method& method, Caller caller, std::string request,
                     std::int64_t timeout_ms) const;
-  // One that this broker makes to the leader of `set`, on behalf of a client.
+  // Creates a call from this broker to the leader of `set`, on behalf of a client.
   CallPtr make_own_call(std::string_view method, std::string set, Caller caller,
                         const google::protobuf::MessageLite& request) const;
-  // Serves a new call, if there is room for it.
+  // Serves a new call, or rejects it if the memory budget is exhausted.
   void start(const CallPtr& call);
   void serve(const CallPtr& call);
 
-  // The core has refused. If that is because this broker does not lead any more, the next leader
-  // gets the call.
+  // Rejects the call. If this broker no longer leads, the next leader gets the call instead.
   void fail(const CallPtr& call, const Refusal& refusal);
-  // For the core: answers the call with a status.
+  // Returns a callback that responds to the call with a status.
   WhenDone answer_later(const CallPtr& call);
-  // For what the core runs later: it outlives the service.
+  // Guards a callback for the messaging layer, which outlives this service.
   auto guard(auto function) const { return lifetime_.guard(std::move(function)); }
 
-  // For a stop. Calls of clients that do not wait for messages are not answered yet.
+  // Whether client calls other than long polls are in flight. Draining waits for them.
   bool has_short_calls() const { return short_calls_.use_count() > 1; }
-  // Ends the long polls without an error, after which clients would pause.
+  // Ends the long polls with "no message", because clients would pause after an error.
   void end_receives();
   // The user whose quotas apply to the caller; empty if none do.
   std::string_view quota_user(const Caller& caller) const;

@@ -19,7 +19,7 @@ using protocol::RequestCode;
 constexpr std::chrono::seconds kReplyTimeout{5};
 constexpr std::size_t kQuestionsMax = 64;
 
-// The answer to code 307.
+// The response to code 307.
 Command running_info(const wire::Settings& settings, std::int64_t since_ms,
                      std::string_view stack) {
   protocol::JsonWriter json;
@@ -38,7 +38,7 @@ Command running_info(const wire::Settings& settings, std::int64_t since_ms,
   return remoting::body_response(json.end_object().take());
 }
 
-// The answer to code 309.
+// The response to code 309.
 Command consume_result(const wire::Status& status, std::int64_t ms) {
   const char* const result = status.code() == wire::OK                          ? "CR_SUCCESS"
                              : status.code() == wire::FAILED_TO_CONSUME_MESSAGE ? "CR_LATER"

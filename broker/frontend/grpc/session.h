@@ -24,13 +24,13 @@ class Session final : public ClientSession {
         connections_(connections),
         since_ms_(context.clock.wall_ms()) {}
 
-  // Clients keeps these up to date.
+  // The class Clients maintains these fields.
   const SessionId id;
   const Caller caller;
   wire::Settings settings;
   std::shared_ptr<grpc_server::GrpcStream> stream;
   net::ConnectionId via = 0;    // from the broker that has the stream
-  std::int64_t changed_ms = 0;  // of its settings
+  std::int64_t changed_ms = 0;  // when the settings last changed
   std::int64_t heard_us = 0, next_heartbeat_us = 0;
   std::size_t memory = 0;
 

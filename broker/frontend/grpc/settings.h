@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a client says about itself, and what the broker adds. Pure functions.
+// Reads a client's settings, and adds the broker's values to them. Pure functions.
 #pragma once
 
 #include <vector>
@@ -20,10 +20,10 @@ void complete_for_consumer(wire::Settings& settings,
                            const protocol::SubscriptionGroupConfig& group);
 
 std::string_view type_of(const wire::Filter& filter);
-// Without those that are malformed: the client hears of them when it receives.
+// Skips malformed subscriptions. The client gets their error from ReceiveMessage.
 std::vector<protocol::SubscriptionData> subscriptions_of(const wire::Settings& settings,
                                                          std::int64_t version);
-// That it publishes to or consumes.
+// The topics that the client publishes to or consumes.
 std::vector<std::string> topics_of(const wire::Settings& settings);
 protocol::Language language_of(const wire::Settings& settings);
 

@@ -44,7 +44,7 @@ wire::Code code_of(protocol::ResponseCode code) {
   }
 }
 
-// Nothing for the codes that report no error.
+// Returns nullopt for the codes that report no error.
 std::optional<Cause> usual_cause(wire::Code code) {
   switch (code) {
     case wire::OK:

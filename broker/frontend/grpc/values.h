@@ -11,7 +11,7 @@
 
 namespace gantry::broker::grpc {
 
-// Why a call is refused.
+// Why a call is rejected.
 struct Problem {
   wire::Code code;
   std::string why;
@@ -22,20 +22,20 @@ Problem no_topic(std::string_view name);
 void set(wire::Status& status, const Problem& problem);
 void set_ok(wire::Status& status);
 
-// Absurd times become long ones, with which nothing overflows.
+// Clamps extreme times, so that arithmetic on the result cannot overflow.
 std::int64_t to_ms(const wire::Time& time);
 void set(wire::Time& time, std::int64_t ms);
 
 std::expected<void, Problem> check_invisible(std::int64_t ms, std::int64_t ms_min);
 
-// Bytes that are not UTF-8 become '?'. Clients would reject the whole answer because of them.
+// Bytes that are not UTF-8 become '?'. Clients would reject the whole response because of them.
 std::string as_utf8(std::string_view text);
 
 bool parse(std::string_view bytes, google::protobuf::MessageLite& message);
 void append_frame(std::string& frames, const google::protobuf::MessageLite& message);
 std::string frame_of(const google::protobuf::MessageLite& message);
 
-// The status of a request with several parts: the one that they share, if they do.
+// Sets the overall status to the one that all results share, or else to MULTIPLE_RESULTS.
 template <class Response>
 void sum_up(Response& response) {
   wire::Status& all = *response.mutable_status() = response.results(0).status();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How remoting says that something is done, or why not.
+// Converts the results of services to remoting responses.
 #pragma once
 
 #include <expected>
@@ -24,7 +24,7 @@ inline void reply(remoting::Exchange& exchange, Refusal refusal) {
   exchange.reply(response_of(std::move(refusal)));
 }
 
-// `body`: the answer's, if it is done.
+// `body` is sent only on success.
 inline WhenDone reply_later(const remoting::Exchange& exchange, std::string body = {}) {
   return [late = exchange.late(), body = std::move(body)](Verdict verdict) mutable {
     if (verdict) return late.reply(remoting::body_response(std::move(body)));
@@ -38,7 +38,8 @@ protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
   return response_of(result.error());
 }
 
-// With what the last run of `answer` returns. The request is gone by then.
+// Runs `answer` until its lookup is complete, and sends the last result. `answer` may outlive the
+// request, so it must not refer to it.
 inline void answer_from_log(BrokerContext& context, remoting::Exchange& exchange,
                             std::move_only_function<protocol::Command(LogLookup&)> answer,
                             HistoryUse use = HistoryUse::kIfAvailable) {

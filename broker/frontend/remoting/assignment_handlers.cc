@@ -26,12 +26,12 @@ using protocol::MessageRequestMode;
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// Those that somebody may read, of all brokers; sorted. Only pulls can address the logical queues
-// of a static topic.
+// The readable queues of all brokers, sorted. Only pulls can address the logical queues of a static
+// topic.
 Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
                                                       const protocol::TopicRouteData& route,
                                                       MessageRequestMode mode) {
-  // A route is whatever somebody has registered, and the answer has to fit into a frame.
+  // A registered route may have any number of queues, but the response must fit into a frame.
   constexpr std::size_t kBytesPerQueue = 70;
   std::size_t bytes = 0;
   std::vector<protocol::MessageQueue> queues;

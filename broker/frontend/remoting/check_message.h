@@ -11,8 +11,8 @@
 
 namespace gantry::broker {
 
-// `half` names its target. The body is the message as it will be delivered, in the half message's
-// place: the producer answers with that place.
+// `half` must name its real topic. The body is the message as it will be delivered, but with the
+// half message's position and offset, which the producer sends back.
 protocol::Command check_message(const protocol::RecordView& half, std::int32_t checks,
                                 std::string_view broker_name);
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Clients come and go (codes 34 and 35), ask who else consumes (38), and whether a subscription can
-// be served (46).
+// Heartbeats (code 34), unregistration (35), a group's consumers (38), and filter checks (46).
 #include <fmt/core.h>
 
 #include <array>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Questions of administrators that only a client can answer: relayed to it, its answer relayed back
-// byte for byte.
+// Relays administrative requests to a client, and returns the client's response unchanged.
 #include <fmt/core.h>
 
 #include <array>
@@ -30,7 +29,7 @@ constexpr std::int32_t kVersionRelay = 62;   // V3_1_8: answers 307 and 309
 constexpr std::int32_t kVersionStatus = 28;  // V3_0_7: answers 221
 constexpr std::chrono::seconds kStatusTimeout{5};
 
-// To the client that the request's consumerGroup and clientId name.
+// Sends the request to the client that its consumerGroup and clientId name.
 void relay(RemotingContext& context, const LateReply& late, Command forward) {
   const std::string group_name(forward.find("consumerGroup").value_or(""));
   const std::string client_id(forward.find("clientId").value_or(""));
@@ -59,7 +58,7 @@ void relay(RemotingContext& context, const LateReply& late, Command forward) {
       });
 }
 
-// Without the proof of who asks: with it, the client could ask in that user's name.
+// Drops the credentials, with which the client could impersonate the administrator.
 Command forwarded(const CommandView& request) {
   Command forward = Command::request(request.code);
   for (const protocol::ExtField& field : request.ext.all()) {
@@ -105,7 +104,7 @@ void on_consume_directly(RemotingContext& context, Exchange& exchange,
   });
 }
 
-// 223: every client of the group is asked; the answer goes out when all have answered or timed out.
+// Collects the responses to code 223 until every client has responded or timed out.
 struct StatusRound {
   LateReply late;
   protocol::GetConsumerStatusBody body;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells the core when a remoting client does not keep up with its answers.
+// Backpressure: tells the messaging layer when a client reads its responses too slowly.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace gantry::broker {
 
-// This much output keeps a socket busy until the next answer is there.
+// This much output keeps a socket busy until the next response is ready.
 inline constexpr std::size_t kOutputForPulls = 128U << 10;
 // Pops expire, so the pulls of the same connection must not keep them waiting.
 inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;

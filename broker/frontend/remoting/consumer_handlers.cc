@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumers and producers: who is connected (codes 203, 204, 328), how far groups are (208, 303,
-// 317, 290007), moving their offsets (222, 308, 314, 43, 45).
+// Connected clients (codes 203, 204, 328), the progress of consumer groups (208, 303, 317, 290007),
+// and resetting, copying and listing offsets (222, 308, 314, 43, 45).
 #include <fmt/core.h>
 
 #include <array>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Connections whose requests this member passes on to the leader. Where the leader has an address
-// of its own (leaderAdvertisedAddress), a client keeps that address when another member leads, and
-// with it a connection that may still end here: it learns of the change only when the connection
-// closes and it dials again. So a connection is closed when it has been served this way for a
-// while, and nothing that was passed on for it waits for an answer. Log shard only.
+// Tracks the client connections whose requests this member forwards. With leaderAdvertisedAddress,
+// the address moves to a new leader, but open connections still end here. To make its client
+// reconnect, a connection is closed once its requests have been forwarded for kServedForUs and none
+// is in flight. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -20,11 +19,11 @@ class ForwardedConnections {
   static constexpr std::int64_t kServedForUs = 10'000'000;
 
   void passed(net::ConnectionId id, bool oneway, std::int64_t now_us);
-  // After passed() of a one-way request, and after the answer of any other: it is time to close it.
+  // Call this after forwarding a one-way request, and after the response to any other.
   bool may_close(net::ConnectionId id, std::int64_t now_us) const;
   void answered(net::ConnectionId id);
   void forget(net::ConnectionId id) { entries_.erase(id); }
-  // This member leads: nothing is passed on.
+  // Called when this member becomes the leader.
   void clear() { entries_.clear(); }
   std::size_t size() const { return entries_.size(); }
 

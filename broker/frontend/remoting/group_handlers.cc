@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Subscription groups: create and change (codes 200 and 225), delete (207, 5003), list (201, 352),
-// forbid (353), and what a group has to do with (343, 345).
+// Consumer groups: create and change (codes 200 and 225), delete (207, 5003), list (201, 352),
+// forbid (353), and their topics and subscriptions (343, 345).
 #include <fmt/core.h>
 
 #include <array>
@@ -60,7 +60,7 @@ void on_delete_group_list(RemotingContext& context, Exchange& exchange) {
                 reply_later(exchange));
 }
 
-// Slightly more than it takes in the table of groups. Most groups have no text but their name.
+// Slightly overestimates the group's size as JSON. Most groups have no text but their name.
 std::size_t group_json_bytes(const protocol::SubscriptionGroupConfig& group) {
   constexpr std::size_t kFieldsBytes = 420;
   const bool is_plain = group.attributes.empty() && !group.subscription_data_set &&

@@ -67,14 +67,14 @@ std::size_t bytes_of(const protocol::Command& request) {
   return bytes;
 }
 
-// With the fields that are still added, and if every character of its header has to be escaped.
+// Assumes the worst case: more fields are added, and every header character must be escaped.
 bool fits_into_a_frame(const protocol::Command& request) {
   constexpr std::size_t kAddedBytes = 4096, kEscapeBytes = 6;
   const std::size_t header = bytes_of(request) - request.body.size();
   return request.body.size() + kEscapeBytes * header + kAddedBytes <= protocol::kFrameBytesMax;
 }
 
-// A copy that names the client and its user, whoever passed the request on.
+// The copy names the original client and its user, over any number of hops.
 protocol::Command to_pass_on(const Exchange& exchange, const access::LiveCredentials& member) {
   protocol::Command copy = protocol::to_command(exchange.request());
   if (!copy.find(kForwardHops)) {
@@ -84,7 +84,7 @@ protocol::Command to_pass_on(const Exchange& exchange, const access::LiveCredent
     copy.with(std::string(kForwardedBornHost), exchange.connection().peer().text());
   }
   if (member.empty()) return copy;
-  // It has been checked here; a member's own signature takes the place of the client's.
+  // This member has checked the client's signature, and replaces it with its own.
   const std::string user(copy.find(access::kUser).value_or(""));
   if (!user.empty() && !copy.find(kForwardedUser)) copy.with(std::string(kForwardedUser), user);
   std::erase_if(copy.ext, [](const auto& field) {
@@ -121,12 +121,12 @@ void LeaderForwarder::on_raft_changed() {
     leader_gone_us_ = context_.clock.steady_us();
   }
   if (waiting_.empty()) return;
-  // Not from inside the replica, which is telling of the change right now.
+  // Deferred, so that the requests do not re-enter the replica while it notifies its observers.
   context_.loop.post(lifetime_.guard([this] { settle_waiting(); }));
 }
 
-// Those who wait for messages ask for little that is passed on, so that their connection may
-// outlive the time after which others are closed.
+// Long-polling consumers send few requests that are forwarded, so close_if_forwarded() may never
+// close their connections.
 void LeaderForwarder::move_consumers_later() {
   move_timer_.reset();
   if (context_.storage.raft().is_elected() || !leader_has_address()) return;
@@ -140,7 +140,7 @@ void LeaderForwarder::move_consumers_later() {
 
 bool LeaderForwarder::admit(const Row& row, Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
-  if (!waiting_.empty()) settle_waiting();  // what came first goes first
+  if (!waiting_.empty()) settle_waiting();  // keeps the order of arrival
   if (is_served_here(row)) return true;
   if (context_.storage.accepting()) {
     auto passed = check_fence(request);
@@ -184,7 +184,8 @@ void LeaderForwarder::refuse_after_stall(const LateReply& late) {
   late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, std::string(kAfterStallRemark));
 }
 
-// A leader that may decide in a moment or hands over, or a member whose leader has gone just now.
+// A request waits if this member is about to lead, is transferring leadership, or has just lost its
+// leader.
 bool LeaderForwarder::may_wait() const {
   if (waiting_.size() >= kWaitingMax || waiting_bytes_ >= kWaitingBytesMax) return false;
   const replog::RaftStatus status = context_.storage.raft();
@@ -218,7 +219,7 @@ void LeaderForwarder::wait(Waiting entry) {
   if (!sweep_timer_) sweep_timer_ = context_.loop.every(kWaitingSweepPeriod, [this] { sweep(); });
 }
 
-// This member may decide (again), or it is known who does.
+// Releases the waiting requests once this member accepts appends or knows another leader.
 void LeaderForwarder::settle_waiting() {
   const std::string leader = route_.address();
   if (!context_.storage.accepting() && (leader.empty() || context_.storage.raft().is_elected())) {
@@ -245,7 +246,7 @@ void LeaderForwarder::serve(const Waiting& entry) {
   if (auto ok = check_fence(request); !ok) return entry.late.reply(ok.error());
   net::Connection* connection = entry.late.connection();
   if (connection != nullptr) return serve_(*connection, request);
-  // A client that needs no answer may leave at once, as consumers do after their last commit.
+  // A client may disconnect right after a one-way request, such as a consumer's last commit.
   if (!entry.late.oneway()) return;
   net::ClosedConnection closed(context_.loop, entry.late.connection_id());
   serve_(closed, request);

@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides what happens when a request for the leader of the broker set reaches another member.
-// Clients may take 30 s to learn of a new leader; until then they ask the old one. For a
-// minute after a change of leader such requests are forwarded, with the client's address in the
-// header, and administration always is; otherwise they are answered with a code that makes clients
-// try elsewhere. Where the leader has an address of its own, clients have nowhere else to try: they
-// are served until they have dialled that address again (see ForwardedConnections). While a leader
-// hands over, until the next one is known, and until that may decide, they wait, so that a planned
-// change costs a client some milliseconds and no error. After a stall nothing is forwarded for a
-// moment: a request that has waited in its socket may have been sent again, and newer ones after
-// it. Log shard only.
+// Routes the remoting requests that need the leader of the broker set. Each has one of four
+// outcomes:
+// - It is served here, if this member leads and accepts appends.
+// - It waits briefly, during an election or a leadership transfer. A planned change of leader
+//   therefore costs a client some milliseconds and no error.
+// - It is forwarded with the client's address, for a minute after a change of leader. Clients
+//   may take 30 s to learn of the change.
+// - Otherwise it is rejected, with a code that makes the client try elsewhere.
+//
+// Special cases:
+// - The one-minute limit does not apply to administration and to reads that prefer the leader.
+// - Nor does it apply if the leader has an address of its own, because clients then have
+//   nowhere else to try (see ForwardedConnections).
+// - Just after a stall, writes are rejected (see LeaderRoute::is_after_stall).
+//
+// Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -35,18 +41,16 @@ class LeaderForwarder final : private LifecycleListener {
  public:
   using Serve = std::function<void(net::Connection&, const protocol::CommandView& request)>;
 
-  // `serve`: handles a request
-  // that has waited, as if it had just come.
-  // `send_consumers_away`: clients that wait here for messages reach the leader when they dial
-  // again.
+  // `serve` handles a request that has waited, as if it had just arrived. `send_consumers_away`
+  // makes long-polling clients reconnect, so that they reach the leader.
   LeaderForwarder(BrokerContext& context, runtime::Shard& shard, const LeaderRoute& route,
                   Serve serve, std::function<void()> send_consumers_away);
   ~LeaderForwarder() override;
 
-  // True: serve the request here. False: it has been forwarded or answered.
+  // Returns true to serve the request here. Otherwise it waits, or was forwarded or rejected.
   bool admit(const Row& row, Exchange& exchange);
-  // For a request that was admitted, and has waited elsewhere: leadership may have changed since.
-  // False: this member cannot serve it any more.
+  // Serves an admitted request that has waited elsewhere. Returns false, without responding, if
+  // this member no longer accepts appends.
   bool serve_again(protocol::Command request, const LateReply& late);
   // The store is closed: from now on the leader also serves pulls and other reads.
   void forward_everything() { forwards_everything_ = true; }
@@ -58,7 +62,6 @@ class LeaderForwarder final : private LifecycleListener {
   std::size_t waiting() const { return waiting_.size(); }
 
  private:
-  // The role, the leader or the readiness to take appends is another one.
   void on_raft_changed() override;
   void on_session_ended(net::ConnectionId id) override { forwarded_connections_.forget(id); }
   void on_leading(Term /*term*/) override { on_raft_changed(); }
@@ -66,7 +69,7 @@ class LeaderForwarder final : private LifecycleListener {
     protocol::Command request;
     LateReply late;
     std::int64_t until_us;
-    bool asks;  // any member may answer in the end
+    bool asks;  // a read that is served here if no leader appears in time
   };
 
   bool is_served_here(const Row& row) const;
@@ -83,7 +86,7 @@ class LeaderForwarder final : private LifecycleListener {
   void sweep();
   void forward(const std::string& address, Waiting entry);
   void on_forwarded(const std::string& address, Waiting entry, Result<protocol::Command> reply);
-  // One that stays the same when another member leads.
+  // Whether clients use an address that moves with the leadership.
   bool leader_has_address() const {
     return !context_.config.leader_advertised_address.empty() ||
            !context_.config.leader_external_address.empty();

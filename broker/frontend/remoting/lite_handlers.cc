@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lite topics (codes 200070 to 200079). Messages of theirs are acknowledged as others are, see
-// pop_handlers.cc.
+// Lite topics (codes 200070 to 200079). Their acks are handled in pop_handlers.cc.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -29,7 +28,7 @@ using protocol::ResponseCode;
 
 constexpr std::int32_t kListedMax = 10'000;
 
-// How often each message has come before, in their order.
+// Encodes orderCountInfo: the redelivery count of each message, in order.
 std::string returns_of(const PopBatch& batch) {
   std::string text;
   for (const PoppedQueue& queue : batch.queues) {
@@ -162,7 +161,7 @@ void on_group_info(RemotingContext& context, Exchange& exchange,
   });
 }
 
-// Clients look at all of their lite topics once more.
+// Makes the clients check all their lite topics for messages again.
 void on_dispatch(RemotingContext& context, Exchange& exchange,
                  const protocol::LiteDispatchHeader& header) {
   const auto group = find_lite_group(context, header.group, {});

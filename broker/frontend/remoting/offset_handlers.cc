@@ -29,7 +29,7 @@ protocol::QueueHeader& queue_in(protocol::SearchOffsetHeader& header) { return h
 protocol::QueueHeader& queue_in(protocol::QueryOffsetHeader& header) { return header.of.queue; }
 protocol::QueueHeader& queue_in(protocol::UpdateOffsetHeader& header) { return header.of.queue; }
 
-// Gives the handler this broker's id of the queue.
+// Translates a static topic's logical queue id to this broker's own, then calls the handler.
 template <class Header, void (*Handler)(RemotingContext&, Exchange&, const Header&)>
 void on_own_queue(RemotingContext& context, Exchange& exchange, const Header& header) {
   Header own = header;

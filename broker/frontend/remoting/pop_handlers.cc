@@ -82,7 +82,7 @@ std::string offsets_of(const PoppedQueue& queue) {
   return text;
 }
 
-// Consumers in order learn from it how often each message has come.
+// Encodes orderCountInfo, which tells orderly consumers each message's redelivery count.
 std::string returns_in_order(const PopBatch& batch) {
   std::string text = by_queue(batch, [](const PoppedQueue& queue) {
     return std::ranges::min(queue.messages, {}, &PoppedMessage::returns).returns;
@@ -99,10 +99,10 @@ std::string returns_in_order(const PopBatch& batch) {
 struct Asked {
   std::int64_t invisible_ms = 0;
   bool in_order = false;
-  bool is_peek = false;  // the messages that it shows remain
+  bool is_peek = false;  // peeked messages stay visible
 };
 
-// The fields are there in every answer: without them, clients fail.
+// Clients fail unless every response has these fields, even an empty one.
 bool write_pop(const LateReply& late, const Asked& asked, const PopResponse& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return false;
@@ -343,7 +343,7 @@ void on_change_invisible_time(RemotingContext& context, Exchange& exchange,
       });
 }
 
-// Apache RocketMQ moves its state from one of its stores to the other.
+// Apache RocketMQ moves POP state between its two stores here. Gantry has nothing to move.
 void on_rollback(RemotingContext& /*context*/, Exchange& exchange) {
   exchange.reply(ResponseCode::kSuccess);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What pops of topics and of lite topics have in common on the wire.
+// Wire limits and constants for pops of both topics and lite topics.
 #pragma once
 
 #include <cstdint>

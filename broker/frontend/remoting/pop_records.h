@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the body of an answer to a pop, of topics or of lite topics.
+// Writes the body of a response to a pop, of topics or of lite topics.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@
 
 namespace gantry::broker {
 
-// One commit releases many answers at once, so large ones are not copied.
+// One commit releases many responses at once, so large ones are not copied.
 inline void move_records(PopBatch& batch, net::Connection& connection) {
   if (batch.records.size() < kSharedBytesMin) {
     connection.output().append(batch.records);

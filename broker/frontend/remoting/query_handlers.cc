@@ -40,8 +40,7 @@ void answer(const remoting::LateReply& late, const FoundMessages& found) {
                  .with("indexLastUpdatePhyoffset", found.last.position.v));
 }
 
-// RocketMQ's default index gives the first page whatever lastKey says; its other one, which knows
-// pages, refuses as this does.
+// An invalid lastKey is rejected, as by RocketMQ's paging index. Its default index ignores lastKey.
 void on_query(RemotingContext& context, Exchange& exchange,
               const protocol::QueryMessageHeader& header) {
   if (const auto queue = resolve_queue(context, header.topic); queue && queue->is_linked()) {
@@ -90,7 +89,7 @@ void on_query(RemotingContext& context, Exchange& exchange,
 void on_view(RemotingContext& context, Exchange& exchange,
              const protocol::ViewMessageHeader& header) {
   const LogPosition position(header.position);
-  // Whoever may read one topic must not read another by naming the first.
+  // Access was granted for the named topic, so the message must belong to that topic.
   const bool only_topic = context.config.authorization_enabled && !header.topic.empty();
   find_at(context, position,
           [&context, late = exchange.late(), position,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happens to a request before its handler, in this order.
+// The filters that every request passes, in order, before its handler runs.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@ namespace gantry::broker {
 
 std::span<const RequestTable::Filter> request_filters();
 
-// Counts the connection for its user. nullopt: it is within the user's limit.
+// Counts the connection for its user. Fails if that exceeds the user's quota.
 Verdict check_connection_quota(RemotingContext& context, Exchange& exchange);
 
 }  // namespace gantry::broker

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The requests that a broker answers, by family, with what its filters know about each. The rows
-// are below the handlers; a test compares docs/protocol/request-codes.md with them. Log shard only.
+// The broker's request table, by family. Each file of handlers defines its own rows, and a test
+// compares docs/protocol/request-codes.md with them. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -63,7 +63,7 @@ std::span<const Row> topic_requests();
 std::span<const Row> group_requests();  // 200, 201, 207, 225, 343, 345, 352, 353, 5003
 // 43, 45, 203, 204, 208, 222, 303, 308, 314, 317, 328, 290007
 std::span<const Row> consumer_requests();
-std::span<const Row> relayed_requests();  // questions for one client (223, 307, 309)
+std::span<const Row> relayed_requests();  // 223, 307, 309
 std::span<const Row> broker_requests();   // 25, 26, 28, 315, 329, 907
 std::span<const Row> user_requests();     // 3001 to 3010
 std::span<const Row> grpc_requests();     // 290001

@@ -12,8 +12,8 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kSweepPeriod{100};
-constexpr std::size_t kLengthBytes = 4;             // before a frame
-constexpr std::size_t kWrittenBytesMax = 1U << 20;  // before what waits
+constexpr std::size_t kLengthBytes = 4;             // a frame's length prefix
+constexpr std::size_t kWrittenBytesMax = 1U << 20;  // staged_ is compacted beyond this
 
 }  // namespace
 
@@ -39,8 +39,7 @@ void SendAnswers::add(Exchange& exchange, const Sent& sent) {
   writer_.write({request.opaque, sent.message_ids, sent.queue_id, sent.queue_offset, sent.uniq_key,
                  sent.recall_handle},
                 staged_);
-  // WAIT=false (waitStoreMsgOK): the sender waits for the write here, neither for the disk nor for
-  // other members.
+  // With WAIT=false (waitStoreMsgOK), the response waits for neither the disk nor a quorum.
   if (!sent.wait && sent.due_us == 0 &&
       (context_.storage.log().flush_mode() == replog::FlushMode::kSync ||
        context_.storage.raft().membership().voter_count() > 1)) {
@@ -66,7 +65,7 @@ void SendAnswers::on_committed(LogPosition position) {
       delay_first(now_us);
       continue;
     }
-    // Neighbours of one connection go as one piece: a connection's requests come in batches.
+    // A connection's requests come in batches, so its consecutive responses are copied at once.
     const net::ConnectionId id = waiting_.front().connection;
     const bool wanted = !waiting_.front().flush_timeout_sent;
     std::size_t bytes = 0;
@@ -86,7 +85,7 @@ void SendAnswers::on_committed(LogPosition position) {
   forget_written();
 }
 
-// The delay is not the broker's latency.
+// Delays the first response for a quota. The delay does not count as the broker's latency.
 void SendAnswers::delay_first(std::int64_t now_us) {
   const Waiting answer = waiting_.take();
   count(answer, now_us);

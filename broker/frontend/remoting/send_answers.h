@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers to sends, encoded when the message is appended and written when it is committed. There is
-// one for every message, so they lie in one buffer in the order of the log. Log shard only.
+// Responses to sends, encoded when the message is appended and written when it is committed. To
+// avoid an allocation per message, they share one buffer, in log order. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ class SendAnswers final : private LifecycleListener, private storage::CommitObse
   ~SendAnswers() override;
 
   void add(Exchange& exchange, const Sent& sent);
-  // Those that still wait get SERVICE_NOT_AVAILABLE.
+  // Responds to all pending sends with SERVICE_NOT_AVAILABLE.
   void refuse_waiting(std::string_view why);
 
  private:
@@ -33,7 +33,7 @@ class SendAnswers final : private LifecycleListener, private storage::CommitObse
     refuse_waiting("service not available now: this broker is not the master any more");
   }
   void on_stopped() override { refuse_waiting("the broker is stopping"); }
-  // Its frame is the next one in staged_.
+  // A pending response. The frames in staged_ have the same order as these entries.
   struct Waiting {
     std::int64_t since_us = 0;
     net::ConnectionId connection = 0;
@@ -55,7 +55,7 @@ class SendAnswers final : private LifecycleListener, private storage::CommitObse
   SendQuota& send_quota_;
   protocol::SendAnswerWriter writer_;
   replog::CommitQueue<Waiting> waiting_;
-  std::string staged_;  // their frames, from staged_begin_ on
+  std::string staged_;  // the pending frames start at staged_begin_
   std::size_t staged_begin_ = 0;
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;

@@ -50,7 +50,7 @@ Field field_of(std::string_view key, bool letters) {
 
 template <class T>
 bool number(std::string_view text, T& out) {
-  if (text.size() == 1 && text[0] >= '0' && text[0] <= '9') {  // most of them
+  if (text.size() == 1 && text[0] >= '0' && text[0] <= '9') {  // the common case
     out = text[0] - '0';
     return true;
   }

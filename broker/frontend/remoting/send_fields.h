@@ -11,11 +11,11 @@
 
 namespace gantry::broker {
 
-// V3_4_9: a client's own limit of deliveries counts from here on.
+// From this version (V3_4_9) on, the client's own maxReconsumeTimes applies.
 inline constexpr std::int32_t kVersionMaxReconsume = 121;
 
-// All but where the client is. kInvalidArgument names the first field that is missing or not a
-// number.
+// The caller sets born_host, user and check. kInvalidArgument names the first field that is missing
+// or not a number.
 Result<SendRequest> read_send(const protocol::CommandView& request);
 
 }  // namespace gantry::broker

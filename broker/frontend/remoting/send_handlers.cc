@@ -84,7 +84,7 @@ void SendHandlers::refuse(Exchange& exchange, Refusal refusal) const {
 }
 
 const protocol::RecordHost& SendHandlers::born_host(const Exchange& exchange) {
-  // Another member of the set has passed it on: the client is where it says.
+  // A forwarded request carries its client's address in the header.
   const auto forwarded = exchange.request().ext.find(kForwardedBornHost);
   if (forwarded && context_.storage.raft().membership().members.size() > 1) {
     const auto client = net::parse_host_port(*forwarded);

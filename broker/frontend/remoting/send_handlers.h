@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends (codes 10, 310, 320), replies (324, 325) and what consumers send back (36): from requests
-// to the broker's messages and back. Log shard only.
+// Handles sends (codes 10, 310, 320), replies (324, 325), and messages that consumers send back for
+// a retry (36). Log shard only.
 #pragma once
 
 #include <string_view>
@@ -33,7 +33,8 @@ class SendHandlers {
 
  private:
   void refuse(Exchange& exchange, Refusal refusal) const;
-  // False: too many sends wait for the disk.
+  // Fetches `missing` and serves the request again. Returns false if too many sends wait for the
+  // disk.
   bool send_again_after(const replog::Log::Missing& missing, const Exchange& exchange);
   const protocol::RecordHost& born_host(const Exchange& exchange);
 

@@ -15,7 +15,7 @@
 
 namespace gantry::broker {
 
-// Null: the request's queue id is this broker's own.
+// Returns null if the request's queue id needs no translation.
 inline const protocol::TopicQueueMappingInfo* mapping_for(const BrokerContext& context,
                                                           const Exchange& exchange,
                                                           std::string_view topic) {
@@ -28,7 +28,7 @@ inline const protocol::TopicQueueMappingInfo* mapping_for(const BrokerContext& c
   return &*queue->config.mapping;
 }
 
-// nullopt: another broker set has that queue, and the request has been refused.
+// Rejects the request and returns nullopt if another broker set has the queue.
 inline std::optional<std::int32_t> own_queue_id(const BrokerContext& context, Exchange& exchange,
                                                 std::string_view topic, std::int32_t queue_id) {
   const auto* const mapping = mapping_for(context, exchange, topic);

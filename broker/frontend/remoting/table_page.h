@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which entries of the table of topics or groups go into the answer to code 21 or 201. A page is
+// Which entries of the table of topics or groups go into the response to code 21 or 201. A page is
 // far larger than RocketMQ's, because a tool starts again if the table changes between two pages.
 #pragma once
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages with a delivery time of their own: how many wait and how far they are (codes 60, 61),
-// and their recall (370).
+// Timer messages: their checkpoint (code 60), counts (61) and recall (370).
 #include <array>
 #include <utility>
 

@@ -26,7 +26,7 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// nullopt: the request has been refused.
+// Returns nullopt if it has rejected the request.
 std::optional<protocol::TopicConfig> read_topic(Exchange& exchange,
                                                 const protocol::CreateTopicHeader& header) {
   const auto filter = protocol::topic_filter_type_from_name(header.filter_type);
@@ -173,8 +173,7 @@ constexpr auto kRows = std::to_array<Row>({
      anybody_serves(needs::every_topic<access::kList>)},
     as_list_request({RequestCode::kQueryTopicConsumeByWho, typed<on_consumed_by_who>,
                      anybody_serves(needs::topic<"topic", access::kGet>)}),
-    // Queues hold nothing below the log's begin: trimming removes it at once, there is nothing to
-    // clean.
+    // There is nothing to clean, because trimming the log also trims the queues.
     {RequestCode::kCleanExpiredConsumeQueue, on_success,
      anybody_serves(needs::cluster<access::kUpdate>)},
     // Queues of deleted topics go with the topic.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Transactions that producers end (code 37), and that somebody resumes (323).
+// Ending a transaction (code 37), and resuming its checks (323).
 #include <fmt/core.h>
 
 #include <array>
@@ -28,7 +28,7 @@ void on_end(RemotingContext& context, Exchange& exchange,
                      .check = context.access.topic_check(exchange)};
   switch (header.how) {
     case 0:
-      return;  // it does not know yet, and will be asked; RocketMQ does not answer either
+      return;  // the outcome is unknown, so a check follows; RocketMQ does not respond either
     case protocol::sys_flag::kTransactionCommit:
       request.how = TransactionEnd::kCommit;
       break;

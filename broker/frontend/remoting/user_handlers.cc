@@ -20,7 +20,7 @@ bool by_super(const RemotingContext& context, const Exchange& exchange) {
   return context.access.is_super(exchange.request());
 }
 
-// nullopt: the request has been refused.
+// Returns nullopt if it has rejected the request.
 std::optional<protocol::UserInfo> read_user(Exchange& exchange,
                                             const protocol::UserHeader& header) {
   auto user = protocol::UserInfo::from_json(exchange.request().body);
@@ -60,7 +60,7 @@ void on_get_user(RemotingContext& context, Exchange& exchange, const protocol::U
   for (const protocol::UserInfo& user : users(context, header.name, by_super(context, exchange))) {
     if (user.username == header.name) return exchange.reply(body_response(user.to_json()));
   }
-  exchange.reply(ResponseCode::kSuccess);  // without a body: there is none
+  exchange.reply(ResponseCode::kSuccess);  // an empty body means that there is no such user
 }
 
 void on_list_users(RemotingContext& context, Exchange& exchange,

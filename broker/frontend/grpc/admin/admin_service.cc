@@ -54,7 +54,7 @@ Outcome<std::string> check_names(const Request& request, Optional optional) {
   return names;
 }
 
-// nullopt: the call has been refused.
+// Returns nullopt if it has rejected the call.
 template <class Request>
 std::optional<Request> read(const AdminCall& call, std::string_view bytes, Optional optional) {
   Request request;

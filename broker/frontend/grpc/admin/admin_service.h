@@ -22,14 +22,14 @@ struct AdminCall {
 
 class AdminService {
  public:
-  // Two bytes of a request can become an object of a hundred.
+  // Kept small, because parsing can turn two bytes into a 100-byte object.
   static constexpr std::size_t kRequestBytesMax = 256U << 10;
 
   // `port`: where `service` serves its clients.
   AdminService(Service& service, const grpc_server::GrpcServer& port);
 
   void on_stream(const std::shared_ptr<grpc_server::GrpcStream>& stream);
-  // `work` runs on the worker, and returns the frame of the answer.
+  // `work` runs on the worker, and returns the frame of the response.
   using Work = std::move_only_function<Outcome<std::string>(Cluster&)>;
   void ask_cluster(const AdminCall& call, Work work);
 
@@ -37,7 +37,8 @@ class AdminService {
   const grpc_server::GrpcServer& messaging_port;
 
  private:
-  // Streams stay here, because they belong to the shard.
+  // The calls queued at the worker. Their streams belong to the shard, so the worker never gets
+  // them.
   std::deque<AdminCall> waiting_;
   const std::unique_ptr<runtime::TaskRunner> worker_;
   Lifetime lifetime_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The cluster, as one call of the Admin service sees it. It is asked over remoting, as tools ask
-// it, with the broker's own credentials. Every function waits, so this never runs on a shard.
+// Queries the cluster for one call of the Admin service, over remoting and with the broker's own
+// credentials. Every function blocks, so this never runs on a shard.
 #pragma once
 
 #include <expected>
@@ -24,20 +24,21 @@ inline std::unexpected<Problem> bad_request(std::string why) {
 
 class Cluster {
  public:
-  // Something of each broker set, by its name.
+  // Keyed by the name of the broker set.
   template <class T>
   using BySet = std::map<std::string, T>;
   using Leaders = BySet<std::string>;  // their addresses
 
-  // Nothing more is asked once `is_over` says so.
+  // call() fails once `is_over` returns true.
   Cluster(std::string name, std::vector<std::string> name_servers, net::ClientSecurity security,
           std::function<bool()> is_over);
 
   Outcome<protocol::TopicRouteData> route(const std::string& topic);
-  // Of the sets that have the topic; without one, of all sets. It fails if one has no leader.
+  // The leaders of the sets that have `topic`, or of all sets if it is empty. Fails if a set has
+  // none.
   Outcome<Leaders> leaders(const std::string& topic = {});
 
-  // The body of the answer. It is empty if the broker has found no message, or nobody online.
+  // Returns the response's body, which is empty if the broker found no message or online consumer.
   Outcome<std::string> call(const std::string& address, protocol::Command request);
 
   template <class Body>
@@ -49,7 +50,7 @@ class Cluster {
     return *std::move(body);
   }
 
-  // Asks leaders(topic). All of them must answer: a part would look like the whole.
+  // Asks leaders(topic). All must respond, because a partial result would look complete.
   template <class Body>
   Outcome<BySet<Body>> ask_all(const std::string& topic, const protocol::Command& request) {
     const auto sets = leaders(topic);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who is online, and what they subscribe to.
+// Online consumers and their subscriptions.
 #include <fmt/core.h>
 
 #include "broker/frontend/grpc/admin/methods.h"
@@ -20,11 +20,11 @@ using protocol::RequestCode;
 using protocol::SubscriptionData;
 using Names = std::set<std::string>;
 
-// As all broker sets together know it.
+// A consumer group, merged from all broker sets.
 struct Group {
   struct Member {
     wire::Consumer consumer;
-    std::string broker;  // the address of one that can ask it
+    std::string broker;  // the address of a broker that can reach the client
   };
   std::string name;
   wire::Model model = wire::ANY_MODEL;
@@ -63,7 +63,7 @@ Outcome<Group> find_group(Cluster& cluster, const std::string& name, const std::
   return group;
 }
 
-// The group of the request, or those of its topic, or the group if it is among those.
+// The groups that match the request's group, its topic, or both.
 Outcome<std::vector<Group>> find_groups(Cluster& cluster, const wire::RelationsRequest& request) {
   const std::string &topic = request.topic().name(), &wanted = request.group().name();
   Names names;
@@ -107,7 +107,7 @@ Outcome<ConsumerRunningInfo> ask_client(Cluster& cluster, const auto& request, b
   return ask_member(cluster, *group, request.client_id(), with_stack);
 }
 
-// Those of the group if the client does not answer.
+// Falls back to the group's subscriptions if the client does not respond.
 std::vector<SubscriptionData> subscriptions_of(Cluster& cluster, const Group& group,
                                                const std::string& id, wire::Status& status) {
   const auto info = ask_member(cluster, group, id, false);

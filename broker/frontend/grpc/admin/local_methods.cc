@@ -99,7 +99,7 @@ void send_message(AdminService& admin, const AdminCall& call,
   service.start(sending);
 }
 
-// Apache RocketMQ gives the same answer.
+// Apache RocketMQ gives the same response.
 void delete_relation(AdminService& /*admin*/, const AdminCall& call,
                      const wire::RelationsRequest& /*request*/) {
   call.refuse({wire::NOT_FOUND,

@@ -45,9 +45,9 @@ Outcome<wire::SubscribersResponse> list_subscribers(Cluster& cluster,
 Outcome<wire::ReportResponse> tell_report(Cluster& cluster, const wire::ReportRequest& request);
 Outcome<wire::Answer> print_stack(Cluster& cluster, const wire::ClientRequest& request);
 
-// --- what several of them use ---
+// Shared helpers.
 
-// Those in which the group has offsets, without retry topics.
+// The topics in which the group has offsets, without retry topics.
 Outcome<std::set<std::string>> topics_of(Cluster& cluster, const std::string& group);
 
 inline wire::Queue queue_of(const protocol::MessageQueue& from) {

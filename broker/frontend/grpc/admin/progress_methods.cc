@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far a group is, and moving it.
+// Consumer lag and offset resets.
 #include <algorithm>
 #include <set>
 
@@ -42,7 +42,7 @@ Outcome<std::vector<protocol::QueueTimeSpan>> spans_of(Cluster& cluster, const s
   return spans;
 }
 
-// With the messages that POP has moved to a retry topic.
+// Adds the topic's lag, including the messages that POP has moved to a retry topic.
 Outcome<void> add_topic(Cluster& cluster, const std::string& group, const std::string& topic,
                         wire::Lag& own, wire::Lag& total) {
   const std::string topics = topic + ';' + protocol::pop_retry_topic(group, topic) + ';' +

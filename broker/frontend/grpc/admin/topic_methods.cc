@@ -19,8 +19,7 @@ using protocol::Command;
 using protocol::RequestCode;
 
 constexpr int kCountUsual = 32, kCountMax = 256;
-constexpr std::size_t kPageBytesMax = 3U
-                                      << 20;  // gRPC clients take 4 MiB unless they are told more
+constexpr std::size_t kPageBytesMax = 3U << 20;  // gRPC clients accept 4 MiB by default
 
 // Fills one page from the broker sets, in the order of their names. A cursor is the name of a set,
 // a line break, and the lastKey of protocol/query_page.h.
@@ -175,7 +174,7 @@ Outcome<wire::Answer> verify_message(Cluster& cluster, const wire::ClientRequest
   question.with("clientId", request.client_id());
   const auto said = cluster.ask<protocol::ConsumeResult>(found.broker(), std::move(question));
   if (said && said->is_success()) return wire::Answer();
-  // Apache RocketMQ has chosen this code for both.
+  // Apache RocketMQ uses this code whether the consumer fails or does not respond.
   return std::unexpected(
       Problem{wire::MESSAGE_CORRUPTED,
               said ? fmt::format("the consumer returned {} {}", said->name(), said->remark)
