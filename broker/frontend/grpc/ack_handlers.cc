@@ -81,11 +81,11 @@ void make_visible(Service& service, const CallPtr& call, const std::vector<Held>
   for (const Held& held : all) {
     service.context.messaging.pops.change_invisible_time(
         held.of, held.receipt.delivery, 0, true,
-        service.guard([&service, call, pending](const auto& hidden) {
+        service.guard([&service, call, pending](const auto& changed) {
           if (*pending == 0) return;
-          if (!hidden) {
+          if (!changed) {
             *pending = 0;
-            service.fail(call, hidden.error());
+            service.fail(call, changed.error());
           } else if (--*pending == 0) {
             call->succeed();
           }
@@ -151,19 +151,20 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
            }));
 }
 
-void on_hide(Service& service, const CallPtr& call, wire::InvisibleTimeRequest& request) {
+void on_change_invisible_time(Service& service, const CallPtr& call,
+                              wire::InvisibleTimeRequest& request) {
   const std::int64_t invisible_ms = to_ms(request.invisible());
   if (const auto ok = check_invisible(invisible_ms, 0); !ok) return call->refuse(ok.error());
   const auto held = find(service, call, request);
   if (!held) return;
   if (has_expired(service, held->receipt)) return call->refuse(expired());
   if (held->standing != Standing::kHeld) return call->refuse(outdated());
-  const std::int64_t hidden_ms = meant_ms(service, *call, *held, invisible_ms);
+  const std::int64_t effective_ms = meant_ms(service, *call, *held, invisible_ms);
   Receipt next = held->receipt;
   if (next.expires_ms != 0)
-    next.expires_ms = service.context.storage.store_time().passed_ms() + hidden_ms;
+    next.expires_ms = service.context.storage.store_time().passed_ms() + effective_ms;
   PopService& pops = service.context.messaging.pops;
-  pops.change_invisible_time(held->of, held->receipt.delivery, hidden_ms, request.suspend(),
+  pops.change_invisible_time(held->of, held->receipt.delivery, effective_ms, request.suspend(),
                              service.guard([&service, &pops, call, of = held->of,
                                             receipt = next](const auto& popped_ms) mutable {
                                if (!popped_ms) return service.fail(call, popped_ms.error());
@@ -207,7 +208,7 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
     response.set_is_client_gone(true);
     return call->answer(response);
   }
-  std::vector<Held> given_back;
+  std::vector<Held> released;
   for (const std::string& text : request.receipts()) {
     const auto receipt = Receipt::parse(text);
     const state::QueueKey of = receipt ? receipt->queue(group, topic) : state::QueueKey();
@@ -216,10 +217,10 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
     } else if (request.invisible_ms() > 0) {
       pops.renew(of, receipt->delivery, request.invisible_ms(), ignore);
     } else {
-      given_back.push_back({*receipt, of, Standing::kHeld});
+      released.push_back({*receipt, of, Standing::kHeld});
     }
   }
-  if (!given_back.empty()) return make_visible(service, call, given_back);
+  if (!released.empty()) return make_visible(service, call, released);
   call->answer(response);
 }
 

@@ -101,7 +101,7 @@ protocol::LiteSubscription subscription_of(const Call& call, const wire::LiteReq
 }
 
 // Responds with the first failure, or else with the last success.
-void pass_to_all_sets(Service& service, const CallPtr& call, const wire::LiteRequest& request) {
+void forward_to_all_sets(Service& service, const CallPtr& call, const wire::LiteRequest& request) {
   const Route* const route = service.relay.route_for(call, request.topic().name());
   if (route == nullptr) return;
   const auto left = std::make_shared<std::size_t>(route->sets.size());
@@ -191,7 +191,7 @@ void on_lites(Service& service, const CallPtr& call, wire::LiteRequest& request)
          fmt::format("a lite topic name must have 1 to 64 letters, digits, '-' and '_': {}",
                      lite)});
   }
-  if (call->chosen_set.empty()) return pass_to_all_sets(service, call, request);
+  if (call->chosen_set.empty()) return forward_to_all_sets(service, call, request);
   if (!service.relay.stays_here(call, request.topic().name(), call->chosen_set)) return;
   const auto session = service.clients.find_or_add(*call);
   if (session == nullptr) return;

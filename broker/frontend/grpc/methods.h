@@ -41,7 +41,8 @@ void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& req
 
 // ack_handlers.cc
 void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request);
-void on_hide(Service& service, const CallPtr& call, wire::InvisibleTimeRequest& request);
+void on_change_invisible_time(Service& service, const CallPtr& call,
+                              wire::InvisibleTimeRequest& request);
 void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterRequest& request);
 void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request);
 

@@ -21,7 +21,7 @@ using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kPause{20};
 // A call is rejected this long before its deadline, so that the client learns why.
 constexpr std::int64_t kMarginUs = 100'000;
-constexpr std::size_t kPassedBytesMax = 32U << 20;  // half of a connection's output limit
+constexpr std::size_t kInFlightBytesMax = 32U << 20;  // half of a connection's output limit
 constexpr std::int64_t kAvoidedForUs = 3'000'000;
 
 std::int32_t ms_of(std::int64_t us) {
@@ -56,10 +56,10 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
   if (call->number == 0) call->number = ++calls_;
   const bool is_own = set == context.config.broker_name;
   if (is_own && context.storage.accepting()) {
-    auto passed = fence_.admit(call->token, context.storage.raft().term());
-    if (passed) return !waits_for_earlier(call, set, {});
+    auto admitted = fence_.admit(call->token, context.storage.raft().term());
+    if (admitted) return !waits_for_earlier(call, set, {});
     note_rare<"a forwarded call is fenced">();
-    call->reject(std::move(passed).error());
+    call->reject(std::move(admitted).error());
     return false;
   }
   // Its client may have sent it again elsewhere, and newer messages after it.
@@ -87,11 +87,11 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
     again(call,
           {wire::INTERNAL_SERVER_ERROR,
            fmt::format("the broker set {} has no leader at the moment", set), Cause::kNoLeader});
-  } else if (passed_bytes_[set] >= kPassedBytesMax) {
+  } else if (in_flight_bytes_[set] >= kInFlightBytesMax) {
     again(call, {wire::TOO_MANY_REQUESTS,
                  fmt::format("too many forwarded calls are in flight to the broker set {}", set)});
   } else if (!waits_for_earlier(call, set, to.address)) {
-    pass_on(call, topic, to, queue_id);
+    forward(call, topic, to, queue_id);
   }
   return false;
 }
@@ -157,7 +157,7 @@ bool Relay::own_leader_answers() const {
   return !leader_route_.address().empty() && answers({service_.context.config.broker_name});
 }
 
-void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::Set& to,
+void Relay::forward(const CallPtr& call, const std::string& topic, const Route::Set& to,
                     std::int32_t queue_id) {
   const Caller& caller = call->caller;
   const std::string address = caller.address.text();
@@ -172,7 +172,7 @@ void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::
                                          caller.date, address, to.name, queue_id, call->hops + 1,
                                          ms_of(now_us - call->began_us), left_ms, token});
   request.body = call->request;
-  passed_bytes_[to.name] += call->request.size();
+  in_flight_bytes_[to.name] += call->request.size();
   client_.call(to.address, std::move(request),
                std::max(std::chrono::milliseconds(left_ms), kForwardTimeout),
                lifetime_.guard([this, call, topic, to](Result<Command> answer) {
@@ -182,7 +182,7 @@ void Relay::pass_on(const CallPtr& call, const std::string& topic, const Route::
 
 void Relay::on_forwarded(const CallPtr& call, const std::string& topic, const Route::Set& to,
                          Result<Command> answer) {
-  passed_bytes_[to.name] -= call->request.size();
+  in_flight_bytes_[to.name] -= call->request.size();
   if (call->token.empty() && !call->order.empty() && --in_flight_.at(call->order).calls == 0)
     in_flight_.erase(call->order);
   wire::Code status = wire::INTERNAL_SERVER_ERROR;

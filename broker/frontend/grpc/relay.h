@@ -58,7 +58,7 @@ class Relay final : private net::ConnectionHandler {
   bool waits_for_earlier(const CallPtr& call, const std::string& set, std::string_view address);
   void on_forwarded(const CallPtr& call, const std::string& topic, const Route::Set& to,
                     Result<protocol::Command> answer);
-  void pass_on(const CallPtr& call, const std::string& topic, const Route::Set& to,
+  void forward(const CallPtr& call, const std::string& topic, const Route::Set& to,
                std::int32_t queue_id);
   // A command for a client that this broker has announced.
   void on_request(net::Connection& connection, protocol::CommandView& request) override;
@@ -75,7 +75,7 @@ class Relay final : private net::ConnectionHandler {
   StringSet own_leaders_;  // the addresses to which calls for this set have gone
   std::unique_ptr<runtime::Timer> former_leaders_timer_;
   std::unique_ptr<runtime::Timer> waiting_timer_;
-  StringMap<std::size_t> passed_bytes_;       // of requests in flight, by set
+  StringMap<std::size_t> in_flight_bytes_;    // of requests in flight, by set
   StringMap<std::int64_t> avoided_until_us_;  // by set
   std::unordered_map<net::ConnectionId, net::Connection*>
       dialled_;  // outgoing connections on which a command has arrived

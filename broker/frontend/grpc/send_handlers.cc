@@ -124,7 +124,7 @@ std::expected<void, Problem> prepare(const HandlerContext& context, wire::SendRe
   const auto queue = resolve_queue(context, name);
   if (!queue || queue->is_linked()) return std::unexpected(no_topic(name));
   const protocol::TopicConfig* const topic = &queue->config;
-  auto room = static_cast<std::size_t>(config.max_message_size);
+  auto bytes_left = static_cast<std::size_t>(config.max_message_size);
   for (wire::Message& message : *request.mutable_messages()) {
     const wire::SystemProperties& system = message.system();
     const wire::MessageType type = type_of(system);
@@ -146,13 +146,13 @@ std::expected<void, Problem> prepare(const HandlerContext& context, wire::SendRe
                               config.timer_max_delay_sec)});
     }
     if (system.encoding() != wire::GZIP) continue;
-    auto plain = protocol::decompress(protocol::Compression::kZlib, message.body(), room);
+    auto plain = protocol::decompress(protocol::Compression::kZlib, message.body(), bytes_left);
     if (!plain && protocol::is_too_large_to_decompress(plain.error())) {
-      room = 0;  // this body and all later ones are stored compressed
+      bytes_left = 0;  // this body and all later ones are stored compressed
       continue;
     }
     if (!plain) return std::unexpected(Problem{wire::MESSAGE_CORRUPTED, plain.error().message});
-    room -= plain->size();
+    bytes_left -= plain->size();
     message.mutable_system()->set_encoding(wire::IDENTITY);
     message.set_body(*std::move(plain));
   }

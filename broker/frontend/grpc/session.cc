@@ -84,11 +84,11 @@ void Session::ask(wire::Telemetry question, WhenReplied done, std::int32_t hops)
   const std::string nonce = std::to_string(++nonces_);
   (question.has_consume() ? question.mutable_consume() : question.mutable_print_stack())
       ->set_nonce(nonce);
-  const auto give_up = [this, nonce] {
+  const auto on_timeout = [this, nonce] {
     settle(nonce,
            make_error(ErrorCode::kTimeout, "the client did not respond to this request in time"));
   };
-  asked_.emplace(nonce, Asked{std::move(done), context_.loop.after(kReplyTimeout, give_up)});
+  asked_.emplace(nonce, Asked{std::move(done), context_.loop.after(kReplyTimeout, on_timeout)});
   tell(question);
 }
 

@@ -75,7 +75,7 @@ bool fits_into_a_frame(const protocol::Command& request) {
 }
 
 // The copy names the original client and its user, over any number of hops.
-protocol::Command to_pass_on(const Exchange& exchange, const access::LiveCredentials& member) {
+protocol::Command copy_to_forward(const Exchange& exchange, const access::LiveCredentials& member) {
   protocol::Command copy = protocol::to_command(exchange.request());
   if (!copy.find(kForwardHops)) {
     std::erase_if(copy.ext, [](const auto& field) { return field.first == kFencingToken; });
@@ -143,26 +143,26 @@ bool LeaderForwarder::admit(const Row& row, Exchange& exchange) {
   if (!waiting_.empty()) settle_waiting();  // keeps the order of arrival
   if (is_served_here(row)) return true;
   if (context_.storage.accepting()) {
-    auto passed = check_fence(request);
-    if (passed) return true;
-    exchange.reply(std::move(passed).error());
+    auto admitted = check_fence(request);
+    if (admitted) return true;
+    exchange.reply(std::move(admitted).error());
     return false;
   }
   const std::string leader = route_.address();
-  const bool asks = row.traits.decides == Decides::kLeaderIfThereIsOne;
+  const bool prefers_leader = row.traits.decides == Decides::kLeaderIfThereIsOne;
   const bool is_for_any = row.traits.decides == Decides::kAnyMember;
   if (is_for_any && !is_read_of_the_set(row.code)) {
     exchange.reply(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
                    "service not available now: this broker is stopping");
-  } else if (!asks && !is_for_any && route_.is_after_stall()) {
+  } else if (!prefers_leader && !is_for_any && route_.is_after_stall()) {
     refuse_after_stall(exchange.late());
   } else if (may_wait()) {
     wait(entry_for(row, exchange));
   } else if (may_forward(leader, request.ext.get_int64(kForwardHops).value_or(0)) &&
-             (asks || row.traits.is_administration || leader_has_address() ||
+             (prefers_leader || row.traits.is_administration || leader_has_address() ||
               forwards_everything_ || context_.clock.steady_us() < forward_until_us_)) {
     forward(leader, entry_for(row, exchange));
-  } else if (asks && !forwards_everything_) {
+  } else if (prefers_leader && !forwards_everything_) {
     return true;
   } else {
     ++stats_.refused;
@@ -208,7 +208,7 @@ std::expected<void, protocol::Command> LeaderForwarder::check_fence(
 }
 
 LeaderForwarder::Waiting LeaderForwarder::entry_for(const Row& row, Exchange& exchange) const {
-  return {to_pass_on(exchange, context_.member), exchange.late(),
+  return {copy_to_forward(exchange, context_.member), exchange.late(),
           context_.clock.steady_us() + kWaitMaxUs,
           row.traits.decides == Decides::kLeaderIfThereIsOne};
 }
@@ -232,7 +232,7 @@ void LeaderForwarder::settle_waiting() {
 }
 
 void LeaderForwarder::settle(Waiting entry, const std::string& leader) {
-  if (!entry.asks && route_.is_after_stall()) return refuse_after_stall(entry.late);
+  if (!entry.prefers_leader && route_.is_after_stall()) return refuse_after_stall(entry.late);
   if (context_.storage.accepting()) return serve(entry);
   if (may_forward(leader, hops_of(entry.request))) {
     return forward(leader, std::move(entry));
@@ -264,7 +264,7 @@ void LeaderForwarder::sweep() {
   std::erase_if(waiting_, [&](const Waiting& entry) {
     if (entry.until_us > now_us) return false;
     waiting_bytes_ -= bytes_of(entry.request);
-    if (entry.asks) {
+    if (entry.prefers_leader) {
       serve(entry);
     } else {
       ++stats_.refused;

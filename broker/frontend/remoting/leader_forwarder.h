@@ -69,7 +69,7 @@ class LeaderForwarder final : private LifecycleListener {
     protocol::Command request;
     LateReply late;
     std::int64_t until_us;
-    bool asks;  // a read that is served here if no leader appears in time
+    bool prefers_leader;  // a read that is served here if no leader appears in time
   };
 
   bool is_served_here(const Row& row) const;

@@ -305,9 +305,9 @@ void on_batch_ack(RemotingContext& context, Exchange& exchange) {
                         : ack.retry == "2"
                             ? state::pop_retry_topic_v2(ack.consumer_group, ack.topic)
                             : ack.topic;
-    PopService::Acks finished{{ack.consumer_group, std::move(topic), ack.queue_id}, {}};
+    PopService::Acks acks{{ack.consumer_group, std::move(topic), ack.queue_id}, {}};
     for (const std::int64_t offset : *offsets) {
-      finished.deliveries.push_back({QueueOffset(offset), ack.popped_ms});
+      acks.deliveries.push_back({QueueOffset(offset), ack.popped_ms});
     }
     messages += offsets->size();
     if (messages > kAcksMax) {
@@ -315,7 +315,7 @@ void on_batch_ack(RemotingContext& context, Exchange& exchange) {
           ResponseCode::kInvalidParameter, Cause::kRequestTooLarge,
           fmt::format("at most {} messages can be acknowledged at a time", kAcksMax));
     }
-    all.push_back(std::move(finished));
+    all.push_back(std::move(acks));
   }
   context.messaging.pops.ack(std::move(all), reply_later(exchange));
 }
