@@ -236,12 +236,12 @@ void Clients::announce(const std::shared_ptr<Session>& session) {
   for (const std::string& topic : topics_of(session->settings)) {
     if (lookups_ >= kLookupsMax && service_.routes.find(topic) == nullptr) continue;  // next time
     ++lookups_;
-    service_.routes.when_known(topic, [this, topic, told, session] {
+    service_.routes.when_known(topic, lifetime_.guard([this, topic, told, session] {
       --lookups_;
       for (const Route::Set& set : std::vector(service_.routes.find(topic)->sets)) {
         if (told->insert(set.name).second) announce_to(set.name, topic, *session);
       }
-    });
+    }));
   }
 }
 

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/string_hash.h"
 #include "broker/frontend/grpc/session.h"
 #include "memory/memory_pressure.h"
@@ -66,6 +67,7 @@ class Clients {
   std::set<net::ConnectionId> relays_;
   std::deque<std::weak_ptr<Session>> unannounced_;  // to the new leader
   std::unique_ptr<runtime::Timer> sweep_timer_, announce_timer_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker::grpc

@@ -39,7 +39,7 @@ Relay::Relay(Service& service, runtime::Shard& shard, const LeaderRoute& leader_
 const Route* Relay::route_for(const CallPtr& call, const std::string& topic) {
   const Route* const route = service_.routes.find(topic);
   if (route == nullptr) {
-    service_.routes.when_known(topic, [this, call] { service_.serve(call); });
+    service_.routes.when_known(topic, lifetime_.guard([this, call] { service_.serve(call); }));
   } else if (!route->sets.empty()) {
     return route;
   } else if (route->trouble.empty()) {

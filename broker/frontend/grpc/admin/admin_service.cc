@@ -186,7 +186,7 @@ void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& str
                             "grpcAdminServerAuthEnable needs authorizationEnabled=true");
     }
   }
-  on_only_request(stream, [this, method, stream](std::string_view request) {
+  auto on_request = [this, method, stream](std::string_view request) {
     Needs needs;
     needs.begin(method->resource);
     needs.cluster(method->action);
@@ -198,7 +198,8 @@ void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& str
           ok.error().why);
     }
     method->serve(*this, {method->name, stream}, request);
-  });
+  };
+  on_only_request(stream, lifetime_.guard(std::move(on_request)));
 }
 
 void AdminService::ask_cluster(const AdminCall& call, Work work) {

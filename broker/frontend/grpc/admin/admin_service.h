@@ -40,8 +40,8 @@ class AdminService {
   // The calls queued at the worker. Their streams belong to the shard, so the worker never gets
   // them.
   std::deque<AdminCall> waiting_;
-  const std::unique_ptr<runtime::TaskRunner> worker_;
   Lifetime lifetime_;
+  const std::unique_ptr<runtime::TaskRunner> worker_;
 };
 
 }  // namespace gantry::broker::grpc::admin
