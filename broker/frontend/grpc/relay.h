@@ -4,7 +4,6 @@
 // waits while there is no leader. Log shard only.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <vector>
 

@@ -4,7 +4,6 @@
 
 #include <expected>
 #include <functional>
-#include <optional>
 #include <string>
 #include <utility>
 

@@ -5,7 +5,6 @@
 #include <fmt/core.h>
 
 #include <cstddef>
-#include <optional>
 #include <string_view>
 
 #include "broker/common/refusal.h"

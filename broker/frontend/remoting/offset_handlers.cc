@@ -18,7 +18,6 @@ namespace {
 
 using protocol::Command;
 using protocol::RequestCode;
-using protocol::ResponseCode;
 
 GroupQueue group_queue(const protocol::GroupQueueHeader& header) {
   return {header.group, header.queue.topic, header.queue.queue_id};

@@ -2,7 +2,6 @@
 // The filters that every request passes, in order, before its handler runs.
 #pragma once
 
-#include <optional>
 #include <span>
 
 #include "broker/common/refusal.h"
