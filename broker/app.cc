@@ -38,7 +38,7 @@ class BrokerApp::Impl {
   }
 
  private:
-  // Runs it on the shard, and waits without a limit until it says that it is done.
+  // Runs `task` on the shard, and blocks without a timeout until it calls `done`.
   void complete(const std::function<void(std::function<void()> done)>& task);
   // The result of `question`, which runs on the shard.
   template <class Question>
@@ -96,7 +96,7 @@ Result<void> BrokerApp::Impl::start() {
     };
   }
   Result<void> result;
-  complete([&](const std::function<void()>& done) {  // recovery takes its time
+  complete([&](const std::function<void()>& done) {  // recovery may take long
     if (auto started = RunningBroker::start(dependencies)) {
       serving_ = std::move(*started);
     } else {

@@ -22,10 +22,9 @@
 
 namespace gantry::broker {
 
-// What a broker stands in. Both outlive it and are used from several threads.
+// The process environment. `files` and `clock` outlive the broker; several threads use them.
 struct BrokerEnvironment {
-  // What the configuration was read from; code 25 writes changes to its file. Without one they are
-  // not kept.
+  // The sources of the configuration. Code 25 saves changes to their file, if there is one.
   config::Inputs inputs{};
   io::FileSystem* files = &io::posix_file_system();
   Clock* clock = &system_clock();
@@ -38,10 +37,9 @@ struct BrokerEnvironment {
 
 class BrokerApp {
  public:
-  // At a time, at most. Besides, names that are looked up take one each, and see
-  // optional_threads().
+  // The peak thread count, excluding optional_threads() and one thread per DNS lookup.
   static constexpr int kThreads = 26;
-  // Everything acknowledged is kept by then, whatever hangs; the next start finds it.
+  // The time limit of a stop. Acknowledged data is durable by then, even if a step hangs.
   static constexpr std::chrono::seconds kStopMax{120};
 
   explicit BrokerApp(config::BrokerConfig config, BrokerEnvironment environment = {});
@@ -51,15 +49,14 @@ class BrokerApp {
 
   // The threads for sockets and for tiered storage, which depend on the configuration.
   int optional_threads() const;
-  // Blocks until the broker serves, or says what has to change. Any thread.
+  // Blocks until the broker serves or has failed to start. Any thread.
   Result<void> start();
-  // Waits for that long. True: the stop is to be cut short.
+  // Waits for the given time. Returns true if the stop should end early.
   using Interrupted = std::function<bool(std::chrono::milliseconds)>;
   // A clean stop. With `interrupted`, a leader may go on forwarding for forwardAfterStopMillis.
   // Idempotent. Any thread.
   void stop(const Interrupted& interrupted = {});
-  // After start(): takes over what can change in a running broker of a configuration that was read
-  // again.
+  // Applies the settings of `read` that can change at run time. Call it after start().
   Result<config::Reread> reread(config::BrokerConfig read);
 
   // After start(): the ports in use, also when the configuration said 0.

@@ -52,8 +52,8 @@ constexpr std::chrono::seconds kSamplePeriod{10};
 constexpr int kEventLoopsMax = 8;     // unless `shards` says otherwise
 constexpr int kFastPortDistance = 2;  // RocketMQ's "VIP" port: listenPort - 2
 
-// Everything that needs an open store. It is there completely or not at all: each part is made from
-// those above it and goes before them, also when a later one cannot start. Shard only.
+// Owns every part that needs an open store. Each part is constructed from those declared above it
+// and destroyed before them, even if a later one fails to start. Shard only.
 class BrokerParts final : public RunningBroker, private storage::RoleObserver {
  public:
   BrokerParts(BrokerDependencies dependencies, std::unique_ptr<storage::Storage> storage);
@@ -117,7 +117,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   ClientConnections client_connections_;
   ConnectionDirectory connections_;
   BrokerStats stats_;
-  // Answers that come later refer to it, so it outlives all parts.
+  // Deferred responses refer to the hooks, so these must outlive the parts below.
   const remoting::ExchangeHooks hooks_{
       [this](net::ConnectionId id) { return connections_.find(id); },
       [this](const remoting::Answered& answered) { note_answer(answered); },
@@ -125,12 +125,12 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   net::BufferBudget buffers_{net::client_buffer_bytes(runtime::process_limits().memory_bytes)};
   const std::unique_ptr<net::SocketThreads> socket_threads_ = make_socket_threads();
   Listener main_listener_{*this, false}, fast_listener_{*this, true};
-  // They go first, see the destructor: the end of a connection is told to the parts below.
+  // The destructor resets the servers first, because closing a connection notifies later parts.
   std::unique_ptr<net::RemotingServer> server_ =
       std::make_unique<net::RemotingServer>(shard_, main_listener_, server_options());
   std::unique_ptr<net::RemotingServer> fast_server_ =
       std::make_unique<net::RemotingServer>(shard_, fast_listener_, server_options());
-  const Result<std::uint16_t> port_ = listen();  // an error is that of start()
+  const Result<std::uint16_t> port_ = listen();  // begin() reports its error
   std::string address_ = net::HostPort{config_.broker_ip1, remoting_port()}.text();
   StoreHost store_host_{lifecycle_, shard_, config_, remoting_port(), config::detect_host().ipv4};
   ConfigFile config_file_{*environment_.files, shard_, environment_.inputs};
@@ -286,7 +286,7 @@ Result<void> BrokerParts::begin() {
     warn_of_unsupported_attributes(handlers_, *topic);
   dependencies_.attach({handlers_, *server_, access_, reports_, peers_, forwarder_, comparison_},
                        {context_, peers_, members_, maintenance_});
-  // Alone, it serves as soon as it leads; else clients may come and are told who does.
+  // A sole voter serves once it leads. Other members serve at once, as another one may lead.
   const raft::Core& core = storage_->replica().core();
   const bool alone =
       core.membership().voter_count() == 1 && core.membership().is_voter(core.self());
@@ -340,8 +340,7 @@ config::Reread BrokerParts::reread(config::BrokerConfig read) {
   return take_over_config(handlers_, read);
 }
 
-// Whoever leads lets another member lead before it goes: clients wait milliseconds instead of an
-// election.
+// A leadership transfer makes clients wait milliseconds instead of an election timeout.
 void BrokerParts::hand_over(std::function<void()> done) {
   const bool others =
       storage_->leading() && storage_->replica().core().membership().voter_count() > 1;
@@ -359,7 +358,7 @@ void BrokerParts::hand_over(std::function<void()> done) {
 
 }  // namespace
 
-// Of the event loops, all but the shard. On two CPUs they would only take turns with it.
+// Every event loop but the shard is a socket thread. On two CPUs they would only compete with it.
 int count_socket_threads(const config::BrokerConfig& config) {
   const int loops = config.shards > 0
                         ? config.shards

@@ -20,10 +20,10 @@ struct BrokerDependencies {
   const Security& security;
   runtime::Shard& shard;
   std::uint16_t http_port = 0;
-  // The sources are valid from the first call until the second.
+  // The sources are valid from attach() until detach().
   std::function<void(const MetricSources&, const ReplicationSources&)> attach;
   std::function<void()> detach;
-  std::function<void()> on_serving;  // clients are served: as leader, or as one of several
+  std::function<void()> on_serving;  // called once, when the broker begins to serve clients
   std::function<void(std::string path)> on_removed{};  // see RemovalWatch
   std::int32_t supported_level = state::kSupportedFeatureLevel;
 };
@@ -32,7 +32,7 @@ int count_socket_threads(const config::BrokerConfig& config);
 
 class RunningBroker {
  public:
-  // The error says what has to change; then nothing is left of the broker.
+  // On failure, all parts have been destroyed, and the error tells the operator what to fix.
   static Result<std::unique_ptr<RunningBroker>> start(const BrokerDependencies& dependencies);
   virtual ~RunningBroker() = default;
 
@@ -44,7 +44,7 @@ class RunningBroker {
   // The steps of a clean stop, in their order.
   virtual void hand_over(std::function<void()> done) = 0;
   virtual void unregister(std::function<void()> done) = 0;
-  // For how long clients may still come here for the leader; 0: they do not, or cannot be helped.
+  // How long to forward for clients with an old route; 0 if that is unnecessary or impossible.
   virtual std::chrono::milliseconds forward_time() const = 0;
   // Closes the store, and forwards all requests.
   virtual void only_forward() = 0;

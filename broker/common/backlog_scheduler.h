@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pulls or pops of consumers that take a lot. Their answers are large, and their latency matters
-// little, so they run in short slices between the requests of other clients. Sessions take turns.
-// A session gets nothing while it does not read its earlier answers. Log shard only.
+// Schedules the pulls or pops of consumers with a backlog. Their responses are large and their
+// latency matters little, so they run in short slices between other requests. Sessions are served
+// round-robin, and skipped while they do not read their earlier responses. Log shard only.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +24,7 @@
 
 namespace gantry::broker {
 
-// Whether the client has yet to read much of its earlier answers. Empty: never.
+// Whether the client has many unread response bytes. An empty function means false.
 using Congested = std::function<bool()>;
 
 // `Held` is a HeldPull or a HeldPop.
@@ -41,14 +41,14 @@ class BacklogScheduler {
                    std::function<bool(const Held&)> must_wait, std::function<void(Held)> run)
       : loop_(loop), clock_(clock), must_wait_(std::move(must_wait)), run_(std::move(run)) {}
 
-  // If there is no room, the session's oldest request runs at once, which may be this one.
+  // At capacity, the session's oldest request runs at once, which may be this one.
   void add(Held held);
   void take_all(std::vector<Held>& out);
   void drop_session(SessionId session) { lines_.erase(session); }
   bool has(SessionId session) const { return lines_.contains(session); }
 
  private:
-  // For clients that read their answers without asking for more. A new request ends the wait too.
+  // How often congested sessions are rechecked. A new request also triggers a check.
   static constexpr std::chrono::milliseconds kCongestedPeriod{5};
 
   struct Waiting {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// JSON as the text of an answer. Some of it comes from other processes and may not be UTF-8, for
-// which a plain dump() throws.
+// Serializes JSON for a response. Strings from other processes may not be UTF-8, for which a plain
+// dump() throws.
 #pragma once
 
 #include <nlohmann/json.hpp>

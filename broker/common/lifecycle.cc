@@ -40,8 +40,8 @@ void Lifecycle::session_ended(SessionId session) {
   notify(reverse(stages_), &Listener::on_session_ended, session);
 }
 
-// Only the stages of messaging stop with a term. Replication still hears first, and the front ends
-// last, because they announce the role that results.
+// Only the messaging stages stop when a term ends, so only they are reversed. Replication is still
+// notified first, and the front ends last, because they announce the resulting role.
 void Lifecycle::on_following() {
   const std::span all(stages_);
   notify(all.first(1), &Listener::on_following);

@@ -88,7 +88,7 @@ std::optional<tier::MessagePlace> LogLookup::find_offloaded(Question question,
   if (const auto known = offloaded_.find(question); known != offloaded_.end()) return known->second;
   const auto found = search(*history_);
   if (!found) need(found.error());
-  // That there is none is not kept: more of the log may be offloaded before the next pass.
+  // A miss is not cached, because more of the log may be offloaded before the next pass.
   if (!found || !*found) return std::nullopt;
   return offloaded_[std::move(question)] = **found;
 }

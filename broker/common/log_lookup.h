@@ -24,7 +24,7 @@
 
 namespace gantry::broker {
 
-// A pass keeps copies of its records. Whoever reads many stops when they add up to this.
+// A lookup keeps copies of its records, so a pass that reads many must stop at this total.
 inline constexpr std::size_t kLookupBytesMax = 1U << 20;
 
 // Whether a lookup waits for offloaded messages.
@@ -39,7 +39,7 @@ class LogLookup {
   LogLookup(const replog::Log& log, tier::History* history, HistoryUse use)
       : log_(log), history_(history), use_(use) {}
 
-  // False: something was not in memory; the pass must have no effect, and comes again.
+  // False if data was not in memory. The pass must then have no effect, because it runs again.
   bool complete() const { return missing_.empty() && pieces_.empty() && !deferral_ && !failure_; }
   // The bucket has failed. This is the last pass, and it must fail its request.
   const std::optional<Error>& failure() const { return failure_; }
@@ -52,7 +52,7 @@ class LogLookup {
   }
   void forbid_deferrals() { deferrals_left_ = 0; }
 
-  // Has the piece fetched. False: this lookup does not wait for it.
+  // Requests a fetch of `piece`. Returns false if this lookup does not wait for it.
   bool need(const tier::Piece& piece);
   // The message that `search` finds, which is kept under `question`. nullopt: there is none, this
   // lookup does not wait for it, or it is not complete().
@@ -75,7 +75,7 @@ class LogLookup {
   friend void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
   struct Round;
   static void run(std::shared_ptr<Round> round);
-  // Whether to fetch: a range that was fetched several times and is still not there cannot be read.
+  // Requests a fetch. Returns false if the range has been fetched too often without success.
   bool note(const replog::Log::Missing& missing);
 
   bool is_offloaded(LogPosition position) const {
@@ -91,12 +91,12 @@ class LogLookup {
   Wait deferral_;
   int deferrals_left_ = 20;
   std::map<Question, tier::MessagePlace> offloaded_;
-  std::map<tier::PieceKey, tier::Piece> pieces_;  // that are missing
+  std::map<tier::PieceKey, tier::Piece> pieces_;  // to be fetched
   std::map<tier::PieceKey, int> pieces_fetched_;
   std::map<LogPosition, std::optional<std::int64_t>> times_;
   std::map<LogPosition, std::optional<LogPosition>> links_;
   std::map<LogPosition, Result<std::string>> records_;
-  std::map<replog::Log::Missing, int> fetched_;  // how often
+  std::map<replog::Log::Missing, int> fetched_;  // fetch counts
   std::set<replog::Log::Missing> missing_;
 };
 

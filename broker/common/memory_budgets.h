@@ -10,8 +10,8 @@
 
 namespace gantry::broker {
 
-// What connections with members of the broker set hold together: no client can take it. The largest
-// message between members fits in any case.
+// The buffers of all connections within the broker set, which clients cannot use. The largest
+// message between members always fits.
 inline std::size_t member_buffer_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::max<std::int64_t>(memory_bytes / 8, 96 << 20));
 }
@@ -20,18 +20,17 @@ inline std::size_t held_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// For each of these: pulls, pops and sends that wait for the disk, or for room for their answers.
+// One budget each for pulls, pops and sends that wait for the disk or for response buffers.
 inline std::size_t stalled_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 32);
 }
 
-// For each of these: gRPC calls that wait for their answer, what is known of gRPC clients, and the
-// messages that are kept for push consumers.
+// One budget each for pending gRPC calls, gRPC client state and messages for push consumers.
 inline std::size_t grpc_budget_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// For each of these: the filters of requests, and the counts of matching messages for consumer lag.
+// One budget each for request filters and for the match counts of consumer lag.
 inline std::size_t lag_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 128);
 }
@@ -53,26 +52,26 @@ inline std::size_t topic_bytes(std::int64_t memory_bytes) {
 inline std::size_t offset_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 8);
 }
-// For each of these: groups, and their subscriptions.
+// One budget each for groups and their subscriptions.
 inline std::size_t group_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 32);
 }
-// For each of these: users with their rules, read bans, and request modes.
+// One budget each for users with their rules, read bans, and request modes.
 inline std::size_t setting_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 64);
 }
 
-// Of each kind. Each takes some 400 bytes.
+// The limit applies per QuotaKind. An account takes about 400 bytes.
 inline std::size_t quota_accounts_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 128 / 400);
 }
 
-// For each of these: what heartbeats have said, and heartbeats that wait for their turn.
+// One budget each for the client tables and for queued heartbeats.
 inline std::size_t client_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// What consumers report about their work, for the metrics.
+// For ConsumerReports.
 inline std::size_t report_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 64);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Why a client's request is refused. The codes are those of RocketMQ, whatever protocol the client
-// speaks. The code tells the client what to do, and the cause tells its owner.
+// The reason for rejecting a request. The code is RocketMQ's, whatever protocol the client speaks,
+// and tells the client what to do. The cause explains the problem to a person.
 #pragma once
 
 #include <expected>
@@ -41,7 +41,7 @@ inline Refusal history_failure(const Error& error) {
 using Verdict = std::expected<void, Refusal>;
 using WhenDone = std::move_only_function<void(Verdict)>;  // runs once
 
-// For commands of the log: Proposals and OffsetManager say how they ended.
+// Adapts `done` to the completion callback of Proposals and OffsetManager.
 inline std::move_only_function<void(Result<void>)> when_applied(WhenDone done) {
   return [done = std::move(done)](const Result<void>& applied) mutable {
     if (applied) return done({});

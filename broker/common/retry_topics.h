@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who owns a retry topic. RocketMQ's names are ambiguous: %RETRY%shop_refunds is the retry topic of
-// the group shop_refunds, and also the POP retry topic of the group shop for the topic refunds.
+// Finds the owner of a retry topic. RocketMQ's names are ambiguous: %RETRY%shop_refunds belongs to
+// the group shop_refunds, but is also the POP retry topic of group shop for topic refunds.
 #pragma once
 
 #include <string>
@@ -14,9 +14,9 @@ namespace gantry::broker {
 // it.
 inline constexpr std::string_view kSourceTopicProperty = "__GANTRY_SOURCE_TOPIC";
 
-// Some existing group may own it.
+// Whether any existing group may own `retry_topic`.
 bool retry_topic_has_group(const state::Proposals& tables, std::string_view retry_topic);
-// Another existing group may own %RETRY%group_topic.
+// Whether another existing group may own %RETRY%group_topic.
 bool is_pop_retry_name_shared(const state::Proposals& tables, std::string_view group,
                               std::string_view topic);
 // Where POP retries are written: %RETRY%group_topic, which all clients can acknowledge, unless that

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How long requests took, by request code, answer code and whether they were held. Log shard only.
+// Request latency histograms, by request code, response code and long polling. Log shard only.
 #pragma once
 
 #include <array>
@@ -41,7 +41,7 @@ class RpcLatency {
  private:
   std::map<Key, Cell> cells_;
   Key last_key_;
-  Cell* last_ = nullptr;  // of last_key_: most requests are of one kind
+  Cell* last_ = nullptr;  // caches the cell of last_key_, as most requests are of one kind
 };
 
 }  // namespace gantry::broker

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a broker counts on its hot path: per topic and per (topic, group). Log shard only; metrics,
-// code 28 and code 315 read it there.
+// The hot-path counters, per topic and per (topic, group). Metrics and codes 28 and 315 read them.
+// Log shard only.
 #pragma once
 
 #include <array>
@@ -40,7 +40,7 @@ struct GroupTopicStats {
   std::uint64_t get_latency_ms_sum = 0;
 };
 
-// RocketMQ's names of code 315, as far as something is counted for them.
+// The statistics of RocketMQ's code 315 that Gantry supports.
 enum class StatName : std::uint8_t {
   kTopicPutNums,
   kTopicPutSize,
@@ -60,12 +60,12 @@ class BrokerStats {
   static constexpr std::array<std::int64_t, 12> kPutBounds = {0,    10,   50,   100,  200,  500,
                                                               1000, 2000, 3000, 4000, 5000, 10000};
 
-  // What rates may take, and half of it for the counters of groups. Without it, there is no limit.
+  // Sets the memory budget of rates; group counters get half as much. The default is unlimited.
   void limit(std::size_t bytes);
   // Drops what was counted for topics and groups that do not exist any more.
   using Exists = std::function<bool(std::string_view name)>;
   void keep_only(const Exists& topic_exists, const Exists& group_exists);
-  // Their messages are left out of the totals of the day, as in RocketMQ. Call it before counting.
+  // The daily totals exclude system topics, as in RocketMQ. Call this before counting.
   void set_system_topics(Exists is_system) { is_system_topic_ = std::move(is_system); }
 
   TopicStats& topic(std::string_view name) {
@@ -84,7 +84,6 @@ class BrokerStats {
     const auto it = groups_.find(key_);
     return it != groups_.end() ? it->second : new_group_topic();
   }
-  // nullptr: nothing was counted for them.
   const GroupTopicStats* find_group_topic(std::string_view topic, std::string_view group) const {
     const auto it = groups_.find(group_topic_key(topic, group));
     return it != groups_.end() ? &it->second : nullptr;
@@ -98,7 +97,7 @@ class BrokerStats {
   void count_put(std::string_view topic, MessageType type, std::uint64_t record_bytes,
                  std::uint64_t body_bytes);
   void count_put_latency(std::int64_t ms, std::uint64_t messages = 1);
-  // The bound below the bucket that the quantile falls into.
+  // The lower bound of the bucket that contains the quantile.
   std::int64_t put_latency_ms(double quantile) const;
 
   // Call every 10 s; `cluster` is the key of the broker's own items.
@@ -113,8 +112,8 @@ class BrokerStats {
   const StatsItem& found() const { return found_; }
   const StatsItem& missed() const { return missed_; }
   const StatsItem& transferred() const { return transferred_; }
-  // Messages that a consumer has got with one answer, `spent_ms` after it had asked, or after
-  // they had come if it was waiting for them.
+  // Counts one response to a consumer. `spent_ms` runs from the request or, with long polling, from
+  // the arrival of the messages.
   void count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
                  std::size_t bytes, std::int64_t spent_ms);
   struct Day {
@@ -149,7 +148,7 @@ class BrokerStats {
 
   memory::MemoryBudget item_budget_{"rates of topics and groups"},
       group_budget_{"counters of groups"};
-  GroupTopicStats uncounted_;  // for those without room
+  GroupTopicStats uncounted_;  // absorbs the counts of groups that exceed the memory budget
   std::array<StringMap<StatsItem>, 7> items_;
   StatsItem puts_, found_, missed_, transferred_;
   Exists is_system_topic_ = [](std::string_view) { return false; };

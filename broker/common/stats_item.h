@@ -17,7 +17,7 @@ struct StatsWindow {
 
 class StatsItem {
  public:
-  // What an item takes after a day, with its key.
+  // The memory of an item with a full day of samples, including its key.
   static constexpr std::size_t kBytes = 2800;
 
   // Call every 10 s with the counter's value and the number of events that made it.

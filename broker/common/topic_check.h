@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether the user of a request may do something to a topic that only the log tells. Empty: yes.
+// Authorizes a request for a topic that only the message names. An empty function allows all.
 #pragma once
 
 #include <functional>

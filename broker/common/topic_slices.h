@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How many topics fit into a request or an answer, without encoding them.
+// Estimates how many topics fit into a request or a response, without encoding them.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +8,7 @@
 
 namespace gantry::broker {
 
-// Slightly more than it takes in a table of topics as JSON.
+// Slightly overestimates the topic's size in a JSON topic table.
 inline std::size_t json_bytes(const protocol::TopicConfig& topic) {
   constexpr std::size_t kFieldsBytes = 160, kAttributeBytes = 6;
   std::size_t bytes = kFieldsBytes + 2 * topic.topic_name.size();

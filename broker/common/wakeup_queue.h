@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Held requests that can go on. They run at the end of the turn, so that one answer carries
-// everything that the turn has brought, and a part at a time: one message may wake as many as there
-// is memory for. Log shard only.
+// Runs held requests that have been woken. They run at the end of the loop iteration, so that one
+// response carries all of its messages. They run in batches, because one message may wake every
+// held request. Log shard only.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +23,7 @@ template <class Held>
 class WakeupQueue final : private runtime::IterationHook {
  public:
   static constexpr std::size_t kPerIteration = 500;
-  static constexpr std::int64_t kIterationUs = 5000;  // large answers take long
+  static constexpr std::int64_t kIterationUs = 5000;  // large responses take long
   // Above that, requests that find nothing should not be held again.
   static constexpr std::size_t kBackpressureThreshold = 50 * kPerIteration;
 
@@ -31,7 +31,7 @@ class WakeupQueue final : private runtime::IterationHook {
       : IterationHook(Phase::kCommit), loop_(loop), clock_(clock), run_(std::move(run)) {}
   ~WakeupQueue() override { loop_.unschedule(*this); }
 
-  // Where to put them, before one of the two functions below is called.
+  // Add woken requests here, then call run_after_iteration() or run().
   std::vector<Held>& added() { return added_; }
   void run_after_iteration() {
     if (!added_.empty()) loop_.schedule(*this);
@@ -62,7 +62,7 @@ class WakeupQueue final : private runtime::IterationHook {
   const Clock& clock_;
   std::function<void(Held)> run_;
   std::vector<Held> added_;
-  std::deque<Held> due_;  // in their order
+  std::deque<Held> due_;  // oldest first
   std::unique_ptr<runtime::Timer> timer_;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The properties of a message as a client sent them, made into what is stored: what only the broker
-// may say is dropped, what the broker adds is added. One pass; the common case copies the text.
+// Converts a client's message properties to their stored form in one pass. It drops those that only
+// the broker may set, and appends the broker's own.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +13,10 @@
 
 namespace gantry::broker {
 
-// What the broker adds to every message.
+// The properties that the broker adds to every message.
 class BrokerProperties {
  public:
-  // Cheap when it is what was given before.
+  // Cheap if the values are unchanged.
   void set(std::string_view region, bool trace_on, std::string_view cluster);
   std::string_view text() const { return text_; }
 
@@ -27,11 +27,10 @@ class BrokerProperties {
   std::string text_;
 };
 
-// The text of TIMER_DELAY_SEC, TIMER_DELAY_MS and TIMER_DELIVER_MS, in the order in which they
-// count.
+// The values of TIMER_DELAY_SEC, TIMER_DELAY_MS and TIMER_DELIVER_MS, in order of precedence.
 struct TimerProperties {
   std::string_view delay_sec, delay_ms, deliver_ms;
-  // TIMER_OUT_MS: the message has waited already, and comes back from a consumer.
+  // TIMER_OUT_MS is set: the timer has fired already, and a consumer is resending the message.
   bool delivered = false;
   bool waits() const {
     return !delivered && !(delay_sec.empty() && delay_ms.empty() && deliver_ms.empty());
@@ -45,14 +44,14 @@ struct ClientProperties {
   bool transaction = false;  // TRAN_MSG is "true"
   TimerProperties timer;     // into the client's text
   bool sharding = false;     // __SHARDINGKEY: ordered by key
-  // _SYS_MSG_PRIORITY_, if it counts: not with any of the four above, and not below 0.
+  // _SYS_MSG_PRIORITY_. Unset if negative, or with a delay, timer, transaction or sharding key.
   std::optional<std::int32_t> priority{};
   std::string_view lite{};  // __LITE_TOPIC, into the client's text
   std::string_view
       light_queues{};  // INNER_MULTI_DISPATCH, which is dropped; into the client's text
 };
 
-// Only the broker may set it, so a client's value is not stored.
+// Whether only the broker may set the property, so that a client's value is not stored.
 bool is_dropped_property(std::string_view name);
 
 // Clears `out` and writes the stored form of `text` to it. The views in the result point into

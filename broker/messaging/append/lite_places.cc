@@ -13,7 +13,7 @@ std::string_view lite_of(const MessagingContext& context, std::string_view topic
                          std::string_view properties) {
   const auto* const config = context.storage.proposals().find_topic(topic);
   if (config == nullptr || !config->has_lites()) return {};
-  // Nobody has checked the name if the topic got lite topics while the message waited.
+  // The name is unvalidated if the topic got lite topics while the message was pending.
   const std::string_view lite =
       protocol::find_property(properties, protocol::property::kLiteTopic).value_or("");
   return protocol::is_valid_lite_name(lite) ? lite : std::string_view();

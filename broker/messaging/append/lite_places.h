@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives each message of a lite topic its place in the queue of that: behind what is committed and
-// what is on its way. Leader only, log shard only.
+// Assigns each message its offset in a lite topic or light message queue, after all committed and
+// in-flight messages. Leader only, log shard only.
 #pragma once
 
 #include <cstddef>
@@ -24,14 +24,14 @@ class LitePlaces final : private LifecycleListener, private storage::CommitObser
 
   struct Place {
     QueueOffset offset;
-    LogPosition previous;  // of the message before; state::LiteMessage::kNoPrevious: there is none
+    LogPosition previous;  // the preceding message, or state::LiteMessage::kNoPrevious
   };
   Place next(std::string_view queue) const;
-  // It has been given to the record at [position, end).
+  // Assigns `offset` to the record at [position, end).
   void take(std::string_view queue, QueueOffset offset, LogPosition position, LogPosition end);
 
  private:
-  // What was on its way has been committed, or never will be.
+  // After a role change, each in-flight record is either committed or lost.
   void on_following() override;
   void on_leading(Term /*term*/) override { on_following(); }
   struct Newest {
@@ -45,7 +45,7 @@ class LitePlaces final : private LifecycleListener, private storage::CommitObser
   void on_committed(LogPosition committed) override;
 
   MessagingContext& context_;
-  StringMap<Newest> newest_;  // of those with something on its way
+  StringMap<Newest> newest_;  // only queues with records in flight
   replog::CommitQueue<OnItsWay> on_their_way_;
 };
 

@@ -73,7 +73,7 @@ MessageAppender::MessageAppender(MessagingContext& context, LitePlaces& places,
 
 MessageAppender::~MessageAppender() { context_.storage.remove_observer(*this); }
 
-// The record says where the message stands in its lite topic, and leads to the one before it.
+// The record stores its offset in the lite topic, and links to the preceding record.
 Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
   const std::string queue = protocol::lite_queue(message.topic, std::exchange(message.lite, {}));
   const LitePlaces::Place place = places_.next(queue);

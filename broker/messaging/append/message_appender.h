@@ -34,12 +34,12 @@ struct OutgoingMessage {
   std::string_view lite{};          // the lite topic that it is for; empty: none
   std::string_view light_queues{};  // valid names with commas between them; they override `lite`
   replog::AppendKind kind = replog::AppendKind::kMessage;
-  // The log's store time, if the caller has read it since the last record of anybody else.
+  // The log's store time, if the caller has read it and nobody else has appended since.
   std::optional<std::int64_t> store_ms{};
 };
 
-// A stored message as one that is stored again: as its sender made it, without topic, queue and
-// step. The views are the record's, which must not be in the log.
+// Prepares a stored message for another append, leaving topic, queue and step unset. The result
+// points into `record`, which must be a copy outside the log.
 OutgoingMessage written_again(const protocol::RecordView& record);
 
 // Sets the lite topic and the light message queues of a message that has waited, from its
@@ -55,14 +55,14 @@ struct Appended {
   std::int64_t store_ms = 0;
 };
 
-// RocketMQ's answer to an append that has failed.
+// RocketMQ's response to a failed append.
 Refusal put_failure(const Error& error);
 
 class MessageAppender final : private LifecycleListener, private storage::CommitObserver {
  public:
   enum class Outcome : std::uint8_t { kCommitted, kFlushTimeout, kStopped };
   // Runs once: when everything below `end` is committed, when syncFlushTimeout has passed (the
-  // message stays and will commit later), or when the broker stops before that.
+  // message may still commit), or when the broker stops or loses leadership.
   using OnCommit = std::move_only_function<void(Outcome)>;
 
   MessageAppender(MessagingContext& context, LitePlaces& places, replog::LogAppender log);
@@ -80,7 +80,7 @@ class MessageAppender final : private LifecycleListener, private storage::Commit
   std::size_t waiting() const { return waiters_.size(); }
 
  private:
-  // Answers what still waits with kStopped.
+  // Completes all waiters with kStopped.
   void on_following() override;
   void on_stopped() override { on_following(); }
   struct Waiter {
@@ -96,7 +96,7 @@ class MessageAppender final : private LifecycleListener, private storage::Commit
   MessagingContext& context_;
   LitePlaces& places_;
   replog::LogAppender log_;
-  std::string lite_properties_;  // of one append
+  std::string lite_properties_;  // scratch buffer
   replog::CommitQueue<Waiter> waiters_;
   std::unique_ptr<runtime::Timer> timer_;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a client sends, whatever protocol it speaks. Views into its request.
+// A send request, independent of the protocol. The views point into the client's request.
 #pragma once
 
 #include <cstdint>

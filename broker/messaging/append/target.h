@@ -19,12 +19,12 @@ struct Target {
   std::optional<std::int64_t> store_ms{};  // shared by the messages of a batch
 };
 
-// To the schedule topic, until the time of this delay level is over.
+// Redirects a message to the schedule topic, until the delay of `level` has passed.
 void delay(const storage::StoreView& storage, std::int32_t level, Target& target,
            std::string& properties);
-// To the timer topic, until the second after TIMER_OUT_MS.
+// Redirects a message to the timer topic, until the second after TIMER_OUT_MS.
 void wait_for_time(std::int64_t out_ms, Target& target, std::string& properties);
-// To the half topic, until the producer has said what becomes of it.
+// Redirects a message to the half topic, until its transaction ends.
 void keep_half(Target& target, std::string& properties);
 
 }  // namespace gantry::broker

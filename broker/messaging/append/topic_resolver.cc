@@ -34,7 +34,7 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config, std:
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoCapacity,
                   fmt::format("topic[{}] not exist: {}", name, admitted.error().message));
   }
-  // It names a directory, and the name of a %LMQ% group may contain anything.
+  // The topic name becomes a directory name, and a %LMQ% group's name may contain anything.
   if (name.contains('/') || name.size() > protocol::kLightQueueNameBytesMax) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kBadName,
                   fmt::format("topic[{}] not exist: its name has a '/' or over 255 bytes", name));

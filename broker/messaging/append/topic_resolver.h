@@ -37,7 +37,7 @@ class TopicResolver {
   Resolved for_send(const SendRequest& send);
   // %RETRY%group and %DLQ%group, created when missing.
   Resolved retry_topic(std::string_view group, std::int32_t queue_nums, bool unit_mode = false);
-  // Where consumers of POP find what `topic` does not keep for the group any more.
+  // The topic from which the group's POP consumers get retries of `topic`, created if missing.
   Resolved pop_retry_topic(std::string_view group, std::string_view topic);
   Resolved dlq_topic(std::string_view group);
 

@@ -15,8 +15,8 @@ namespace gantry::broker {
 enum class Sharing : std::uint8_t { kNeighbours, kInTurns };  // "AVG", "AVG_BY_CIRCLE"
 std::optional<Sharing> sharing_of(std::string_view strategy);
 
-// `client`'s part of the queues, each of which belongs to one client. `queues` and `clients` are
-// sorted; none if it is not one of them.
+// Gives each queue to one client, and returns those of `client`, or none if it is not in `clients`.
+// Both vectors must be sorted.
 std::vector<protocol::MessageQueue> share_queues(Sharing how,
                                                  const std::vector<protocol::MessageQueue>& queues,
                                                  const std::vector<std::string>& clients,

@@ -11,7 +11,7 @@
 namespace gantry::broker {
 namespace {
 
-// Null: the group is not online.
+// `online` is null if the group is offline.
 template <class Group>
 std::size_t growth_by_member(const Group* online, std::string_view group,
                              const ClientChannel& client) {

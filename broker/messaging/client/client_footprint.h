@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What ClientManager's tables take for what heartbeats say. Pure functions.
+// Estimates the memory that heartbeats use in ClientManager's tables. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -12,11 +12,11 @@ namespace gantry::broker {
 
 // A client as a member of one group.
 std::size_t footprint(std::string_view group, const ClientChannel& client);
-// A producer as it is found by its client id. This stays when it leaves its groups.
+// A producer's entry in the index by client id, which remains after it leaves its groups.
 std::size_t footprint_of_id(std::string_view client_id);
-// A heartbeat that waits for its turn.
+// A queued heartbeat.
 std::size_t footprint(const protocol::HeartbeatData& heartbeat);
-// What taking the heartbeat adds, at most.
+// An upper bound of the bytes that processing the heartbeat adds.
 std::size_t growth_by(const ClientManager& known, const ClientChannel& client,
                       const protocol::HeartbeatData& heartbeat);
 

@@ -29,8 +29,8 @@ constexpr int kSilentLeaderTicks = 4;
 // Also the wait after a start: until each client's next heartbeat, at most 30 s later, the list of
 // a group's members is incomplete, and a rebalance with it would drop queues.
 constexpr std::int64_t kWakeIntervalUs = 35'000'000;
-// Of a heartbeat, in subscriptions: a new group costs as much as many of them, because the group
-// and its retry topic are made.
+// Heartbeat work is measured in subscriptions. A group costs more, because the broker may have to
+// create it and its retry topic.
 constexpr std::size_t kWorkPerGroup = 30;
 constexpr std::size_t kWorkPerIteration = 1000;
 
@@ -46,7 +46,7 @@ void drop_repeated_groups(std::vector<protocol::ConsumerData>& consumers) {
   std::erase_if(consumers, [&](const auto& data) { return --left[data.group_name] > 0; });
 }
 
-// Empty: the heartbeat is taken.
+// Returns the reason if the heartbeat exceeds a limit, and otherwise an empty string.
 std::string too_much(const protocol::HeartbeatData& data) {
   const std::size_t groups = data.consumers.size() + data.producer_groups.size();
   if (groups > kHeartbeatGroupsMax) {
@@ -62,8 +62,8 @@ std::string too_much(const protocol::HeartbeatData& data) {
                      subscriptions, kHeartbeatSubscriptionsMax);
 }
 
-// Whether the group's consumers ask the broker where to begin, and mean "with what comes now". Of
-// its retry topic, they always want all.
+// Whether the group's consumers ask the broker for their first offset and want only new messages. A
+// retry topic is always read from its start.
 bool begins_now(const protocol::ConsumerData& data, std::string_view topic) {
   return data.consume_from_where == protocol::ConsumeFromWhere::kLastOffset &&
          data.consume_type != protocol::ConsumeType::kActively &&
@@ -115,7 +115,7 @@ SubscriptionReplicator& ClientManager::keeper() {
   return *keeper_;
 }
 
-// Heartbeats reach followers as well: what this one knows better than its predecessor goes on.
+// Followers get heartbeats too, so a new leader may know subscriptions that are not replicated.
 void ClientManager::on_leading(Term /*term*/) {
   for (const auto& [name, group] : consumers_) keeper().note(name, group, Heard::kPart);
 }
@@ -214,7 +214,7 @@ Result<void> ClientManager::admit(Heartbeat& heartbeat) {
   return waiting_budget_.admit(waiting_bytes_, heartbeat.bytes);
 }
 
-// The client stays what it was before its heartbeat was refused.
+// A rejected heartbeat still keeps the client's existing registrations from expiring.
 void ClientManager::keep_alive(const Heartbeat& refused) {
   const std::int64_t now_ms = refused.channel.last_heartbeat_ms;
   const auto refresh = [&](Channels& channels) {
@@ -314,7 +314,7 @@ void ClientManager::take_consumer(Heartbeat& heartbeat, const protocol::Consumer
   if (config == nullptr) return;
   const bool notify = config->notify_consumer_ids_changed_enable;
   if (context_.storage.leading()) {
-    // Without room for it, the client hears why when it sends a message back.
+    // If the topic cannot be created, the client gets the error when it sends a message back.
     std::ignore = TopicResolver(context_, creations_)
                       .retry_topic(data.group_name, config->retry_queue_nums, data.unit_mode);
   }
@@ -405,7 +405,7 @@ void ClientManager::forget_group(Heartbeat& heartbeat, std::string_view producer
 
 void ClientManager::unregister(SessionId session, const std::string& producer_group,
                                const std::string& consumer_group) {
-  // What of its heartbeat is still to come may not bring the group back.
+  // A queued heartbeat must not register the client in these groups again.
   for (Heartbeat& heartbeat : long_heartbeats_) {
     if (heartbeat.channel.id == session) forget_group(heartbeat, producer_group, consumer_group);
   }
@@ -444,7 +444,7 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
   if (is_notified(name, it->second)) notify_group_soon(name);
 }
 
-// Thousands of members may leave in one turn. Those that stay hear of it once.
+// Thousands of members may leave in one loop iteration. The rest are notified only once.
 void ClientManager::notify_group_soon(const std::string& name) {
   if (groups_to_notify_.empty()) {
     notify_timer_ = context_.loop.after(std::chrono::milliseconds(0), [this] {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who is connected: producers and consumers by group, as their heartbeats say, and what consumers
-// subscribe to. In memory, rebuilt by reconnecting clients; what groups subscribe to is replicated
-// as well (SubscriptionReplicator). Tells a group's consumers to rebalance when it changes. Log
-// shard only.
+// Tracks connected producers and consumers by group, and their subscriptions, from heartbeats. The
+// tables are in memory, and reconnecting clients rebuild them. SubscriptionReplicator replicates
+// the subscriptions. Tells a group's consumers to rebalance when it changes. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +36,7 @@ struct ClientChannel {
   std::int32_t version = 0;
   std::string address;  // "ip:port"
   std::string_view protocol = "remoting";
-  TopicCheck may{};  // anybody can join a group of producers
+  TopicCheck may{};  // needed because any client can join a producer group
   std::int64_t last_heartbeat_ms = 0;
   std::size_t topics_hash = 0;  // of a consumer's subscribed topics; 0: not known
 };
@@ -45,8 +44,7 @@ struct ClientChannel {
 struct Subscription {
   protocol::SubscriptionData data;
   std::int64_t last_seen_ms = 0;
-  // The end of the log when it was first heard of, if the group begins with what comes from then on
-  // (CONSUME_FROM_LAST_OFFSET).
+  // With CONSUME_FROM_LAST_OFFSET, the committed position when the subscription was first seen.
   std::optional<LogPosition> begins_at{};
   SessionId reported_by = 0;
 };
@@ -71,7 +69,7 @@ struct ProducerGroup {
   std::map<SessionId, ClientChannel> channels;
 };
 
-// What one heartbeat may hold; a client of many groups stays far below.
+// The limits of one heartbeat. Even a client with many groups stays far below them.
 inline constexpr std::size_t kHeartbeatGroupsMax = 2000;
 inline constexpr std::size_t kHeartbeatSubscriptionsMax = 10000;
 
@@ -79,12 +77,12 @@ class ClientManager final : private LifecycleListener {
  public:
   ClientManager(MessagingContext& context, GroupResolver& groups, CreationQuota& creations);
 
-  // `done`: whether the broker knew other subscriptions of the client. Runs at once or later,
-  // unless this returns why the heartbeat is not taken.
+  // `done` runs now or later, unless the heartbeat is rejected. Its argument says whether the
+  // client's subscriptions may differ from those that the broker knew.
   using WhenTaken = std::move_only_function<void(bool subscription_changed)>;
   Verdict take_heartbeat(ClientChannel client, std::string_view user, protocol::HeartbeatData data,
                          WhenTaken done);
-  // The client leaves the groups. An empty name is none.
+  // Removes the client from the groups. An empty name is ignored.
   void unregister(SessionId session, const std::string& producer_group,
                   const std::string& consumer_group);
   void on_session_ended(SessionId session) override;
@@ -94,7 +92,7 @@ class ClientManager final : private LifecycleListener {
   const ProducerGroup* producers(std::string_view group) const;
   // The producer with this client id; null: none is connected.
   std::shared_ptr<ClientSession> producer_of(std::string_view client_id) const;
-  // Whether its connection is known as that of a producer with its client id.
+  // Whether the connection is registered as a producer under this client id.
   bool is_producer(const ClientChannel& client) const;
   const std::map<std::string, ConsumerGroup, std::less<>>& all_consumers() const {
     return consumers_;
@@ -102,31 +100,30 @@ class ClientManager final : private LifecycleListener {
   const std::map<std::string, ProducerGroup, std::less<>>& all_producers() const {
     return producers_;
   }
-  // The offsets of `group` were deleted: where it is online, it begins anew, with what comes now.
+  // Call after deleting the group's offsets. If it is online, it restarts with new messages.
   void begin_anew(std::string_view group);
   // Groups with a live subscription of `topic`, sorted.
   std::vector<std::string> groups_subscribing(std::string_view topic) const;
 
  private:
-  // Made when first asked for: the proposals are there once the storage has started.
+  // Created on first use, because Proposals exists only after the storage has started.
   SubscriptionReplicator& keeper();
   void on_leading(Term term) override;
   void on_following() override;
-  // A heartbeat under way. One of many groups is taken a part at a time, so that others are served
-  // in between.
+  // A heartbeat in progress. A large one is processed in parts, between other requests.
   struct Heartbeat {
     WhenTaken done;
     ClientChannel channel;
     std::string user;
     protocol::HeartbeatData data;
-    std::size_t next = 0;  // of its consumer groups
+    std::size_t next = 0;  // index into data.consumers
     bool subscription_changed = false;
-    std::size_t growth = 0;  // of the tables, which is kept free while it waits
-    std::size_t bytes = 0;   // of itself
+    std::size_t growth = 0;  // table memory that is reserved while it is queued
+    std::size_t bytes = 0;   // its own memory
   };
   Result<void> admit(Heartbeat& heartbeat);
   void keep_alive(const Heartbeat& refused);
-  bool take_part(Heartbeat& heartbeat);  // true: it was the last one, and done
+  bool take_part(Heartbeat& heartbeat);  // returns true when the heartbeat is complete
   void take_consumer(Heartbeat& heartbeat, const protocol::ConsumerData& data);
   void take_producers(const Heartbeat& heartbeat);
   void go_on_with_heartbeats();
@@ -150,13 +147,13 @@ class ClientManager final : private LifecycleListener {
   void notify_group(std::string_view group);
   void notify_group_soon(const std::string& group);
   void expire();
-  // The wall clock as it was at the start, and the time since: who sets it makes nobody silent.
+  // Wall time that advances monotonically, so that setting the clock expires no client.
   std::int64_t now_ms() const { return start_ms_ + context_.clock.steady_us() / 1000; }
 
   MessagingContext& context_;
   GroupResolver& groups_;
   CreationQuota& creations_;
-  const std::int64_t start_ms_;  // of the monotonic clock
+  const std::int64_t start_ms_;  // the wall time at which the monotonic clock was 0
   std::int64_t may_wake_us_;
   std::map<std::string, ConsumerGroup, std::less<>> consumers_;
   std::map<std::string, ProducerGroup, std::less<>> producers_;
@@ -165,9 +162,9 @@ class ClientManager final : private LifecycleListener {
   StringMap<ClientChannel> producer_clients_;  // by client id, the newest connection of each
   std::unordered_map<SessionId, std::string> client_id_of_;
   std::unique_ptr<SubscriptionReplicator> keeper_;
-  std::deque<Heartbeat> long_heartbeats_;  // the first one is under way
+  std::deque<Heartbeat> long_heartbeats_;  // the first one is in progress
   memory::MemoryBudget memory_budget_, waiting_budget_;
-  std::size_t bytes_ = 0;          // of the tables, with the growth by long_heartbeats_
+  std::size_t bytes_ = 0;          // table memory, including reservations of long_heartbeats_
   std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
   std::set<std::string> groups_to_notify_;
   std::unique_ptr<runtime::Timer> expiry_timer_, keeper_timer_, silence_timer_, heartbeat_timer_,

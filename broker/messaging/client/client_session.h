@@ -21,7 +21,7 @@ namespace gantry::broker {
 struct OffsetReset {
   std::string topic;
   std::string group;
-  std::int64_t timestamp_ms = -1;  // what was asked for; -1: the end
+  std::int64_t timestamp_ms = -1;  // the requested time; -1 means the end of the queue
   bool force = false;
   protocol::ResetOffsetBody offsets;
 };
@@ -33,23 +33,23 @@ class ClientSession {
   virtual bool is_open() const = 0;
   virtual void close(std::string_view why) = 0;
 
-  // Another client of the group has come or gone: their queues are to be divided anew.
+  // Tells the client to rebalance, because a member has joined or left the group.
   virtual void tell_members_changed(std::string_view group) = 0;
   virtual void tell_offsets_reset(const OffsetReset& reset) = 0;
   // Another client of the group consumes that lite topic from now on.
   virtual void tell_lite_taken(const std::string& group, const std::string& client_id,
                                const std::string& lite) = 0;
-  // What becomes of its half message? Whoever answers does so with an EndRequest.
+  // Asks the producer for the outcome of a transaction. It responds with an EndRequest.
   virtual void ask_outcome(const protocol::RecordView& half, std::int32_t checks) = 0;
-  // The reply to a request of its own, with what the broker adds to its properties. `done` when it
-  // has taken it.
+  // Delivers the reply to one of the client's requests. `properties` includes the broker's
+  // additions. `done` runs when the client has accepted the reply, or on failure.
   virtual void hand_reply(const SendRequest& reply, std::string_view properties,
                           std::move_only_function<void(Result<void>)> done) = 0;
-  // What it says of its own work in that group. kUnavailable: it cannot say.
+  // Requests the consumer's running info. Fails with kUnavailable if the client cannot report.
   using WhenReported = std::move_only_function<void(Result<protocol::ConsumerRunningInfo>)>;
   virtual void ask_report(const std::string& group, const std::string& client_id,
                           WhenReported done) = 0;
-  // A question of an administrator's tool (code 307 or 309), and the answer as the tool expects it.
+  // Forwards an admin tool's request (code 307 or 309). `done` gets the response for the tool.
   using WhenAnswered = std::move_only_function<void(Result<protocol::Command>)>;
   virtual void ask_for_tool(protocol::Command question, WhenAnswered done) = 0;
 };

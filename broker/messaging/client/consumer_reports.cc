@@ -71,7 +71,7 @@ void ConsumerReports::take(const Key& key, Result<protocol::ConsumerRunningInfo>
   go_on();
 }
 
-// Of the brokers whose queues of a topic a consumer holds, the first by name shows the topic, so
+// A consumer may read a topic from several brokers. Only the first by name reports the topic, so
 // that a sum over the cluster counts it once.
 ConsumerReports::Topics ConsumerReports::own_topics(protocol::ConsumerRunningInfo info) const {
   std::map<std::string, std::string> first;  // by topic

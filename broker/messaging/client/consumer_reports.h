@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What online consumers report about their own work (code 307): rates, times and failures, which
-// only they know. refresh() returns at once and asks all consumers, a few at a time; their answers
-// are kept until the next round is complete. Used by metrics only. Log shard only.
+// Collects the rates, times and failures that only consumers know (code 307), for metrics.
+// refresh() returns at once and queries all online consumers, a few at a time. Their reports are
+// kept until the next round is complete. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -31,12 +31,10 @@ class ConsumerReports {
 
   ConsumerReports(MessagingContext& context, const ClientManager& clients);
 
-  // Does nothing while a round is under way, or if the last one began less than kIntervalUs ago.
+  // Does nothing while a round is running, or if the last one began less than kIntervalUs ago.
   void refresh();
 
-  // By topic, as the client of that session answered for `group`. Null: it has not answered.
-  // Without topics that another broker of the cluster shows: a consumer of several is asked by
-  // each.
+  // The session's report for `group`, or null. It omits topics that another broker reports.
   const Topics* find(std::string_view group, SessionId session) const;
 
  private:
@@ -52,9 +50,9 @@ class ConsumerReports {
   };
   struct Round {
     std::deque<Question> questions;
-    std::size_t waiting = 0;  // for answers
+    std::size_t waiting = 0;  // requests in flight
     std::map<Key, Topics> answers;
-    std::size_t bytes = 0;  // of these
+    std::size_t bytes = 0;  // memory of `answers`
   };
 
   void go_on();

@@ -59,7 +59,7 @@ const protocol::SubscriptionGroupConfig* GroupResolver::find_or_create(std::stri
                                                                        std::string_view user) {
   state::Proposals& proposals = context_.storage.proposals();
   if (const auto* found = proposals.find_group(group)) return found;
-  // Only the leader creates groups; until its one arrives the defaults count.
+  // Only the leader creates groups. A follower uses the defaults until the group is replicated.
   if (!context_.storage.leading()) return preview(group, user);
   const std::string name(group);
   if (!is_created_on_use(context_, group) || !create({&name, 1}, user)) return nullptr;

@@ -19,8 +19,8 @@ class GroupResolver {
   GroupResolver(MessagingContext& context, CreationQuota& creations)
       : context_(context), creations_(creations) {}
 
-  // Null: unknown and not to be created (disabled, no room, or the name is not allowed). The
-  // pointer is valid until the next change of the state.
+  // Returns null if the group is missing and cannot be created (disabled, over a limit, or an
+  // invalid name). The pointer is valid until the next change of the state.
   const protocol::SubscriptionGroupConfig* find_or_create(std::string_view group,
                                                           std::string_view user);
   // The same result, but nothing is created. A request uses this until it has passed all its
@@ -28,7 +28,7 @@ class GroupResolver {
   const protocol::SubscriptionGroupConfig* preview(std::string_view group, std::string_view user);
   // Creates all of these groups, which have been previewed and do not exist, or none of them.
   Verdict create(std::span<const std::string> names, std::string_view user);
-  // What the client hears when that has returned null: `remark`, and why if there was no room.
+  // The refusal for a null result above: `remark`, plus the exceeded budget or quota, if any.
   Refusal not_found(std::string_view group, std::string_view user, std::string remark);
 
  private:

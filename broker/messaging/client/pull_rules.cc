@@ -30,11 +30,10 @@ std::expected<MessageFilter, PullRefusal> filter_of(const MessagingContext& cont
   return MessageFilter(*std::move(expression));
 }
 
-// By the subscriptions of the group's clients that are online here; where these do not reach, by
-// the replicated ones, as the clients may be about to come back. A filter that is older than what
-// the client subscribes to now would make it miss messages. A pull of a newer version, or without
-// one (Go), gets everything of the topic, of which the client picks what it wants, as it always
-// does. RocketMQ refuses the newer one until the next heartbeat, which may be half a minute away.
+// Uses the subscription of the group's online clients, or else the replicated one, because the
+// clients may be about to reconnect. A filter older than the client's subscription would skip
+// messages. A pull with a newer version, or none (Go), is therefore unfiltered, and the client
+// filters by tag as usual. RocketMQ rejects a newer version until the next heartbeat, up to 30 s.
 std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& context,
                                                        const ConsumerGroup* group,
                                                        const PullRequest& pull) {

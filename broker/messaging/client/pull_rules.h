@@ -16,7 +16,7 @@
 
 namespace gantry::broker {
 
-// What it is that may not be read; clients are told the number.
+// The scope at which reading is forbidden. The numeric value is sent to clients.
 enum class Forbidden : std::uint8_t {
   kNothing,
   kBroker,
@@ -33,10 +33,10 @@ struct PullRefusal : Refusal {
   Forbidden forbidden;
 };
 
-// Of a subscription whose type is not TAG.
+// Parses the expression of a subscription whose type is not TAG.
 std::expected<filter::SqlExpression, Refusal> parse_sql(const MessagingContext& context,
                                                         const protocol::SubscriptionData& data);
-// Whether the group may read the topic: yes, until somebody forbids it.
+// A group may read every topic for which it has no read ban.
 bool may_read(const MessagingContext& context, std::string_view group, std::string_view topic);
 struct PullPermit {
   bool is_new_group = false;  // the caller creates it once nothing else can refuse the request
@@ -48,7 +48,7 @@ class PullRules {
       : context_(context), groups_(groups), clients_(clients) {}
 
   std::expected<PullPermit, PullRefusal> may_pull(const PullRequest& pull);
-  // By the subscription that the pull names, or by its group's.
+  // Builds the filter from the pull's own subscription, or else from its group's.
   std::expected<MessageFilter, PullRefusal> filter_for(const PullRequest& pull) const;
 
  private:

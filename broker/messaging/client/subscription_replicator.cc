@@ -14,7 +14,7 @@ namespace {
 using state::GroupSubscriptions;
 constexpr Logger kLog("clients");
 
-// Clocks of one unit that count from 1970 differ by far less, those of two units by 1000 or more.
+// Timestamps in the same unit differ by far less than this factor, others by 1000 or more.
 constexpr std::int64_t kOneUnit = 100;
 
 bool same_but_for_version(const protocol::SubscriptionData& a,
@@ -24,9 +24,9 @@ bool same_but_for_version(const protocol::SubscriptionData& a,
   return copy == b;
 }
 
-// Whether `known` stays, though `online` is what heartbeats say. The instances of a group subscribe
-// at different times to the same: of those the newest version counts, as it vouches for all of
-// them. Another expression counts whatever its version, once heard from a client that is there.
+// Whether to keep the replicated subscription `known` instead of `online`. For equal expressions
+// the newest version wins, because it covers all of the group's clients. After a full heartbeat, a
+// different expression wins whatever its version.
 bool stays(const protocol::SubscriptionData& known, const protocol::SubscriptionData& online,
            Heard heard) {
   if (!at_least_as_new(known.sub_version, online.sub_version)) return false;
@@ -40,7 +40,7 @@ void put_starts(GroupSubscriptions& out, const GroupSubscriptions* known,
   }
 }
 
-// What is to be known of a group of which `known` is (or nothing).
+// The entry that should be replicated for a group. `known` is the current entry, or null.
 GroupSubscriptions wanted(const GroupSubscriptions* known, const ConsumerGroup& online, Heard heard,
                           std::int32_t feature_level) {
   GroupSubscriptions out{online.consume_type, online.message_model, {}};
@@ -81,7 +81,7 @@ bool SubscriptionReplicator::may_write() const {
   return proposals_.leading() && machine_.feature_level() >= state::kSubscriptionsLevel;
 }
 
-// A wall clock that was set back holds nothing up.
+// Setting the wall clock back does not delay a write.
 bool SubscriptionReplicator::is_due(const Pace& pace) const {
   const std::int64_t since = clock_.wall_ms() - pace.written_ms;
   return since >= kIntervalMs || since < 0;
@@ -103,7 +103,7 @@ void SubscriptionReplicator::write(const std::string& name, const ConsumerGroup&
                                    Pace& pace) {
   const Heard heard = std::exchange(pace.heard, Heard::kPart);
   pace.waits = false;
-  // Without the group, what is known of it is about to go.
+  // The group is being deleted, and its subscriptions with it.
   if (proposals_.find_group(name) == nullptr) return;
   const GroupSubscriptions* known = proposals_.find_subscriptions(name);
   GroupSubscriptions entry = wanted(known, online, heard, machine_.feature_level());
@@ -111,7 +111,7 @@ void SubscriptionReplicator::write(const std::string& name, const ConsumerGroup&
   pace.written_ms = clock_.wall_ms();
   proposals_.put_subscriptions(
       name, std::move(entry), lifetime_.guard([this, name, heard](const Result<void>& done) {
-        // Not the leader any more: the next one hears of the clients itself.
+        // After losing leadership there is no retry: the next leader gets heartbeats itself.
         if (done || !proposals_.leading()) return;
         if (memory::is_refusal(done.error())) return;  // the next heartbeat tries again
         kLog.warn("the subscriptions of group {} are not replicated now: {}", name,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the replicated subscriptions of consumer groups (state::SubscriptionTable) in step with
-// what heartbeats tell the leader, and decides which pulls they may filter. Every member tells it
-// of heartbeats, only the leader writes: a group at most once in kInterval, and only while the
-// replicated feature level allows it. Owned by ClientManager, log shard only.
+// Updates the replicated subscriptions (state::SubscriptionTable) from heartbeats, and decides
+// which pulls they may filter. Only the leader writes: each group at most once per kIntervalMs, and
+// only if the feature level allows it. Owned by ClientManager, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -46,11 +45,10 @@ class SubscriptionReplicator {
   SubscriptionReplicator(const state::StateMachine& machine, state::Proposals& proposals,
                          Clock& clock);
 
-  // The subscriptions of an online group are as given now. Writes what is new, or remembers to do
-  // so when it may.
+  // Replicates changes to an online group's subscriptions, now or in a later write_due().
   void note(const std::string& name, const ConsumerGroup& online, Heard heard);
-  // Writes what has waited for its interval or for the feature level; call it now and then. A group
-  // that is offline by then keeps what is known.
+  // Writes changes that have waited for their interval or for the feature level. Call it
+  // periodically. A group that has gone offline keeps its replicated entry.
   template <class Find>  // name -> const ConsumerGroup*
   void write_due(Find&& find) {
     if (!may_write()) return;
@@ -65,14 +63,14 @@ class SubscriptionReplicator {
       }
     }
   }
-  // Leadership ends: nothing waits any more.
+  // Drops pending writes when leadership ends.
   void forget_all() { groups_.clear(); }
 
  private:
   struct Pace {
     std::int64_t written_ms = 0;  // 0: not yet
     bool waits = false;
-    Heard heard = Heard::kPart;  // the most since it was written
+    Heard heard = Heard::kPart;  // the maximum since the last write
   };
 
   bool may_write() const;

@@ -36,7 +36,7 @@ const state::PopWindow* window_of(const MessagingContext& context, const state::
   return is_current ? window : nullptr;
 }
 
-// Otherwise the group's subscriptions are only those of the latest heartbeat.
+// If the clients disagree, the group's subscriptions are only those of the latest heartbeat.
 bool agree_on_topics(const ConsumerGroup& group) {
   return std::ranges::all_of(group.channels, [&](const auto& entry) {
     return entry.second.topics_hash == group.channels.begin()->second.topics_hash;

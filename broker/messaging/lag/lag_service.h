@@ -47,7 +47,7 @@ class LagService {
   // By queue id; empty if there is no such topic. The lag in lite topics is in queue 0. Means
   // nothing until `lookup` is complete.
   std::vector<QueueLag> lag(LogLookup& lookup, const std::string& group, const std::string& topic);
-  // The same as if every stored message after the group's offsets was for it.
+  // Like lag(), but counts every stored message after the group's offsets.
   std::vector<QueueLag> unfiltered_lag(const std::string& group, const std::string& topic) const;
 
   GroupFilters& filters() { return filters_; }

@@ -39,8 +39,8 @@ class MatchCounter final : private state::StateMachine::Listener {
   MatchCounter(MessagingContext& context, std::size_t bytes_max);
   ~MatchCounter() override;
 
-  // Has [from, to) examined. The result is valid until the next call. Null: the filter is invalid,
-  // or the memory budget is exhausted.
+  // Starts or continues a scan of [from, to). The result is valid until the next call. It is null
+  // if the filter is invalid or the memory budget is exhausted.
   const Scan* scan(const state::QueueKey& of, const FilterText& filter, QueueOffset from,
                    QueueOffset to);
   // Whether it is running in the background, and has not been for long.

@@ -31,7 +31,7 @@ void LightQueueSweep::step() {
   }
 }
 
-// False: the pass or the budget has ended.
+// Selects the next queue to read. Returns false at the end of the pass or of the budget.
 bool LightQueueSweep::begin_next(int& budget) {
   const state::StateMachine& state = context_.storage.state();
   if (const auto* const queues = state.lites().of(state::LiteTable::kLightQueues)) {

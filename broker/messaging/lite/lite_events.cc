@@ -84,7 +84,7 @@ void LiteEvents::count_delivery(const LiteConsumer& consumer) {
 
 void LiteEvents::note(const LiteConsumer& consumer, std::string_view queue) {
   const auto found = consumers_.find(consumer);
-  if (found == consumers_.end()) return;  // it will look everywhere
+  if (found == consumers_.end()) return;  // its first take() scans all subscriptions
   Queues& queues = found->second;
   if (queues.names.emplace(queue).second) queues.order.emplace_back(queue);
 }
@@ -141,7 +141,7 @@ void LiteEvents::look_everywhere(const LiteConsumer& consumer) {
   queues.restart_scan();
 }
 
-// Compares the next subscriptions with how far the group has got.
+// Scans the next batch of subscriptions for unconsumed messages.
 void LiteEvents::look_on(const LiteConsumer& consumer, Queues& queues) {
   const state::StateMachine& state = context_.storage.state();
   const auto compare = [&](const std::string& topic, const auto& lites, const auto& name_of) {

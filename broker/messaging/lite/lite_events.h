@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Knows for each consumer which of its lite topics may have something for it: a pop looks there
-// and nowhere else, however many the consumer has. Leader only, log shard only.
+// Tracks which lite topics may have messages for each consumer. A pop reads only these candidates,
+// however many subscriptions the consumer has. Leader only, log shard only.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@
 
 namespace gantry::broker {
 
-// Whoever takes messages of lite topics: a client, or all clients of a wildcard group together.
+// A consumer of lite topics: one client, or all clients of a wildcard group together.
 struct LiteConsumer {
   std::string group, name;
   auto operator<=>(const LiteConsumer&) const = default;
@@ -29,7 +29,7 @@ inline constexpr std::string_view kEveryLite = "*";
 
 class LiteEvents final : private LifecycleListener, private storage::CommitObserver {
  public:
-  // Lets one of the consumer's pops that wait look again. False: none waits.
+  // Wakes one of the consumer's held pops. Returns false if there is none.
   using Wake = std::function<bool(const LiteConsumer&)>;
 
   LiteEvents(MessagingContext& context, Wake wake);
@@ -37,29 +37,29 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
 
   void wake(const LiteConsumer& consumer) const { wake_(consumer); }
 
-  // There may be something in that queue (see protocol::lite_queue()) for one group, or for all of
-  // them if `only_group` is empty.
+  // Makes `queue` (see protocol::lite_queue()) a candidate for its subscribers in `only_group`, or
+  // in all groups if that is empty.
   void add(std::string_view queue, std::string_view only_group);
 
-  // Takes out up to `max` queues where the consumer should look.
+  // Removes and returns up to `max` of the consumer's candidates.
   std::vector<std::string> take(const LiteConsumer& consumer, std::size_t max);
-  // There may be others.
+  // Whether take() may return further candidates.
   bool has_more(const LiteConsumer& consumer) const;
-  // It has not looked there yet.
+  // Returns an unread candidate to the front of the list.
   void put_back(const LiteConsumer& consumer, std::string queue);
-  // The consumer looks there after its other queues.
+  // Adds a candidate at the end of the list.
   void note(const LiteConsumer& consumer, std::string_view queue);
 
-  // It has been refused messages for lack of room. When it has nothing else to do and asks again,
-  // it looks everywhere.
+  // Records that messages were withheld for lack of capacity. The consumer's subscriptions are
+  // rescanned once it has no candidates left.
   void left_out(const LiteConsumer& consumer) { consumers_[consumer].has_left_out = true; }
-  // A consumer that always has other messages does so after a number of deliveries.
+  // A consumer that never runs out of candidates gets that rescan after some deliveries.
   void count_delivery(const LiteConsumer& consumer);
 
-  // The consumer has other subscriptions, or another offset: it looks everywhere once.
+  // Rescans all of the consumer's subscriptions, after they or an offset have changed.
   void look_everywhere(const LiteConsumer& consumer);
   void forget(const LiteConsumer& consumer) { consumers_.erase(consumer); }
-  // Queues that consumers have not looked at yet.
+  // The number of candidates of all consumers.
   std::size_t size() const;
 
  private:
@@ -67,8 +67,8 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   void on_leading(Term /*term*/) override { consumers_.clear(); }
   struct Queues {
     std::deque<std::string> order;
-    StringSet names;           // the same
-    std::string looked_up_to;  // lite topics before it, and itself, have been compared
+    StringSet names;           // the elements of `order`
+    std::string looked_up_to;  // the last lite topic that was scanned
     bool looked_everywhere = false;
     bool has_left_out = false;
     int deliveries = 0;               // since has_left_out was set
@@ -89,7 +89,7 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
 
   MessagingContext& context_;
   const Wake wake_;
-  std::map<LiteConsumer, Queues> consumers_;  // those that have asked
+  std::map<LiteConsumer, Queues> consumers_;  // only consumers that have popped
   std::uint64_t deliveries_ = 0;              // to all consumers
 };
 

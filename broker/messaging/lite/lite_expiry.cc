@@ -20,7 +20,7 @@ constexpr std::int64_t kMsPerMinute = 60'000;
 LiteExpiry::LiteExpiry(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kLiteExpiryPeriod, [this] { look_on(); })) {}
 
-// A message that comes meanwhile keeps its lite topic alive: it lies behind `before`.
+// A message that arrives meanwhile keeps its lite topic alive, as its position is >= `before`.
 void LiteExpiry::look_on() {
   if (!context_.storage.leading()) return;
   const auto& topics = context_.storage.state().lites().all();
@@ -42,7 +42,7 @@ void LiteExpiry::look_on() {
     if (now_ms - lite->second.last_ms() > idle_ms) expired.push_back(lite_);
   }
   const std::string done = topic_;
-  if (minutes <= 0 || lite == of_topic->second.end()) {  // the next topic has its turn
+  if (minutes <= 0 || lite == of_topic->second.end()) {  // continue with the next topic
     topic_.push_back('\0');
     lite_.clear();
   }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes lite topics that have had no message for the time that their topic says. Leader only, log
-// shard only.
+// Removes lite topics that have been idle for lite.topic.expiration. Leader only, log shard only.
 #pragma once
 
 #include <memory>
@@ -18,7 +17,7 @@ class LiteExpiry {
   void look_on();
 
   MessagingContext& context_;
-  std::string topic_, lite_;  // where the last look has ended
+  std::string topic_, lite_;  // the scan's cursor
   std::unique_ptr<runtime::Timer> timer_;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What tools want to know of lite topics (codes 200074 to 200078). Log shard only.
+// Admin queries about lite topics (codes 200074 to 200078). Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,7 @@
 
 namespace gantry::broker {
 
-// A topic of the type LITE, or why it is none.
+// Finds `topic`, which must have the type LITE.
 std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(
     const MessagingContext& context, std::string_view topic);
 // A group that consumes lite topics of `topic`, or of any if that is empty.
@@ -33,7 +33,7 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
 // How many messages of a lite topic the group has not acknowledged.
 std::int64_t lite_lag(const MessagingContext& context, std::string_view group,
                       protocol::LiteName name, const state::LiteTopic& lite);
-// Of one lite topic. LiteLags counts all of them.
+// The group's progress in one lite topic. LiteLags sums over all of them.
 std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingContext& context,
                                                                 std::string_view group,
                                                                 std::string_view lite);

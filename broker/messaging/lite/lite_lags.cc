@@ -68,7 +68,7 @@ bool LiteLags::count_part(Count& count) const {
 
 void LiteLags::go_on_later() {
   context_.loop.post(lifetime_.guard([this] {
-    // It stays in the queue meanwhile, so a count that `done` begins schedules no second turn.
+    // The count stays queued while it runs, so a count that `done` starts posts no second task.
     if (!count_part(counts_.front())) counts_.push_back(std::move(counts_.front()));
     counts_.pop_front();
     if (!counts_.empty()) go_on_later();

@@ -43,7 +43,7 @@ class LiteLags {
   void go_on_later();
 
   MessagingContext& context_;
-  std::deque<Count> counts_;  // they take turns
+  std::deque<Count> counts_;  // served round-robin
   Lifetime lifetime_;
 };
 

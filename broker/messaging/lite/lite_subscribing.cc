@@ -20,7 +20,7 @@ constexpr std::chrono::seconds kSilencePeriod{10};
 using protocol::LiteAction;
 using protocol::ResponseCode;
 
-// Where the group goes on; nullopt: where it is.
+// The offset at which the group continues, or nullopt to keep its current offset.
 std::optional<QueueOffset> begin_at(const MessagingContext& context, std::string_view queue,
                                     const protocol::LiteOffset& wanted) {
   const auto* const lite = context.storage.state().lites().find_queue(queue);
@@ -37,7 +37,7 @@ std::optional<QueueOffset> begin_at(const MessagingContext& context, std::string
     case protocol::LiteOffsetType::kTail:
       return std::max(begin, end - value);
     case protocol::LiteOffsetType::kTimestamp:
-      break;  // refused before
+      break;  // plan() has rejected it
   }
   return std::nullopt;
 }
@@ -82,7 +82,7 @@ Verdict check_size(const MessagingContext& context,
 
 }  // namespace
 
-// What a request comes to. Clients that lose a lite topic hear of it when that is committed.
+// The effects of one request. Clients that lose a lite topic are notified after the commit.
 struct LiteSubscribing::Plan {
   std::string_view user;
   struct Loss {
@@ -229,8 +229,8 @@ void LiteSubscribing::plan_adding(const protocol::LiteSubscription& wanted,
   plan.look_again.push_back({wanted.group, wanted.client_id});
 }
 
-// The client says from time to time all that it has, which is what is known already. Where only one
-// client may have a lite topic, it does not get back what another one has taken over.
+// Clients periodically resend their full subscription set, which usually changes nothing. In an
+// exclusive group, a client does not regain a lite topic that another one has taken over.
 void LiteSubscribing::plan_replacing(const protocol::LiteSubscription& wanted,
                                      const protocol::SubscriptionGroupConfig& group, Plan& plan) {
   const state::LiteSubscriptions& known = context_.storage.state().lite_subscriptions();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What clients say about the lite topics that they consume. It is replicated, so a new leader goes
-// on with it. A client that says nothing for a while is forgotten. Leader only, log shard only.
+// Manages subscriptions to lite topics. They are replicated, so they survive a failover. The
+// subscriptions of an inactive client expire. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -24,12 +24,11 @@ class LiteSubscribing final : private LifecycleListener {
  public:
   LiteSubscribing(MessagingContext& context, GroupResolver& groups, LiteEvents& events);
 
-  // `session`: through which the client hears that another one has taken a lite topic over.
+  // `session` is notified when another client takes over one of the lite topics.
   void change(const std::vector<protocol::LiteSubscription>& wanted,
               const std::shared_ptr<ClientSession>& session, std::string_view user, WhenDone done);
-  // The client is alive.
   void note_alive(const LiteConsumer& client);
-  // When it was; nullopt: not since this member leads.
+  // The wall time of the client's last activity, or nullopt if it had none in this term.
   std::optional<std::int64_t> alive_ms(const LiteConsumer& client) const;
 
  private:
@@ -58,7 +57,7 @@ class LiteSubscribing final : private LifecycleListener {
   std::map<LiteConsumer, Alive> alive_;
   memory::PressureLimit subscription_pressure_limit_,
       consumer_pressure_limit_{memory::Holds::kOfConnections};
-  std::int64_t began_us_ = 0;  // of this term
+  std::int64_t began_us_ = 0;  // the start of this term
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;
 };

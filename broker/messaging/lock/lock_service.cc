@@ -11,7 +11,7 @@ namespace {
 
 using protocol::ResponseCode;
 
-// One call may ask for more than a consumer ever has, but not for any number.
+// The limit per request, which is far above the needs of a real consumer.
 constexpr std::size_t kQueuesMax = 5000;
 
 Verdict check_queue_count(const QueuesOfClient& asked) {
@@ -21,7 +21,7 @@ Verdict check_queue_count(const QueuesOfClient& asked) {
                             asked.queues.size(), kQueuesMax));
 }
 
-// Each lock keeps its names, so their length is part of the limit of all locks.
+// Each lock stores its names, so their length must be limited to bound the memory of locks.
 Verdict check_name_lengths(const QueuesOfClient& asked) {
   constexpr std::size_t kNameBytesMax = 640;
   for (const protocol::MessageQueue& queue : asked.queues) {

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Queue locks of orderly consumers (codes 41 and 42): (group, queue) belongs to one client for a
-// lease that each lock request renews. This is the leader's view: what is committed (LockTable)
-// when its term begins, and what it has decided since; every grant is answered when it is
-// committed. Leases are counted by the monotonic clock of the leader, and all of them begin anew
-// with its term: how long they had run by the clock of the leader before is not known here.
-// Log shard only.
+// Queue locks of orderly consumers (codes 41 and 42). A (group, queue) belongs to one client for a
+// lease that each lock request renews. This is the leader's view: the committed LockTable at the
+// start of its term, plus its decisions since. Leases use the leader's monotonic clock, and restart
+// with each term, because their age at the previous leader is unknown. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -21,16 +19,15 @@ namespace gantry::broker {
 
 class QueueLocks {
  public:
-  // Of all groups together: some 350 bytes each. Nobody gets a further one until others end.
+  // The limit for all groups together. A lock takes about 350 bytes.
   static constexpr std::size_t kMax = 100'000;
 
   explicit QueueLocks(std::int64_t lease_ms) : lease_ms_(lease_ms) {}
 
-  // A term begins: forgets everything else. `now_ms` is monotonic here and below.
+  // Replaces all locks at the start of a term. `now_ms` is monotonic here and below.
   void load(const state::LockTable& committed, std::int64_t now_ms);
 
-  // When the committed table says that the next lock() happened: later than for any lock before,
-  // whatever the clocks say.
+  // The timestamp to replicate with the next lock(). It increases strictly, whatever clocks do.
   std::int64_t next_stamp(std::int64_t store_time_ms);
   // In the committed table, locks with an earlier stamp are void.
   std::int64_t void_before(std::int64_t now_ms);
@@ -57,11 +54,11 @@ class QueueLocks {
 
   const std::int64_t lease_ms_;
   std::map<std::string, Queues, std::less<>> groups_;
-  std::size_t count_ = 0;  // of queues in them
+  std::size_t count_ = 0;  // the number of locks in groups_
   memory::PressureLimit pressure_limit_;
   std::int64_t last_stamp_ms_ = 0;
   std::int64_t void_before_ms_ = 0;
-  std::int64_t swept_ms_ = 0;  // when that was found out
+  std::int64_t swept_ms_ = 0;  // when void_before_ms_ was computed
 };
 
 state::LockedQueue locked_queue(const protocol::MessageQueue& queue);

@@ -17,7 +17,7 @@ namespace {
 
 using protocol::ResponseCode;
 
-// Queues that a topic has lost are still read to their end.
+// After a topic's queue count is lowered, the removed queues are still read to their end.
 bool queue_exists(const NamedQueue& topic, std::int32_t queue_id) {
   if (queue_id < 0) return false;
   return queue_id < topic.queue_count() || queue_bounds(topic.context, topic.name, queue_id);

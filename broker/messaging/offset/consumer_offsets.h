@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far consumer groups are in their queues, as consumers ask and say. Log shard only.
+// Serves the offset queries and commits of consumers. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ bool first_message_in_memory(MessagingContext& context, std::string_view topic,
 
 enum class Committed : std::uint8_t {
   kStored,
-  kResetMeanwhile,  // somebody has moved the group, which does not know of it yet
+  kResetMeanwhile,  // ignored: the offset is stale, or the consumer has yet to see a reset
 };
 
 class ConsumerOffsets {
@@ -33,14 +33,14 @@ class ConsumerOffsets {
                   StaleOffsets& stale_offsets)
       : context_(context), groups_(groups), clients_(clients), stale_offsets_(stale_offsets) {}
 
-  // Where the group goes on. kQueryNotFound: it has no offset, and begins where its
-  // consumeFromWhere says. `may_begin`: false if only an offset that was committed counts. Means
-  // nothing until `lookup` is complete.
+  // The offset at which the group continues. On kQueryNotFound, the client applies its
+  // consumeFromWhere. If `may_begin` is false, only a committed offset is returned. The result is
+  // valid only once `lookup` is complete.
   std::expected<QueueOffset, Refusal> find(LogLookup& lookup, const GroupQueue& queue,
                                            bool may_begin);
-  // The first message that was stored after the group's first heartbeat for the topic. A group
-  // without an offset begins there, so it misses nothing while its consumers start. Nothing: the
-  // group was never heard of, or does not begin with the latest messages.
+  // The first message stored after the group's first heartbeat for the topic. A group without an
+  // offset begins there, so it misses nothing while its consumers start. Returns nullopt if the
+  // group has sent no heartbeat, or does not begin with the latest messages.
   tier::Found<std::optional<QueueOffset>> begin_of_new_group(std::string_view group,
                                                              std::string_view topic,
                                                              std::int32_t queue_id) const;

@@ -26,7 +26,7 @@ class RecreatedTopics final : private state::StateMachine::Listener {
   RecreatedTopics(MessagingContext& context, const ClientManager& clients);
   ~RecreatedTopics() override;
 
-  // A consumer pulls at this offset, or commits it. True: it belongs to the deleted topic.
+  // Whether an offset that a consumer pulls at, or commits, belongs to the deleted topic.
   bool is_stale(const GroupQueue& queue, QueueOffset offset) {
     return !groups_.empty() && check(queue, offset);
   }

@@ -21,7 +21,7 @@ class StaleOffsets {
   StaleOffsets(MessagingContext& context, const ClientManager& clients)
       : context_(context), recreated_(context, clients) {}
 
-  // Where the consumer must continue; nullopt: where it wants to.
+  // The offset at which the consumer must continue, or nullopt if its own is acceptable.
   std::optional<QueueOffset> redirect(const PullRequest& pull);
   // False: the commit is stale, and must be ignored. Leader only.
   bool admit_commit(const PullRequest& pull) {
@@ -48,7 +48,7 @@ class StaleOffsets {
                  QueueOffset offset, Told what);
 
  private:
-  // Of a group, or of one of its sessions.
+  // The offsets that were served to a group, or to one of its sessions.
   struct Served {
     QueueOffset end{};
     QueueOffset begins_at{};  // valid for every session of the group

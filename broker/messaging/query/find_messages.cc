@@ -39,7 +39,7 @@ void read_on(MessagingContext& context, const std::shared_ptr<Reading>& reading)
                        }
                        const auto bytes = lookup.record(reading->positions[reading->next]);
                        if (!lookup.complete()) return;
-                       if (!bytes) continue;  // deleted since, or damaged (then it is logged)
+                       if (!bytes) continue;  // deleted since, or corrupt (which is logged)
                        bytes_read += bytes->size();
                        const auto record = protocol::decode_record(*bytes);
                        if (!record || !reading->wanted(*record) || is_expired(context, *record))

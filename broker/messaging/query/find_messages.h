@@ -15,13 +15,13 @@
 namespace gantry::broker {
 
 struct FoundMessages {
-  std::string records;  // newest first, as many as an answer may hold; empty: none
+  std::string records;  // newest first, as many as fit into a response
   index::KeyIndexLast last{};
   bool is_cut_short = false;       // older offloaded messages were not searched
-  std::optional<Error> failure{};  // of the bucket; then nothing else counts
+  std::optional<Error> failure{};  // a bucket error, which invalidates the other fields
 };
 
-// `done` runs later, unless this returns why not. An empty `may_read` allows every message.
+// `done` runs later, unless the query is rejected. An empty `may_read` allows every message.
 Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
                     std::function<bool(const protocol::RecordView&)> may_read,
                     std::move_only_function<void(const FoundMessages&)> done);
@@ -31,7 +31,7 @@ void find_at(MessagingContext& context, LogPosition position,
              std::move_only_function<void(const FoundMessages&)> done);
 
 // Adds the offloaded matches of `query` to those of the local log, which are at `positions`. `done`
-// gets the records that are `wanted`, in their order and as many as an answer may hold.
+// gets the `wanted` records in order, as many as fit into a response.
 void read_matches(MessagingContext& context, tier::MessageQuery query,
                   std::vector<LogPosition> positions,
                   std::function<bool(const protocol::RecordView&)> wanted,

@@ -18,7 +18,7 @@ constexpr std::size_t kSearchesMax = 64;
 
 }  // namespace
 
-// The worker ends what it has begun before it is gone.
+// Destroying the worker waits for its current search, so cancel that first.
 TagQueries::~TagQueries() {
   stop_ = true;
   lifetime_.end();
@@ -43,8 +43,7 @@ Verdict TagQueries::find(TagQuery query, WhenFound done) {
   return {};
 }
 
-// Store times follow the positions in the log, so one queue tells for all of them where a time
-// begins.
+// Store times increase with log positions, so one queue yields a range that holds for all.
 index::LogRange TagQueries::range_of(LogLookup& lookup, const TagQuery& query) const {
   index::LogRange range{LogPosition(0), query.below};
   index::ConsumeQueue* longest = nullptr;

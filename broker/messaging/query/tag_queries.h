@@ -28,7 +28,7 @@ struct TagQuery {
   std::size_t max = index::kKeyQueryMax;
   std::int64_t begin_ms = 0;  // store time, both ends included
   std::int64_t end_ms = std::numeric_limits<std::int64_t>::max();
-  LogPosition below = index::kLogPositionMax;                   // where the page before has ended
+  LogPosition below = index::kLogPositionMax;                   // the end of the previous page
   std::function<bool(const protocol::RecordView&)> may_read{};  // empty: every message
 };
 
@@ -41,14 +41,14 @@ class TagQueries {
   TagQueries(const TagQueries&) = delete;
   TagQueries& operator=(const TagQueries&) = delete;
 
-  // `done` runs later, unless this returns why not.
+  // `done` runs later, unless the query is rejected.
   Verdict find(TagQuery query, WhenFound done);
 
  private:
   struct Search {
     TagQuery query;
     WhenFound done;
-    index::LogRange range{LogPosition(0), index::kLogPositionMax};  // where it still has to look
+    index::LogRange range{LogPosition(0), index::kLogPositionMax};  // still to be searched
   };
   using Id = std::uint64_t;
 
@@ -60,7 +60,7 @@ class TagQueries {
   std::map<Id, Search> searches_;
   Id last_id_ = 0;
   std::atomic<bool> stop_{false};
-  std::unique_ptr<runtime::TaskRunner> worker_;  // from the first query on
+  std::unique_ptr<runtime::TaskRunner> worker_;  // created by the first query
   Lifetime lifetime_;
 };
 

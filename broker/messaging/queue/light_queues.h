@@ -13,7 +13,7 @@
 
 namespace gantry::broker {
 
-// It exists even without messages. A topic of the same name takes precedence.
+// A light message queue exists even when empty. A topic of the same name takes precedence.
 inline bool is_light_queue(const MessagingContext& context, std::string_view name) {
   return context.config.enable_lmq && protocol::is_valid_light_queue_name(name) &&
          context.storage.proposals().find_topic(name) == nullptr;

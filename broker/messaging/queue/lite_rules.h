@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the attributes of a topic and of a group say about lite topics.
+// Reads the topic and group attributes that configure lite topics.
 #pragma once
 
 #include <charconv>
@@ -25,11 +25,11 @@ inline std::string_view attribute(const Attributes& attributes, std::string_view
 inline std::string_view lite_topic_of(const protocol::SubscriptionGroupConfig& group) {
   return attribute(group.attributes, "lite.bind.topic");
 }
-// Each client gets messages of all lite topics. As in RocketMQ, it is enough that it is there.
+// Whether the group consumes all lite topics. As in RocketMQ, the attribute's value is ignored.
 inline bool has_all_lites(const protocol::SubscriptionGroupConfig& group) {
   return group.attributes.contains("lite.sub.wildcard");
 }
-// Only one client of the group has a lite topic, the one that has subscribed last.
+// Whether a lite topic belongs exclusively to the client that subscribed last.
 inline bool has_lites_alone(const protocol::SubscriptionGroupConfig& group) {
   return attribute(group.attributes, "lite.sub.model") == "Exclusive";
 }
@@ -39,7 +39,7 @@ inline bool resets_for_successor(const protocol::SubscriptionGroupConfig& group)
 inline bool resets_when_left(const protocol::SubscriptionGroupConfig& group) {
   return is_true(attribute(group.attributes, "lite.sub.reset.offset.unsubscribe"));
 }
-// After how many minutes without a message a lite topic of it goes; -1: never.
+// The idle time after which the topic's lite topics expire; -1 means never.
 inline std::int64_t lite_expiration_minutes(const protocol::TopicConfig& topic) {
   const std::string_view text = attribute(topic.attributes, "lite.topic.expiration");
   std::int64_t minutes = -1;

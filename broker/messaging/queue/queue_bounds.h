@@ -25,7 +25,7 @@ inline bool is_offloaded_topic(std::string_view topic) {
          topic != state::kTransHalfTopic && topic != state::kTransOpHalfTopic;
 }
 
-// nullopt: nothing was ever written to it.
+// Returns nullopt if nothing was ever written to the queue.
 inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
                                                std::string_view topic, std::int32_t queue_id) {
   const state::StateMachine& state = context.storage.state();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who needs stored messages again, although their log files are old enough to be deleted.
+// Before retention deletes a log file, each RetentionHold relocates the records it still needs.
 #pragma once
 
 #include <chrono>
@@ -12,8 +12,8 @@
 
 namespace gantry::broker {
 
-// How long to wait after writing so many bytes again: 100 MB per second leave the disk to clients,
-// and give the next log file time to be allocated.
+// The pause after relocating `bytes`. A rate of 100 MB/s leaves disk bandwidth for clients, and
+// time to allocate the next log file.
 inline std::chrono::milliseconds pause_after(std::size_t bytes) {
   return std::chrono::milliseconds(bytes / 100'000);
 }
@@ -21,12 +21,12 @@ inline std::chrono::milliseconds pause_after(std::size_t bytes) {
 class RetentionHold {
  public:
   virtual ~RetentionHold() = default;
-  // What it is that would be lost, for people: "open transactions".
+  // Describes the held records for operators, such as "open transactions".
   virtual std::string_view needs() const = 0;
   // The oldest position below `limit` that it needs.
   virtual std::optional<LogPosition> needed_before(LogPosition limit) const = 0;
-  // Writes what it needs from below `limit` again, or ends the need, as far as that is possible;
-  // `done` when all of it has been tried.
+  // Appends the needed records below `limit` again, or releases them, where possible. Calls `done`
+  // after trying all of them.
   virtual void relocate(LogPosition limit, std::move_only_function<void()> done) = 0;
 };
 

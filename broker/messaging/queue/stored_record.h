@@ -27,7 +27,7 @@ inline bool is_of_deleted_topic(const MessagingContext& context,
          record.position < topics.retained_from(record.topic);
 }
 
-// It is still stored, but has expired or was purged. Without retention per topic, the messages of a
+// Whether a stored record has expired or was purged. Without retention per topic, the messages of a
 // deleted topic can still be looked up, as in Apache RocketMQ.
 inline bool is_expired(const MessagingContext& context, const protocol::RecordView& record) {
   const state::TopicTable& topics = context.storage.state().topics();
@@ -45,7 +45,7 @@ inline bool is_expired(const MessagingContext& context, const protocol::RecordVi
 inline bool is_in_its_queue(MessagingContext& context, const protocol::RecordView& record,
                             LogPosition position) {
   if (is_expired(context, record)) return false;
-  // Segments hold nothing else.
+  // Offloaded segments contain only real messages.
   if (position < context.storage.log().begin()) {
     return context.storage.state().tier().segment_at(position) != nullptr;
   }

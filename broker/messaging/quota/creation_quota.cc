@@ -52,7 +52,7 @@ std::int64_t CreationQuota::created_by(std::string_view user, const protocol::Qu
   return count;
 }
 
-// Stops counting behind the limit.
+// Counts the names under the quota's prefix, and stops once the limit is exceeded.
 std::int64_t CreationQuota::named_like(const protocol::Quota& quota,
                                        std::span<const std::string> more) const {
   const std::string_view prefix = std::string_view(quota.name).substr(0, quota.name.size() - 1);

@@ -22,7 +22,7 @@ class CreationQuota {
   // `kind`: kTopic or kGroup. None of `names` exists yet.
   Verdict check(std::string_view user, protocol::QuotaKind kind,
                 std::span<const std::string> names);
-  // After their creation has been proposed.
+  // Charges `names` to the quotas. Call it after proposing their creation.
   void note(std::string_view user, protocol::QuotaKind kind, std::span<const std::string> names);
 
  private:

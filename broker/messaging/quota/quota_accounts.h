@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What users, topics and groups have used of their quotas at this member. Not replicated, so a new
-// leader starts with full buckets. Log shard only.
+// Tracks the quota usage of users, topics and groups at this member. It is not replicated, so a new
+// leader starts with full token buckets. Log shard only.
 #pragma once
 
 #include <array>
@@ -18,7 +18,7 @@
 
 namespace gantry::broker {
 
-// Of all names under one quota, for the metrics.
+// The total usage of all names under one quota, for metrics.
 struct QuotaUsage {
   std::array<std::uint64_t, protocol::kQuotaRates> used{};  // by QuotaLimit
   std::uint64_t delayed = 0, refused = 0;                   // requests
@@ -38,12 +38,12 @@ class QuotaAccount {
   QuotaUsage& usage() { return *usage_; }
   LineProgress& progress(bool is_cold) { return is_cold ? cold_progress_ : progress_; }
 
-  // Without such a limit: infinite, nothing is taken, and 0.
+  // If the limit is unset, the balance is infinite, take() does nothing, and the debt is 0.
   double balance(protocol::QuotaLimit limit, std::int64_t now_us);
   void take(protocol::QuotaLimit limit, std::int64_t tokens, std::int64_t now_us);
   std::int64_t debt_us(protocol::QuotaLimit limit, std::int64_t now_us);
 
-  // Whether the connection is among those that are allowed. `is_open` is kept.
+  // Both return whether the connection is admitted. add_connection() stores `is_open`.
   bool knows_connection(std::uint64_t id) const { return connections_.contains(id); }
   bool add_connection(std::uint64_t id, std::function<bool()> is_open);
 
@@ -71,7 +71,7 @@ class QuotaAccounts {
   const protocol::Quota* match(protocol::QuotaKind kind, std::string_view name) const;
   // The account stays for as long as somebody holds it.
   std::shared_ptr<QuotaAccount> find(protocol::QuotaKind kind, std::string_view name);
-  // For an account that has been held: its quota may have been changed or deleted.
+  // Reloads the limits of a held account, whose quota may have been changed or deleted.
   void refresh(QuotaAccount& account) const;
   QuotaUsage usage(const protocol::Quota& quota) const;
 
@@ -83,7 +83,7 @@ class QuotaAccounts {
   std::uint64_t created_ = 0;
   std::array<StringMap<std::shared_ptr<QuotaAccount>>, protocol::kQuotaKindNames.size()> accounts_;
   std::map<std::pair<protocol::QuotaKind, std::string>, std::shared_ptr<QuotaUsage>> usages_;
-  std::unique_ptr<runtime::Timer> timer_;  // from the first account on
+  std::unique_ptr<runtime::Timer> timer_;  // created with the first account
 };
 
 }  // namespace gantry::broker

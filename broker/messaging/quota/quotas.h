@@ -21,7 +21,7 @@ class Quotas {
         creations(context, accounts),
         table_(context.storage.state().quotas()) {}
 
-  // Without any, callers skip everything else.
+  // Whether any quota is defined. If none is, callers skip all checks.
   bool any() const { return table_.size() > 0; }
 
   // For each request of the user that comes directly from its client. `make_is_open()` returns a

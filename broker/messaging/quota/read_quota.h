@@ -16,7 +16,7 @@
 
 namespace gantry::broker {
 
-// What a request carries for its quotas.
+// The quota state of one request.
 struct QuotaTicket {
   // A bit for each line that it has stood in. It does not wait there again, or two busy lines could
   // pass it back and forth for ever.
@@ -42,7 +42,7 @@ class ReadQuota final : private LifecycleListener {
     std::optional<Line> line, cold_line;
     bool has_sources = false;  // the records belong to other topics, which pay too
 
-    // Where a request must wait that has found such messages; null: it may take them.
+    // The line in which a request that has found messages must wait, or null if it may proceed.
     const Line* line_for(bool is_cold) const {
       return line ? &*line : is_cold && cold_line ? &*cold_line : nullptr;
     }
@@ -58,7 +58,7 @@ class ReadQuota final : private LifecycleListener {
     std::string group;
     std::int64_t deadline_ms = 0;  // by the monotonic clock
     memory::Pool::Claim claim;
-    std::move_only_function<void(bool has_turn)> resume;  // false: its time is over
+    std::move_only_function<void(bool has_turn)> resume;  // false on timeout
   };
 
   ReadQuota(MessagingContext& context, QuotaAccounts& accounts);
@@ -71,7 +71,7 @@ class ReadQuota final : private LifecycleListener {
   void charge(const Allowance& allowance, std::int64_t messages, std::string_view records,
               bool is_cold);
 
-  // Null: too many wait, and the request is counted as refused.
+  // Reserves memory for a waiter. If too many wait, counts a rejection and returns null.
   memory::Pool::Claim claim(const Line& line, std::size_t bytes);
   void wait(const Line& line, Waiter waiter);
   // Takes a place in the line without waiting. True: the turn of that place has come.

@@ -22,7 +22,7 @@ std::uint64_t sender_key(const QuotaAccount* payer, const protocol::RecordHost& 
 }  // namespace
 
 SendQuota::Payers SendQuota::payers(std::string_view user, std::string_view topic) {
-  // A consumer sends there what it could not send back.
+  // Retry topics are exempt, because consumers send to them when a send-back fails.
   if (protocol::is_retry_topic(topic)) return {};
   return {accounts_.find(protocol::QuotaKind::kUser, user),
           accounts_.find(protocol::QuotaKind::kTopic, topic)};

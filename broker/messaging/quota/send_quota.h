@@ -26,11 +26,11 @@ class SendQuota final : private LifecycleListener {
   std::int64_t charge(const Payers& payers, const protocol::RecordHost& sender,
                       std::int64_t messages, std::int64_t bytes);
 
-  // For a response whose message is committed.
+  // Delays the response to a committed send until `due_us`.
   void respond_at(std::int64_t due_us, runtime::Loop::Task respond);
 
  private:
-  // Responds to all, and from now on at once.
+  // Sends all delayed responses, and delays no further ones.
   void on_stopping() override;
   void respond_until(std::int64_t until_us);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Holds one second of its rate, and may go into debt. It is full at first. Plain value.
+// A token bucket that holds one second of its rate, starts full, and may go into debt.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits the filtering that is done in one go, because other clients wait meanwhile. It adds up
-// estimates instead of reading a clock, so the same request always gets the same answer.
+// Limits uninterrupted filtering work, because other clients wait meanwhile. It adds up estimates
+// instead of reading a clock, so the same request always gets the same response.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@ class FilterBudget {
   void spend_ns(std::size_t ns) { spent_ns_ += ns; }
   // A queue entry or a waiting request was looked at.
   void spend_on_look() { spend_ns(16); }
-  // A record was read in vain.
+  // A record was read but not delivered.
   void spend_on_record(std::size_t bytes) { spend_ns(100 + bytes / 4); }
   bool is_spent() const { return spent_ns_ >= limit_ns_; }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the messages of a lite topic or light message queue. Its queue is no file: the records lead
-// back from a place that is known to the one where reading begins. Log shard only; never waits for
-// the disk.
+// Reads a lite topic or light message queue, which is a linked list of log records. The reader
+// follows the links back from a known position to the requested offset. Log shard only; never waits
+// for the disk.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ class LiteReader {
  private:
   using Place = state::LiteTopic::Place;
 
-  // The message before one, with the position kNoPrevious if there is none. May set result.missing.
+  // The message before `from`; its position is kNoPrevious if none. May set result.missing.
   Place step_back(std::string_view queue, const state::LiteTopic& lite, Place from,
                   PullResult& result);
   Place search_back(std::string_view queue, const state::LiteTopic& lite, Place erased,
@@ -48,12 +48,12 @@ class LiteReader {
 
   MessagingContext& context_;
   tier::StoredRecord offloaded_;  // the last one that was found
-  // Of offloaded records, because the cache may not hold all blocks on the way to a message.
+  // Caches the links of offloaded records, because the block cache may not hold a whole chain.
   std::map<std::pair<LogPosition, std::string>, Place> links_;
   std::map<std::pair<LogPosition, std::string>, LogPosition>
       searches_;  // how far back each has got
   std::string records_;
-  std::vector<LogPosition> way_;  // of records, the newest first
+  std::vector<LogPosition> way_;  // the records to read, newest first
 };
 
 }  // namespace gantry::broker

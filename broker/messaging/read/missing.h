@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a read of a queue needs from the disk or the bucket before it can continue. Log shard only.
+// The data that a queue read must first fetch from the disk or the bucket. Log shard only.
 #pragma once
 
 #include <cstdint>

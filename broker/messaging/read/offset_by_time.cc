@@ -21,7 +21,7 @@ std::optional<LogPosition> position_in_linked_queue(MessagingContext& context, L
   return position;
 }
 
-// The first in [from, to).
+// Searches the offsets in [from, to).
 std::optional<tier::MessagePlace> first_message_in(MessagingContext& context, LogLookup& lookup,
                                                    std::string_view topic, std::int32_t queue_id,
                                                    QueueOffset from, QueueOffset to) {

@@ -7,8 +7,8 @@
 
 namespace gantry::broker {
 
-// Code 29: the first offset whose store time is at or after `timestamp_ms` (lower), or the last at
-// or before it (upper). RocketMQ's answers at both ends. Means nothing until `lookup` is complete.
+// Code 29: the first offset stored at or after `timestamp_ms` (lower), or the last at or before it
+// (upper). Matches RocketMQ at both ends of the queue. Valid only once `lookup` is complete.
 enum class Boundary : std::uint8_t { kLower, kUpper };
 QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary);
@@ -25,7 +25,7 @@ std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLooku
                                              std::string_view topic, std::int32_t queue_id,
                                              QueueOffset offset);
 
-// Its store time. If it is offloaded and `lookup` does not wait for that, an earlier time.
+// If the message is offloaded and `lookup` does not wait for it, returns an earlier estimate.
 std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset);

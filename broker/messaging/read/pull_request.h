@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a client wants to pull, whatever protocol it speaks. Copies, because a pull may be held.
+// A pull request, independent of the protocol. It owns its strings, because it may be held.
 #pragma once
 
 #include <cstdint>
@@ -26,10 +26,10 @@ struct PullRequest {
   std::string subscription;
   std::int64_t sub_version = 0;
   std::string expression_type;
-  std::int32_t max_bytes = 0;  // 0: no limit of the client's
+  std::int32_t max_bytes = 0;  // 0 if the client sets no limit
 
-  SessionId session = 0;     // its end ends the pull
-  bool lite = false;         // of a consumer that chooses its queues itself
+  SessionId session = 0;     // the pull is dropped when this session ends
+  bool lite = false;         // sent by a lite pull consumer; unrelated to lite topics
   bool can_go_away = false;  // see PullService::send_away()
   std::string user{};        // whose quotas apply; empty if none do
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a look at a queue has found.
+// The result of reading a queue.
 #pragma once
 
 #include <cstddef>
@@ -33,10 +33,10 @@ struct PullResult {
   std::string_view records;  // concatenated; valid until the next read
   SharedBytes block;         // holds exactly the records, if they are worth sharing
   std::uint32_t messages = 0;
-  bool lagging = false;       // reads from what is not in memory any more
+  bool lagging = false;       // the records are too old to be in memory
   bool is_offloaded = false;  // reads blocks of the bucket
   bool has_finished_block = false;
-  std::size_t offloaded_block_bytes = 0;  // of the last one
+  std::size_t offloaded_block_bytes = 0;  // the size of the last block read
   std::int64_t oldest_store_ms = 0;       // of the first message
 
   // Fetch this, then read again from `next_begin`: the messages before it are not wanted. Nothing

@@ -19,7 +19,7 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("pull");
-// A second read shows that the filter leaves out much.
+// Later reads are larger, because needing one shows that the filter skips many entries.
 constexpr std::size_t kEntriesAtFirst = 64, kEntriesPerRead = 256;
 constexpr std::size_t kEntriesAhead = 4;  // the records of a queue lie far apart
 // After a miss, the records for this many more requests are read ahead.
@@ -54,7 +54,7 @@ struct QueueReader::Walk {
   std::int64_t max_bytes = 0;
   const MessageFilter& filter;
   ReadPlan plan;
-  PullResult& result;  // next_begin is the entry that is next
+  PullResult& result;  // next_begin is the cursor
   ReadLimits limits{};
   std::int64_t scanned = 0;
   bool has_matched = false;
@@ -121,8 +121,8 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
     result.min = queue->min;
     result.max = queue->max;
   }
-  // A follower may be behind what the consumer has got from the leader: it has nothing yet, and
-  // must not send it back.
+  // A follower may be behind the offset that the consumer got from the leader. It reports no new
+  // messages, and must not rewind the consumer.
   if (!context_.storage.leading() && offset > result.max) {
     result.status = PullStatus::kOffsetOverflowOne;
     result.next_begin = offset;
@@ -229,7 +229,7 @@ void QueueReader::share(PullResult& result) {
   if (records_.capacity() > memory_of(result)) records_.shrink_to_fit();
   result.block = std::make_shared<const std::string>(std::exchange(records_, {}));
   result.records = *result.block;
-  // The next answer is probably like this one.
+  // The next response probably has a similar size.
   records_.reserve(std::min(size + size / 8, kReservedBytesMax));
 }
 
@@ -293,7 +293,7 @@ bool QueueReader::gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudge
       return false;
     }
     if (!record) {
-      // Deleted meanwhile or damaged: there is nothing to hand out at this offset.
+      // The record is deleted or corrupt, so its offset is skipped.
       if (record.error().code == ErrorCode::kNotFound && result.messages == 0) {
         result.status = PullStatus::kMessageWasRemoving;
       }

@@ -27,7 +27,7 @@ class QueueReader {
                   FilterBudget& budget);
   // Moves the records of the last read into `result.block`, unless a copy of them costs less.
   void share(PullResult& result);
-  // What a connection will hold for these records. A block is larger than its contents.
+  // The memory that a connection will hold for these records, including unused block capacity.
   std::size_t memory_of(const PullResult& result) const;
 
  private:

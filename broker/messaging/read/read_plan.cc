@@ -18,7 +18,7 @@ bool fits_a_run(const index::QueueEntry& entry) {
   return entry.size > 0 && entry.size <= kRunBytesMax;
 }
 
-// Extends the last run if the entry begins at most `gap_max` behind it.
+// Extends the last run if the entry begins at most `gap_max` bytes after its end.
 void add_to(std::vector<replog::Run>& runs, const index::QueueEntry& entry, std::int64_t gap_max) {
   const std::int64_t gap = runs.empty() ? -1 : entry.position - runs.back().end();
   if (gap >= 0 && gap <= gap_max) {

@@ -32,7 +32,7 @@ class ReadPlan {
   }
   // Where the run that begins with the first entry ends; nullopt: read that entry through blocks.
   std::optional<LogPosition> run_end(Entries entries, ReadLimits limits);
-  // What to fetch if the first record is not in memory. Up to `ahead` entries are read ahead.
+  // Plans the fetch when the first record is not in memory. Reads ahead up to `ahead` entries.
   Missing to_fetch(Entries entries, ReadLimits limits, std::size_t ahead) const;
 
  private:

@@ -20,7 +20,7 @@ namespace gantry::broker {
 // Equal for all attempts to send a message. Distinct messages may have equal ones too.
 struct MessageDigest {
   std::uint64_t value = 0;
-  std::string_view idempotency_key;  // if it has one, nothing else of the message counts
+  std::string_view idempotency_key;  // if set, it alone identifies the message
   // Includes the ignored properties. Earlier releases stored this one.
   std::uint64_t of_everything = value;
   std::string_view ignored{};  // the topic's dedup.ignore

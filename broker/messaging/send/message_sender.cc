@@ -28,8 +28,8 @@ void edit(std::string& properties, const auto& change) {
   properties = edited.text();
 }
 
-// The broker adds properties when it delivers a timer, or a message to its lite topic. A message
-// without room for them would stop all that wait behind it.
+// The broker adds properties when it delivers a timer, or a message to its lite topic. If they did
+// not fit, the message would block all pending messages after it.
 Verdict check_spare_bytes(std::string_view properties, std::size_t name_bytes) {
   constexpr std::size_t kAddedBytes = 256;
   constexpr std::size_t kRoom = protocol::kPropertiesBytesMax - kAddedBytes;
@@ -41,7 +41,7 @@ Verdict check_spare_bytes(std::string_view properties, std::size_t name_bytes) {
                             properties.size(), most));
 }
 
-// nullopt: it is stored in any case. A consumer sends a message again with its first id.
+// Returns nullopt to skip deduplication. A consumer's retry is exempt, as it reuses its id.
 std::optional<MessageDigest> digest_for(const SendRequest& send, const protocol::TopicConfig& topic,
                                         const protocol::BatchItem& message) {
   if (!topic.deduplicates() || send.reconsume_times != 0) return std::nullopt;
@@ -344,8 +344,7 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
   return sent;
 }
 
-// The original may not be committed, and responses wait in log order: so it waits for the log's
-// end.
+// The original may be uncommitted, and responses wait in log order, so wait for the log's end.
 Sent MessageSender::sent_before(const protocol::RecordView& original) {
   note_rare<"a repeated send is deduplicated">();
   if (!dry_run_) deduplicator_.note_duplicate(original);

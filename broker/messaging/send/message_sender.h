@@ -29,15 +29,15 @@
 
 namespace gantry::broker {
 
-// What the sender is told once it is committed. Views are good until the next send.
+// The result for the producer, to be sent after the commit. Views are valid until the next send.
 struct Sent {
   LogPosition end;
-  std::int32_t queue_id = 0;         // the one it was sent to, also when it waits elsewhere
-  QueueOffset queue_offset;          // of the first one
-  std::string_view message_ids;      // of a batch: with commas between them
-  std::string_view uniq_key;         // none of a batch
-  std::string_view recall_handle{};  // of one that waits for its time
-  bool wait = true;                  // for the disk and for other members
+  std::int32_t queue_id = 0;         // the real queue, even for a pending message
+  QueueOffset queue_offset;          // for a batch, that of the first message
+  std::string_view message_ids;      // separated by commas
+  std::string_view uniq_key;         // empty for a batch
+  std::string_view recall_handle{};  // set only for a timer message
+  bool wait = true;                  // the response waits for the commit
   bool is_duplicate = false;  // the rest describes the original; `end` may be committed already
   std::int64_t messages = 1;
   std::int64_t due_us = 0;  // a quota delays the response until then; by the monotonic clock
@@ -97,19 +97,18 @@ class MessageSender {
   Verdict redirect(const ClientProperties& properties, Placement& placement);
   Result<Appended> append(const SendRequest& send, const protocol::BatchItem& item,
                           const Placement& placement);
-  // The result of the attempt that stored it. Appends its id to message_ids_.
+  // Builds the result of a duplicate from `original`, and appends its id to message_ids_.
   Sent sent_before(const protocol::RecordView& original);
-  // Whether a message that a consumer sends back to %RETRY%group has been delivered often enough:
-  // it is dead then.
+  // Whether a message sent to %RETRY%group must be dead-lettered. If so, sets dlq_topic_.
   std::expected<bool, Refusal> is_dead(const SendRequest& send);
-  // Why no transaction may begin; nullopt: one may.
+  // Checks that a new transaction may begin.
   Verdict admit_half() const;
-  // When a message is due that waits for its time; 0: it does not.
+  // The time at which a timer message is due, or 0 to deliver it at once.
   std::expected<std::int64_t, Refusal> timer_out_ms(const TimerProperties& timer) const;
   // The checked list of the light message queues that the message goes to; empty: none.
   std::expected<std::string, Refusal> light_queues_of(const SendRequest& send,
                                                       const ClientProperties& properties);
-  // Why the message may not go to its lite topic; nullopt: it may.
+  // Checks the lite topic's name, the feature level and the memory budget.
   Verdict admit_lite(std::string_view topic, std::string_view lite) const;
   std::int32_t choose_queue(const SendRequest& send, const protocol::TopicConfig& topic);
   const BrokerProperties& broker_properties();
@@ -126,7 +125,7 @@ class MessageSender {
   const std::size_t open_transactions_max_, lites_max_;
   memory::PressureLimit transaction_pressure_limit_, lite_pressure_limit_;
   BrokerProperties broker_properties_;
-  // Scratch of one send.
+  // Scratch buffers for one send.
   std::string properties_, message_ids_, uniq_key_, dlq_topic_, recall_handle_;
   std::vector<std::optional<MessageDigest>> digests_;  // of a batch; empty without deduplication
   std::vector<SendQuota::Payers> light_payers_;  // one for each message and light message queue

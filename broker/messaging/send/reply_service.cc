@@ -23,7 +23,7 @@ Verdict undelivered(std::string why) {
 
 }  // namespace
 
-// nullopt: it was not stored, and is delivered all the same.
+// Returns nullopt if the reply was not stored. It is delivered in either case.
 std::optional<Sent> ReplyService::store(const SendRequest& reply) {
   if (!context_.config.store_reply_message_enable) return std::nullopt;
   const auto stored = sender_.send(reply);

@@ -19,7 +19,7 @@ namespace gantry::broker {
 
 struct ReplySent {
   Verdict delivered;
-  // Where it is stored; as RocketMQ says it if it is not.
+  // The location of the stored reply. The defaults are RocketMQ's values for an unstored one.
   std::string message_id = "0";
   std::int32_t queue_id = 0;
   QueueOffset queue_offset;

@@ -31,7 +31,7 @@ protocol::Properties without_places(protocol::Properties properties) {
   return properties;
 }
 
-// What it was when it came, and where it came from first.
+// The properties for a retry: the record's own, plus its original topic and message id.
 protocol::Properties properties_of(const protocol::RecordView& record) {
   const protocol::RecordFields original = protocol::fields_of(record);
   auto properties = protocol::Properties::parse(original.properties);
@@ -155,7 +155,7 @@ void RetryService::store(const SendBackRequest& message, const Rules& rules,
     target = {topic, 0};
     properties.erase(property::kDelay);
     text = properties.text();
-    if (!properties_fit(text)) {  // then it does not say where it came from
+    if (!properties_fit(text)) {  // omit the original topic and message id
       text = without_places(protocol::Properties::parse(protocol::fields_of(record).properties))
                  .text();
     }

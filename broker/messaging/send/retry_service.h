@@ -22,16 +22,15 @@ namespace gantry::broker {
 struct SendBackRequest {
   std::string group;
   LogPosition position;          // of the message
-  std::int32_t delay_level = 0;  // 0: by how often it came; negative: it is dead
+  std::int32_t delay_level = 0;  // 0: chosen by the retry count; negative: dead-letter
   std::optional<std::int32_t> max_reconsume_times{};  // absent: the group's
   bool unit_mode = false;
-  // Set for a message of this topic whose group takes messages by POP, and has no other way to get
-  // it again.
+  // The topic from which the message was popped, if any. It selects the POP retry topic.
   std::string popped_topic{};
   TopicCheck check{};
   std::function<bool(const protocol::RecordView&)> may_read{};  // empty: every message
   bool relocates = false;     // its log file is to be deleted, so it is also stored on a full disk
-  std::int32_t returns = 0;   // how often it has come back by POP, which its record does not say
+  std::int32_t returns = 0;   // POP redeliveries, which the record does not count
   std::string light_queue{};  // through which it was delivered; empty: through its own topic
   std::string user{};         // whose quotas apply; empty if none do
 };
@@ -45,10 +44,10 @@ class RetryService {
         groups_(groups),
         topics_(context, creations, TopicResolver::For::kReturnedMessage) {}
 
-  // Done as well when the group wants no retries. A message whose properties have no room for
-  // those of a retry becomes a dead letter.
+  // Schedules a redelivery. Succeeds without one if the group has no retry queues. Dead-letters the
+  // message if its retries are exhausted or the retry properties do not fit.
   void take(SendBackRequest message, WhenDone done);
-  // Makes a dead letter of it, whatever the group says about retries.
+  // Dead-letters the message, regardless of the group's retry settings.
   void dead_letter(std::string group, LogPosition position, TopicCheck check, WhenDone done);
   // The same for a message whose log file is to be deleted.
   void dead_letter_old(std::string group, LogPosition position, WhenDone done) {
@@ -60,8 +59,8 @@ class RetryService {
  private:
   struct Rules {
     std::int32_t deliveries_max = 0;
-    std::string topic;        // where retries go
-    std::int32_t queues = 0;  // of it
+    std::string topic;        // the retry topic
+    std::int32_t queues = 0;  // its queue count
     bool creates = false;     // the group or that topic does not exist yet
   };
   std::expected<Rules, Refusal> rules_for(const SendBackRequest& message, TopicResolver& topics);
