@@ -109,18 +109,20 @@ void SubscriptionReplicator::write(const std::string& name, const ConsumerGroup&
   GroupSubscriptions entry = wanted(known, online, heard, machine_.feature_level());
   if (!differs(known, entry)) return;
   pace.written_ms = clock_.wall_ms();
-  proposals_.put_subscriptions(
-      name, std::move(entry), lifetime_.guard([this, name, heard](const Result<void>& done) {
-        // After losing leadership there is no retry: the next leader gets heartbeats itself.
-        if (done || !proposals_.leading()) return;
-        if (memory::is_refusal(done.error())) return;  // the next heartbeat tries again
-        kLog.warn("the subscriptions of group {} are not replicated now: {}", name,
-                  done.error().message);
-        if (done.error().code == ErrorCode::kInvalidArgument) return;
-        Pace& again = groups_[name];
-        again.waits = true;
-        if (heard == Heard::kAll) again.heard = heard;
-      }));
+  proposals_.put_subscriptions(name, std::move(entry),
+                               lifetime_.guard([this, name, heard](const Result<void>& done) {
+                                 // After losing leadership there is no retry: the next leader gets
+                                 // heartbeats itself.
+                                 if (done || !proposals_.leading()) return;
+                                 if (memory::is_refusal(done.error()))
+                                   return;  // the next heartbeat tries again
+                                 kLog.warn("replicating the subscriptions of group {} failed: {}",
+                                           name, done.error().message);
+                                 if (done.error().code == ErrorCode::kInvalidArgument) return;
+                                 Pace& again = groups_[name];
+                                 again.waits = true;
+                                 if (heard == Heard::kAll) again.heard = heard;
+                               }));
 }
 
 }  // namespace gantry::broker

@@ -332,7 +332,7 @@ void LiteSubscribing::forget_silent() {
     }
   }
   if (silent.empty()) return;
-  kLog.info("{} consumers of lite topics have not been heard of and are forgotten", silent.size());
+  kLog.info("removing the lite topic subscriptions of {} inactive consumers", silent.size());
   for (const state::LiteSubscriptionChange& change : silent) {
     alive_.erase({change.group, change.client});
     events_.forget({change.group, change.client});
