@@ -30,11 +30,11 @@ class BrokerApp::Impl {
   int optional_threads() const {
     return count_socket_threads(config_) + (config_.tier_place.empty() ? 0 : Tiering::threads());
   }
-  std::uint16_t remoting_port() const { return serving_ ? serving_->remoting_port() : 0; }
-  std::uint16_t grpc_port() const { return serving_ ? serving_->grpc_port() : 0; }
+  std::uint16_t remoting_port() const { return running_ ? running_->remoting_port() : 0; }
+  std::uint16_t grpc_port() const { return running_ ? running_->grpc_port() : 0; }
   std::uint16_t http_port() const { return http_ ? http_->port() : 0; }
   std::vector<std::int32_t> request_codes() const {
-    return serving_ ? serving_->request_codes() : std::vector<std::int32_t>();
+    return running_ ? running_->request_codes() : std::vector<std::int32_t>();
   }
 
  private:
@@ -58,7 +58,7 @@ class BrokerApp::Impl {
   std::atomic<BrokerPhase> phase_{BrokerPhase::kStarting};
   runtime::Shard shard_;
   std::unique_ptr<BrokerHttp> http_;
-  std::unique_ptr<RunningBroker> serving_;  // from a start that succeeded until the stop
+  std::unique_ptr<RunningBroker> running_;  // from a start that succeeded until the stop
   std::string aside_path_;                  // where the store goes after the stop; empty: it stays
 };
 
@@ -98,7 +98,7 @@ Result<void> BrokerApp::Impl::start() {
   Result<void> result;
   complete([&](const std::function<void()>& done) {  // recovery may take long
     if (auto started = RunningBroker::start(dependencies)) {
-      serving_ = std::move(*started);
+      running_ = std::move(*started);
     } else {
       result = std::unexpected(std::move(started).error());
     }
@@ -115,10 +115,10 @@ Result<void> BrokerApp::Impl::start() {
 
 // Remoting clients fetch routes every 30 s, and not after an error.
 void BrokerApp::Impl::forward_for_clients(const Interrupted& interrupted) {
-  const std::chrono::milliseconds time = ask([this] { return serving_->forward_time(); });
+  const std::chrono::milliseconds time = ask([this] { return running_->forward_time(); });
   if (time.count() == 0) return;
   complete([this](const std::function<void()>& done) {
-    serving_->only_forward();
+    running_->only_forward();
     done();
   });
   kLog.info(
@@ -126,21 +126,21 @@ void BrokerApp::Impl::forward_for_clients(const Interrupted& interrupted) {
       time.count());
   const auto end = std::chrono::steady_clock::now() + time;
   while (std::chrono::steady_clock::now() < end &&
-         ask([this] { return serving_->forward_time().count() > 0; })) {
+         ask([this] { return running_->forward_time().count() > 0; })) {
     if (interrupted(std::chrono::milliseconds(100))) return;
   }
 }
 
 void BrokerApp::Impl::stop(const Interrupted& interrupted) {
-  if (!serving_) return;
+  if (!running_) return;
   phase_ = BrokerPhase::kStopping;
-  complete([this](std::function<void()> done) { serving_->hand_over(std::move(done)); });
-  complete([this](std::function<void()> done) { serving_->unregister(std::move(done)); });
+  complete([this](std::function<void()> done) { running_->hand_over(std::move(done)); });
+  complete([this](std::function<void()> done) { running_->unregister(std::move(done)); });
   if (interrupted) forward_for_clients(interrupted);
-  complete([this](std::function<void()> done) { serving_->drain_grpc(std::move(done)); });
+  complete([this](std::function<void()> done) { running_->drain_grpc(std::move(done)); });
   complete([this](const std::function<void()>& done) {
-    serving_->stop();
-    serving_.reset();
+    running_->stop();
+    running_.reset();
     done();
   });
   shard_.stop();
@@ -153,10 +153,10 @@ void BrokerApp::Impl::stop(const Interrupted& interrupted) {
 }
 
 Result<config::Reread> BrokerApp::Impl::reread(config::BrokerConfig read) {
-  if (!serving_) return make_error(ErrorCode::kUnavailable, "the broker is not running");
+  if (!running_) return make_error(ErrorCode::kUnavailable, "the broker is not running");
   config::Reread result;
   complete([&](const std::function<void()>& done) {
-    result = serving_->reread(std::move(read));
+    result = running_->reread(std::move(read));
     done();
   });
   return result;

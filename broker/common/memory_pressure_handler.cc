@@ -10,16 +10,16 @@ MemoryPressureHandler::MemoryPressureHandler(const config::BrokerConfig& config,
                                              net::BufferBudget& buffers, std::int64_t memory_bytes)
     : log_(log),
       buffers_(buffers),
-      cache_share_(storage::tail_cache_bytes(config, memory_bytes)),
-      buffer_share_(buffers.bytes_max()),
-      watch_(static_cast<std::size_t>(memory_bytes), clock),
+      cache_budget_(storage::tail_cache_bytes(config, memory_bytes)),
+      buffer_budget_(buffers.bytes_max()),
+      monitor_(static_cast<std::size_t>(memory_bytes), clock),
       timer_(loop.every(memory::MemoryMonitor::kPeriod, [this] { look(); })) {}
 
 void MemoryPressureHandler::look() {
-  watch_.look();
-  log_.limit_tail_cache(watch_.for_cache(log_.tail_cache().bytes(), cache_share_));
+  monitor_.look();
+  log_.limit_tail_cache(monitor_.for_cache(log_.tail_cache().bytes(), cache_budget_));
   if (const auto bytes =
-          watch_.for_buffers(buffers_.bytes(), net::kClientBufferBytesMin, buffer_share_))
+          monitor_.for_buffers(buffers_.bytes(), net::kClientBufferBytesMin, buffer_budget_))
     buffers_.set_bytes_max(*bytes);
 }
 

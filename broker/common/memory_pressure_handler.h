@@ -25,8 +25,8 @@ class MemoryPressureHandler {
 
   replog::Log& log_;
   net::BufferBudget& buffers_;
-  const std::size_t cache_share_, buffer_share_;
-  memory::MemoryMonitor watch_;
+  const std::size_t cache_budget_, buffer_budget_;
+  memory::MemoryMonitor monitor_;
   const std::unique_ptr<runtime::Timer> timer_;
 };
 

@@ -42,12 +42,12 @@ LitePlaces::Place LitePlaces::next(std::string_view queue) const {
 void LitePlaces::take(std::string_view queue, QueueOffset offset, LogPosition position,
                       LogPosition end) {
   newest_.insert_or_assign(std::string(queue), Newest{offset, position});
-  on_their_way_.add(end, {std::string(queue), position});
+  in_flight_.add(end, {std::string(queue), position});
 }
 
 void LitePlaces::on_committed(LogPosition committed) {
-  while (on_their_way_.ready(committed)) {
-    const OnItsWay applied = on_their_way_.take();
+  while (in_flight_.ready(committed)) {
+    const InFlight applied = in_flight_.take();
     const auto newest = newest_.find(applied.queue);
     if (newest != newest_.end() && newest->second.position == applied.position) {
       newest_.erase(newest);
@@ -57,7 +57,7 @@ void LitePlaces::on_committed(LogPosition committed) {
 
 void LitePlaces::on_following() {
   newest_.clear();
-  on_their_way_.clear();
+  in_flight_.clear();
 }
 
 }  // namespace gantry::broker

@@ -38,7 +38,7 @@ class LitePlaces final : private LifecycleListener, private storage::CommitObser
     QueueOffset offset;
     LogPosition position;
   };
-  struct OnItsWay {
+  struct InFlight {
     std::string queue;
     LogPosition position;
   };
@@ -46,7 +46,7 @@ class LitePlaces final : private LifecycleListener, private storage::CommitObser
 
   MessagingContext& context_;
   StringMap<Newest> newest_;  // only queues with records in flight
-  replog::CommitQueue<OnItsWay> on_their_way_;
+  replog::CommitQueue<InFlight> in_flight_;
 };
 
 }  // namespace gantry::broker

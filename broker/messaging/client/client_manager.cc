@@ -21,7 +21,7 @@ namespace {
 using protocol::ResponseCode;
 constexpr Logger kLog("clients");
 constexpr std::chrono::milliseconds kExpiryPeriod{10000};
-constexpr std::chrono::milliseconds kKeeperPeriod{500};
+constexpr std::chrono::milliseconds kReplicatorPeriod{500};
 // Together, half of the shortest election timeout, so that a late check still precedes the
 // election.
 constexpr std::chrono::milliseconds kSilenceCheckPeriod{100};
@@ -99,25 +99,25 @@ ClientManager::ClientManager(MessagingContext& context, GroupResolver& groups,
       waiting_budget_("heartbeats waiting to be processed", memory_budget_.bytes_max(),
                       memory::Holds::kOfConnections) {
   expiry_timer_ = context_.loop.every(kExpiryPeriod, [this] { expire(); });
-  keeper_timer_ = context_.loop.every(kKeeperPeriod, [this] {
-    keeper().write_due([this](const std::string& name) { return consumers(name); });
+  replicator_timer_ = context_.loop.every(kReplicatorPeriod, [this] {
+    replicator().write_due([this](const std::string& name) { return consumers(name); });
   });
   silence_timer_ =
       context_.loop.every(kSilenceCheckPeriod, [this] { wake_consumers_of_silent_leader(); });
 }
 
-SubscriptionReplicator& ClientManager::keeper() {
-  if (!keeper_) {
+SubscriptionReplicator& ClientManager::replicator() {
+  if (!replicator_) {
     storage::StoreView& storage = context_.storage;
-    keeper_ = std::make_unique<SubscriptionReplicator>(storage.state(), storage.proposals(),
-                                                       context_.clock);
+    replicator_ = std::make_unique<SubscriptionReplicator>(storage.state(), storage.proposals(),
+                                                           context_.clock);
   }
-  return *keeper_;
+  return *replicator_;
 }
 
 // Followers get heartbeats too, so a new leader may know subscriptions that are not replicated.
 void ClientManager::on_leading(Term /*term*/) {
-  for (const auto& [name, group] : consumers_) keeper().note(name, group, Heard::kPart);
+  for (const auto& [name, group] : consumers_) replicator().note(name, group, Heard::kPart);
 }
 
 // A consumer whose long poll went to a lost host notices that only when a synchronous request times
@@ -141,7 +141,7 @@ bool ClientManager::is_notified(const std::string& name, const ConsumerGroup& gr
          context_.config.real_time_notify_consumer_change;
 }
 
-void ClientManager::on_following() { keeper().forget_all(); }
+void ClientManager::on_following() { replicator().forget_all(); }
 
 const ConsumerGroup* ClientManager::consumers(std::string_view group) const {
   const auto it = consumers_.find(group);
@@ -325,8 +325,8 @@ void ClientManager::take_consumer(Heartbeat& heartbeat, const protocol::Consumer
         heartbeat.subscription_changed || known == nullptr || known->fingerprint != fingerprint;
   }
   const bool changed = register_consumer(heartbeat.channel, data, heartbeat.data);
-  keeper().note(data.group_name, consumers_[data.group_name],
-                heartbeat.data.without_sub ? Heard::kPart : Heard::kAll);
+  replicator().note(data.group_name, consumers_[data.group_name],
+                    heartbeat.data.without_sub ? Heard::kPart : Heard::kAll);
   if (changed && notify && context_.config.real_time_notify_consumer_change &&
       data.message_model != protocol::MessageModel::kBroadcasting) {
     notify_group(data.group_name);

@@ -107,7 +107,7 @@ class ClientManager final : private LifecycleListener {
 
  private:
   // Created on first use, because Proposals exists only after the storage has started.
-  SubscriptionReplicator& keeper();
+  SubscriptionReplicator& replicator();
   void on_leading(Term term) override;
   void on_following() override;
   // A heartbeat in progress. A large one is processed in parts, between other requests.
@@ -161,14 +161,14 @@ class ClientManager final : private LifecycleListener {
   std::unordered_map<SessionId, std::set<std::string>> producer_groups_of_;
   StringMap<ClientChannel> producer_clients_;  // by client id, the newest connection of each
   std::unordered_map<SessionId, std::string> client_id_of_;
-  std::unique_ptr<SubscriptionReplicator> keeper_;
+  std::unique_ptr<SubscriptionReplicator> replicator_;
   std::deque<Heartbeat> long_heartbeats_;  // the first one is in progress
   memory::MemoryBudget memory_budget_, waiting_budget_;
   std::size_t bytes_ = 0;          // table memory, including reservations of long_heartbeats_
   std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
   std::set<std::string> groups_to_notify_;
-  std::unique_ptr<runtime::Timer> expiry_timer_, keeper_timer_, silence_timer_, heartbeat_timer_,
-      notify_timer_;
+  std::unique_ptr<runtime::Timer> expiry_timer_, replicator_timer_, silence_timer_,
+      heartbeat_timer_, notify_timer_;
 };
 
 }  // namespace gantry::broker

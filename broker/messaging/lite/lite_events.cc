@@ -149,7 +149,7 @@ void LiteEvents::look_on(const LiteConsumer& consumer, Queues& queues) {
     for (int i = 0; i < kComparedAtOnce && it != lites.end(); ++i, ++it) {
       queues.looked_up_to = name_of(*it);
       const std::string queue = protocol::lite_queue(topic, queues.looked_up_to);
-      if (has_news(consumer.group, queue)) note(consumer, queue);
+      if (has_unconsumed(consumer.group, queue)) note(consumer, queue);
     }
     queues.looked_everywhere = it == lites.end();
   };
@@ -167,7 +167,7 @@ void LiteEvents::look_on(const LiteConsumer& consumer, Queues& queues) {
   }
 }
 
-bool LiteEvents::has_news(std::string_view group, std::string_view queue) const {
+bool LiteEvents::has_unconsumed(std::string_view group, std::string_view queue) const {
   const state::StateMachine& state = context_.storage.state();
   const state::LiteTopic* const lite = state.lites().find_queue(queue);
   if (lite == nullptr) return false;

@@ -85,7 +85,7 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   void tell_group(std::span<const state::LiteSubscriptions::Subscriber> clients,
                   std::string_view queue);
   void look_on(const LiteConsumer& consumer, Queues& queues);
-  bool has_news(std::string_view group, std::string_view queue) const;
+  bool has_unconsumed(std::string_view group, std::string_view queue) const;
 
   MessagingContext& context_;
   const Wake wake_;
