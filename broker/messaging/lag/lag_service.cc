@@ -206,11 +206,11 @@ std::optional<std::int64_t> LagService::lag_in_lites(LogLookup& lookup, const st
 
 void LagService::defer(LogLookup& lookup) {
   if (deferred_.size() >= kDeferredMax) return;
-  lookup.defer([this](std::function<void()> resume) {
+  lookup.defer(lifetime_.guard([this](std::function<void()> resume) {
     deferred_.push_back(std::move(resume));
     if (!resume_timer_)
       resume_timer_ = context_.loop.after(kResumeDelay, [this] { resume_deferred(); });
-  });
+  }));
 }
 
 void LagService::resume_deferred() {

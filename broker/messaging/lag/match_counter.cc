@@ -169,17 +169,16 @@ bool MatchCounter::is_worth_fetching(const Scan& scan, const Missing& missing) c
          scan.matches.count_from(scan.begin).messages < kSampleMatches;
 }
 
-// This object owns the scans, so it is alive while one of them is.
 void MatchCounter::fetch(const std::shared_ptr<Scan>& scan, Missing missing) {
   ++scan->futile_fetches;
   fetch_missing(context_, std::move(missing),
-                [this, weak = std::weak_ptr(scan)](const Result<void>& fetched) {
+                lifetime_.guard([this, weak = std::weak_ptr(scan)](const Result<void>& fetched) {
                   const auto alive = weak.lock();
                   if (alive == nullptr) return;
                   if (!fetched) return alive->running_since_us.reset();
                   waiting_.push_front(alive);  // before the data leaves the cache
                   schedule_slice();
-                });
+                }));
 }
 
 void MatchCounter::enqueue(const std::shared_ptr<Scan>& scan) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <utility>
 
+#include "base/lifetime.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lag/group_filters.h"
 #include "broker/messaging/lag/match_spans.h"
@@ -83,6 +84,7 @@ class MatchCounter final : private state::StateMachine::Listener {
   std::unique_ptr<runtime::Timer> slice_timer_;
   FilterBudget inline_budget_ = FilterBudget::for_request();  // shared by all calls of scan()
   std::int64_t renew_budget_us_ = 0;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker

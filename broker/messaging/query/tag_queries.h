@@ -60,8 +60,8 @@ class TagQueries {
   std::map<Id, Search> searches_;
   Id last_id_ = 0;
   std::atomic<bool> stop_{false};
-  std::unique_ptr<runtime::TaskRunner> worker_;  // created by the first query
   Lifetime lifetime_;
+  std::unique_ptr<runtime::TaskRunner> worker_;  // created by the first query
 };
 
 }  // namespace gantry::broker

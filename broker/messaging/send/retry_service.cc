@@ -121,8 +121,9 @@ void RetryService::dead_letter(std::string group, LogPosition position, TopicChe
 }
 
 void RetryService::read_and_store(SendBackRequest message, Rules rules, WhenDone done) {
-  look_up_messages(context_, [this, message = std::move(message), rules = std::move(rules),
-                              done = std::move(done)](LogLookup& lookup) mutable {
+  look_up_messages(context_, lifetime_.guard([this, message = std::move(message),
+                                              rules = std::move(rules),
+                                              done = std::move(done)](LogLookup& lookup) mutable {
     if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
     const auto stored = lookup.record(message.position);
     if (!lookup.complete()) return;
@@ -137,7 +138,7 @@ void RetryService::read_and_store(SendBackRequest message, Rules rules, WhenDone
     }
     done(refuse(ResponseCode::kSystemError, Cause::kNoMessage,
                 fmt::format("look message by offset failed, {}", message.position.v)));
-  });
+  }));
 }
 
 void RetryService::store(const SendBackRequest& message, const Rules& rules,

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "base/lifetime.h"
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
 #include "broker/messaging/append/message_appender.h"
@@ -76,6 +77,7 @@ class RetryService {
   GroupResolver& groups_;
   TopicResolver topics_;
   std::uint32_t next_queue_ = 0;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker
