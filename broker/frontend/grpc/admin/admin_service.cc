@@ -199,7 +199,8 @@ void AdminService::on_stream(const std::shared_ptr<grpc_server::GrpcStream>& str
     }
     method->serve(*this, {method->name, stream}, request);
   };
-  on_only_request(stream, lifetime_.guard(std::move(on_request)));
+  on_only_request(stream,
+                  std::function<void(std::string_view)>(lifetime_.guard(std::move(on_request))));
 }
 
 void AdminService::ask_cluster(const AdminCall& call, Work work) {
