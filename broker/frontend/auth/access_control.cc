@@ -117,7 +117,7 @@ std::expected<void, AccessControl::Denial> AccessControl::check(std::string_view
     if (!verdict) ++stats_.not_allowed;
   }
   if (verdict) return {};
-  kLog.warn(refusals_, "{} refused: {} from={}", call, verdict.error(), claim.address);
+  kLog.warn(refusals_, "{} rejected: {} from={}", call, verdict.error(), claim.address);
   return std::unexpected(Denial{std::move(verdict).error(), is_proved});
 }
 
@@ -281,7 +281,7 @@ void AccessControl::note_change(const RequestTraits& traits, const Exchange& exc
 
 bool AccessControl::refuse(Exchange& exchange, Cause cause, std::string why) {
   ++(cause == Cause::kNotAllowed ? stats_.not_allowed : stats_.not_proved);
-  kLog.warn(refusals_, "{} refused: {} from={}",
+  kLog.warn(refusals_, "{} rejected: {} from={}",
             protocol::request_code_name(exchange.request().code), why,
             exchange.connection().peer().text());
   exchange.reply(protocol::ResponseCode::kNoPermission, cause, std::move(why));
