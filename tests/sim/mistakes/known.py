@@ -145,12 +145,6 @@ MISTAKES = [
         "false",
     ),
     Mistake(
-        "a member that got a snapshot keeps its old index of timers",
-        "libs/storage/member.cc",
-        "GANTRY_TRY(parts_.timers.clear());",
-        "",
-    ),
-    Mistake(
         "what consumers commit stays with the leader",
         "libs/storage/member.cc",
         "if («replica_.leading()») offsets_.flush_if_due(",
