@@ -187,8 +187,8 @@ Result<void> RaftPeers::start() {
   formation_ = std::make_unique<raft_transport::Formation>(
       config_.raft_initial_members, storage_.log().member_uuid(),
       // Deferred, so that the transport is not re-entered.
-      [this](const raft::Membership& membership) {
-        shard_.post(lifetime_.guard([this, membership] { formed(membership); }));
+      [this](const raft::Membership& initial) {
+        shard_.post(lifetime_.guard([this, initial] { formed(initial); }));
       });
   peers_changed();
   return {};
