@@ -174,3 +174,13 @@ def guessing(context):
     # The count begins anew each minute, which may happen once in between.
     remarks = [call(names.address, ("admin", f"guess-{n}"), *wipe).remark for n in range(202)]
     assert not any("too many" in remark for remark in remarks[:100]) and any("too many" in remark for remark in remarks), remarks[-1]
+
+
+@test("access.no-user-exists-unless-one-is-configured")
+def no_first_user(context):
+    list_users = 3005
+    broker = context.broker()
+    broker.start()
+    broker.create_topic("T", 1)
+    listed = call(broker.address, None, list_users, {})
+    assert listed.code == 0 and json.loads(listed.body or "[]") == [], listed.body

@@ -12,7 +12,6 @@ FirstUser::FirstUser(BrokerContext& context, access::LiveCredentials user)
     : LifecycleListener(context.lifecycle, Stage::kReplication),
       context_(context),
       user_(std::move(user)) {
-  if (user_.empty()) return;
   context_.storage.add_listener(this);
 }
 
@@ -26,6 +25,7 @@ void FirstUser::on_feature_level(std::int32_t /*level*/) { make_later(); }
 
 // Deferred, so that the state machine and the replica are not re-entered.
 void FirstUser::make_later() {
+  if (user_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { make(); }));
 }
 
