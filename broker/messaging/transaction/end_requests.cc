@@ -43,25 +43,29 @@ void EndRequests::take(EndRequest request, WhenDone done) {
     return find_half(std::move(request), std::move(done));
   }
   // The half message is still in flight (it was sent with WAIT=false), so wait for its commit.
-  appender_.when_committed(log.end(), [this, request = std::move(request), done = std::move(done)](
-                                          MessageAppender::Outcome outcome) mutable {
-    if (outcome == MessageAppender::Outcome::kCommitted) {
-      return find_half(std::move(request), std::move(done));
-    }
-    done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
-                "service not available now: the half message is not committed"));
-  });
+  appender_.when_committed(
+      log.end(), lifetime_.guard([this, request = std::move(request), done = std::move(done)](
+                                     MessageAppender::Outcome outcome) mutable {
+        if (outcome == MessageAppender::Outcome::kCommitted) {
+          return find_half(std::move(request), std::move(done));
+        }
+        done(refuse(ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
+                    "service not available now: the half message is not committed"));
+      }));
 }
 
 void EndRequests::find_half(EndRequest request, WhenDone done) {
-  look_up(context_.storage.log(), [this, request = std::move(request),
-                                   done = std::move(done)](LogLookup& lookup) mutable {
-    const auto bytes = lookup.record(context_.storage.state().transactions().current(request.half));
-    if (!lookup.complete()) return;
-    const auto half = bytes ? protocol::decode_record(*bytes) : std::unexpected(bytes.error());
-    if (!half) return done(refuse(ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound));
-    end(request, *half, std::move(done));
-  });
+  look_up(
+      context_.storage.log(), lifetime_.guard([this, request = std::move(request),
+                                               done = std::move(done)](LogLookup& lookup) mutable {
+        const auto bytes =
+            lookup.record(context_.storage.state().transactions().current(request.half));
+        if (!lookup.complete()) return;
+        const auto half = bytes ? protocol::decode_record(*bytes) : std::unexpected(bytes.error());
+        if (!half)
+          return done(refuse(ResponseCode::kSystemError, Cause::kNoTransaction, kNotFound));
+        end(request, *half, std::move(done));
+      }));
 }
 
 Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView& half) const {

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "base/lifetime.h"
 #include "broker/common/log_lookup.h"
 #include "broker/common/refusal.h"
 #include "broker/common/topic_check.h"
@@ -40,6 +41,7 @@ class EndRequests {
   MessagingContext& context_;
   MessageAppender& appender_;
   TransactionEnder& ender_;
+  Lifetime lifetime_;
 };
 
 }  // namespace gantry::broker
