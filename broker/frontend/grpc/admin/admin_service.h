@@ -8,6 +8,7 @@
 #include "base/lifetime.h"
 #include "broker/frontend/grpc/admin/cluster.h"
 #include "broker/frontend/grpc/call.h"
+#include "broker/frontend/grpc/service.h"
 #include "grpc_server/grpc_server.h"
 
 namespace gantry::broker::grpc::admin {
