@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """tools/check-deps enforces the order of the broker's layers."""
+
 import subprocess
 import tempfile
 from pathlib import Path
@@ -32,8 +33,12 @@ def planted():
         (copy / "broker/frontend/http/planted.h").write_text("void f(const raft::Core&);\n")
         done = check()
     expect(done.returncode == 1 and "broker/messaging/pull/planted.h: includes broker/control" in done.stdout, done.stdout)
-    for finding in ("append/planted.h: includes send", "lock/planted.h: includes messaging.h",
-                    "sidecar: its folders include each other", "http/planted.h: names raft::Core"):
+    for finding in (
+        "append/planted.h: includes send",
+        "lock/planted.h: includes messaging.h",
+        "sidecar: its folders include each other",
+        "http/planted.h: names raft::Core",
+    ):
         expect(finding in done.stdout, f"{finding}: {done.stdout}")
 
 
@@ -48,8 +53,10 @@ def downward():
 
 @test("layers.no-file-escapes-the-rule")
 def escapes():
-    for path, text, why in (("misc/a.h", "", "none of the layers"),
-                            ("common/a.h", '#include "../frontend/a.h"\n', "from the root"),
-                            ("messaging/lite/a.h", "void f(Exchange&);\n", "speaks a protocol")):
+    for path, text, why in (
+        ("misc/a.h", "", "none of the layers"),
+        ("common/a.h", '#include "../frontend/a.h"\n', "from the root"),
+        ("messaging/lite/a.h", "void f(Exchange&);\n", "speaks a protocol"),
+    ):
         found = violations(path, text)
         expect(len(found) == 1 and why in found[0], f"{path}: {found}")
