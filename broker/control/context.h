@@ -9,12 +9,13 @@
 
 namespace gantry::broker {
 
-// The environment of the control and front-end layers. It adds this member's identity on the
-// network, and holds no service. Log shard only.
+// Extends MessagingContext with this member's addresses and credentials, for use by the control and
+// front-end layers. Log shard only.
 struct BrokerContext : MessagingContext {
   std::string& address;            // brokerIP1:listenPort, as advertised to clients and tools
   const std::string http_address;  // brokerIP1:httpPort
-  const access::LiveCredentials member{};  // presented to other members and to NameServers
+  // The credentials that this broker presents to other members and to NameServers.
+  const access::LiveCredentials member{};
   const net::ClientSecurity member_security{};
   const std::int64_t started_ms = clock.wall_ms();
 };

@@ -88,7 +88,7 @@ void BackupSource::read_log(LogPosition position, std::int64_t bytes, Done done)
        });
 }
 
-// The name comes from a client, so its folder must be in the catalog.
+// The object name comes from a client, so only objects in folders that the catalog lists are read.
 void BackupSource::read_segment(const std::string& object, std::int64_t at, std::int64_t bytes,
                                 Done done) {
   if (at < 0 || at > INT32_MAX || bytes <= 0 || bytes > protocol::kBackupPieceBytes) {
@@ -112,8 +112,9 @@ void BackupSource::read_segment(const std::string& object, std::int64_t at, std:
   read([&bucket = *buckets_.reads, object, at,
         bytes] { return tier::download(bucket, object, at, bytes); },
        [is_live, erased, done = std::move(done)](Result<std::string> part) mutable {
+         // The client retries after kBusy.
          if (!part && part.error().code == ErrorCode::kUnavailable)
-           part.error().code = ErrorCode::kBusy;  // it is retried
+           part.error().code = ErrorCode::kBusy;
          done(part || is_live() ? std::move(part) : erased);
        });
 }
@@ -129,7 +130,8 @@ Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
   if (began_us < next_snapshot_us_)
     return make_error(ErrorCode::kBusy, "a snapshot has just been taken");
   storage.advance_state();
-  snapshot_.reset();  // two snapshots may not fit
+  // Frees the old snapshot first, because there may be no room for two.
+  snapshot_.reset();
   auto body = storage.spool_state();
   next_snapshot_us_ = began_us + kPauseFactor * (context_.clock.steady_us() - began_us);
   if (!body) return std::unexpected(std::move(body).error());

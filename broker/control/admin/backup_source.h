@@ -21,7 +21,7 @@ class BackupSource {
 
   // The start of the log. Earlier files may still exist, but the state no longer refers to them.
   LogPosition begin() const;
-  // Apache RocketMQ has written no record from here on.
+  // Returns the position from which all records were written by Gantry, not by Apache RocketMQ.
   LogPosition own_from() const;
   using Done = std::move_only_function<void(Result<std::string>)>;
   // Reads from one log file on a worker thread, without evicting anything from the broker's caches.
@@ -37,8 +37,8 @@ class BackupSource {
     io::Spool body;
     std::int64_t segments = 0;
   };
-  // Only one snapshot is kept, while it is being read. The pointer is valid for this loop
-  // iteration.
+  // Only one snapshot is kept at a time, and it expires when clients stop reading it. The returned
+  // pointer is valid until the end of this event loop iteration.
   Result<const Snapshot*> take_snapshot();
   Result<const Snapshot*> find_snapshot(LogPosition end);
 

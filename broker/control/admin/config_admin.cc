@@ -18,9 +18,12 @@ using protocol::ResponseCode;
 constexpr Logger kLog("admin");
 
 struct Outcome {
-  std::vector<config::Entry> accepted;  // to be stored
-  std::string at_restart, unknown;      // key lists for the remark
-  std::string unsupported;              // keys with their consequences
+  // The entries to write to the configuration file.
+  std::vector<config::Entry> accepted;
+  // Comma-separated lists of the keys that need a restart and of the unknown keys.
+  std::string at_restart, unknown;
+  // A comma-separated list of unsupported settings, each as "key (consequence)".
+  std::string unsupported;
 };
 
 void append_key(std::string& list, const std::string& key) {
@@ -35,7 +38,8 @@ bool names_the_set(const HandlerContext& context, const config::Entry& entry) {
          (entry.key == "brokerClusterName" && entry.value != context.config.broker_cluster_name);
 }
 
-// `config` must be a copy, so that a bad value changes nothing.
+// Applies the entries to `config`. Pass a copy of the running configuration, so that an invalid
+// value leaves the broker unchanged.
 std::expected<Outcome, Refusal> change(const HandlerContext& context, config::BrokerConfig& config,
                                        const std::vector<config::Entry>& entries) {
   const auto updated = config::update(config, entries);
@@ -86,8 +90,9 @@ void take_effect(HandlerContext& context, config::BrokerConfig changed) {
   if (now.store_host_external || before.store_host_external) context.store_host_source.look_up();
 }
 
-// As in RocketMQ, routes follow brokerIP1 and listenPort at once, while the sockets stay until the
-// next start. A broker in a container advertises its published port that way.
+// As in RocketMQ, a change of brokerIP1 or listenPort shows in routes at once, but the broker
+// listens on the old port until it restarts. This lets a broker in a container advertise its
+// published port.
 void advertise(HandlerContext& context, const std::vector<config::Entry>& entries) {
   auto address = net::parse_host_port(context.address);
   if (!address) return;

@@ -23,7 +23,8 @@ config::Reread take_over_config(HandlerContext& context, const config::BrokerCon
 // Sets leaderExternalAddress without saving it, so a restart or a reload of the file overrides it.
 Result<void> set_external_address(HandlerContext& context, const std::string& address);
 
-// The configuration for tools, in which brokerId and brokerRole say whether this member leads.
+// Returns the configuration to show to tools. Its brokerId and brokerRole say whether this member
+// is currently the leader.
 config::BrokerConfig config_with_role(const HandlerContext& context);
 
 }  // namespace gantry::broker

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t kFileBytesMax = 1 << 20;
 
-// A link is followed, so that the file it leads to changes and the link stays.
+// Resolves symbolic links, so that saving replaces the target file and not the link.
 std::string without_links(const std::string& path) {
   std::error_code failed;
   const auto real = std::filesystem::canonical(path, failed);

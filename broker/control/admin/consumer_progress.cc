@@ -16,7 +16,7 @@
 namespace gantry::broker {
 namespace {
 
-// Adds all read queues of `topic` as `group` sees them.
+// Adds the broker's and the group's offset in each read queue of `topic` to `stats`.
 void add_topic(HandlerContext& context, const std::string& group, const std::string& topic,
                protocol::ConsumeStats& stats) {
   const auto named = resolve_queue(context, topic);
@@ -66,7 +66,8 @@ protocol::QueueTimeSpan time_span(HandlerContext& context, LogLookup& lookup,
 
 std::vector<std::string> topics_consumed(const HandlerContext& context, const std::string& group) {
   std::vector<std::string> topics = context.storage.offsets().topics_of(group);
-  std::erase_if(topics, protocol::is_lite_queue);  // there may be millions
+  // Lite topics are omitted, because a group may consume millions of them.
+  std::erase_if(topics, protocol::is_lite_queue);
   const ConsumerGroup* online = context.messaging.clients.consumers(group);
   if (online != nullptr && !online->subscriptions.empty()) {
     std::erase_if(topics, [&](const auto& t) { return online->subscription(t) == nullptr; });

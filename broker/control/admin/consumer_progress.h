@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The progress of consumer groups, in messages and in time. A function that takes a LogLookup is a
-// pass of look_up(). Log shard only.
+// Reports the progress of consumer groups, in messages and in time. Call the functions that take a
+// LogLookup inside look_up(), which repeats them until the records they need are in memory. Log
+// shard only.
 #pragma once
 
 #include <expected>
@@ -23,10 +24,10 @@ protocol::ConsumeStats offsets_of(HandlerContext& context, const std::string& gr
 // Like offsets_of(), plus the store times of the last consumed messages.
 protocol::ConsumeStats progress(HandlerContext& context, LogLookup& lookup,
                                 const std::string& group, const std::vector<std::string>& topics);
-// Adds Gantry's consumer lag to the offsets of these topics.
+// Adds the group's consumer lag in `topics`, which is a Gantry extension, to `stats`.
 void add_lag(HandlerContext& context, LogLookup& lookup, const std::string& group,
              const std::vector<std::string>& topics, protocol::ConsumeStats& stats);
-// `ordered`: only topics whose messages are in order.
+// Returns the progress of every group. If `ordered` is set, only ordered topics are included.
 protocol::ConsumeStatsList progress_of_all(HandlerContext& context, LogLookup& lookup,
                                            bool ordered);
 

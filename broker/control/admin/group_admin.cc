@@ -25,7 +25,7 @@ Verdict check_group(const protocol::SubscriptionGroupConfig& group) {
   if (const auto valid = state::validate_group_name(group.group_name); !valid) {
     return refuse(ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message);
   }
-  // The group's retry topic will have this many queues.
+  // retryQueueNums becomes the queue count of the group's retry topic, so the same limits apply.
   if (const auto valid = state::validate_queue_nums(group.retry_queue_nums); !valid) {
     return refuse(ResponseCode::kInvalidParameter, Cause::kBadSettings,
                   "retryQueueNums: " + valid.error().message);
@@ -37,7 +37,8 @@ using Named = std::pair<std::string_view, std::string_view>;  // "group" or "top
 
 Verdict check_group_names(const HandlerContext& context, std::initializer_list<Named> names) {
   for (const auto& [what, name] : names) {
-    // The names of lite topics and of some retry topics have further characters.
+    // An existing topic is not validated, because the names of lite topics and of some retry topics
+    // contain characters that validation would reject.
     if (what == "topic" && resolve_queue(context, name)) continue;
     if (const auto valid = state::validate_known_name(what, name); !valid) {
       return refuse(ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message);
@@ -86,7 +87,8 @@ void delete_group(HandlerContext& context, std::string_view group, state::CleanO
       context.storage.proposals().find_group(group) == nullptr) {
     return done({});
   }
-  // With its offsets kept, a group of the same name gets these messages again.
+  // Unacknowledged popped messages count as dropped only if the offsets are deleted too. Otherwise
+  // a new group of the same name would receive those messages again.
   if (clean == state::CleanOffsets::kYes) {
     context.stats.dropped_with_group += context.storage.state().pops().leases_of(group, {});
     context.messaging.clients.begin_anew(group);

@@ -22,7 +22,7 @@ void delete_groups(HandlerContext& context, const std::vector<std::string>& grou
 void delete_group(HandlerContext& context, std::string_view group, state::CleanOffsets clean,
                   WhenDone done);
 
-// An empty `topic` stands for every topic of the group `from`.
+// Copies the offsets of group `from` to group `to`. An empty `topic` selects all topics.
 void clone_offsets(HandlerContext& context, std::string_view from, std::string_view to,
                    std::string_view topic, WhenDone done);
 

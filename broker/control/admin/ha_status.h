@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replication progress, in RocketMQ's terms of master and slaves (code 907). The leader reports all
-// members, a follower only itself and the leader. Speeds and times are always 0.
+// Answers GET_BROKER_HA_STATUS: the replication progress in RocketMQ's terms of master and slaves.
+// The leader reports all members; a follower reports only itself and the leader. The speed and time
+// fields are always 0.
 #pragma once
 
 #include "broker/control/context.h"

@@ -12,14 +12,15 @@ class ConfigFile;
 class NamesrvRegistrar;
 class StoreHost;
 
-// The services that request handlers call, in any protocol. It is constructed after them, so none
-// of them can depend on it. Log shard only.
+// Holds the services that the request handlers of all protocols call. This struct is constructed
+// after the services, so no service can depend on it. Log shard only.
 struct HandlerContext : BrokerContext {
   Messaging& messaging;
   NamesrvRegistrar& registrar;
   StoreHost& store_host_source;
   ConfigFile& config_file;
-  // The only way to change the configuration. It returns the old one.
+  // Installs a new configuration and returns the previous one. Nothing else may change the
+  // configuration.
   const std::function<config::BrokerConfig(config::BrokerConfig)> swap_config;
 };
 

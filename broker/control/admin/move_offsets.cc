@@ -44,7 +44,7 @@ std::expected<QueueOffset, Refusal> target_of(HandlerContext& context, LogLookup
   return offset_by_time(context, lookup, move.topic, id, move.timestamp_ms, Boundary::kLower);
 }
 
-// The result is valid only if `lookup` is complete.
+// Computes the new offset for each queue. The result is valid only if lookup.complete() is true.
 std::expected<std::vector<Target>, Refusal> targets_of(HandlerContext& context, LogLookup& lookup,
                                                        const MoveOffsets& move) {
   const auto topic = resolve_queue(context, move.topic);
@@ -129,7 +129,8 @@ void move_to(HandlerContext& context, const MoveOffsets& move, const std::vector
   }
   const ConsumerGroup* const online = context.messaging.clients.consumers(move.group);
   const bool broadcasts = context.messaging.lag.broadcasts(move.group);
-  // Not kConsumerNotOnline, after which tools write offsets that these consumers never read.
+  // The error must not be kConsumerNotOnline. Tools react to that code by writing offsets to the
+  // broker, but broadcasting consumers never read offsets from the broker.
   if (broadcasts &&
       (online == nullptr || online->consume_type == protocol::ConsumeType::kActively)) {
     return done(
@@ -138,7 +139,7 @@ void move_to(HandlerContext& context, const MoveOffsets& move, const std::vector
                            "their own offsets, and only running push consumers can be reset",
                            move.group)));
   }
-  // POP and gRPC consumers have no offsets of their own.
+  // POP and gRPC consumers keep no offsets in the client, so the reset must happen on the broker.
   const bool pops = protocol::is_lite_queue(move.topic) ||
                     (online != nullptr && online->consume_type == protocol::ConsumeType::kPop);
   if (broadcasts || (!context.config.use_server_side_reset_offset && !pops)) {

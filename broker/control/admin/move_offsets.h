@@ -19,11 +19,15 @@ namespace gantry::broker {
 struct MoveOffsets {
   std::string topic;
   std::string group;
-  std::int32_t queue_id = -1;            // -1: all
-  std::int64_t timestamp_ms = -1;        // to the first message at or after that; -1: to the end
-  std::optional<std::int64_t> offset{};  // needs queue_id; overrides timestamp_ms
+  // The queue to reset, or -1 for all queues.
+  std::int32_t queue_id = -1;
+  // The group resumes at the first message stored at or after this time; -1 means the queue's end.
+  std::int64_t timestamp_ms = -1;
+  // The exact offset to resume at. It requires `queue_id` and overrides `timestamp_ms`.
+  std::optional<std::int64_t> offset{};
   bool force = false;
-  std::string user{};  // whose quotas apply; empty if none do
+  // The user whose quotas apply to the request; empty if no user's quotas apply.
+  std::string user{};
 };
 
 // `done` runs now or later, with the group's new offset in each queue.

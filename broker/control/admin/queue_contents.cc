@@ -51,7 +51,7 @@ std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
                   fmt::format("{}@{} is not exist!", queue_id, topic));
   }
   protocol::QueryConsumeQueueResponse contents;
-  // Offloaded messages have no entries.
+  // Messages that exist only in the bucket have no consume queue entries.
   const QueueOffset min = bounds.local_min;
   contents.min_queue_index = min.v;
   contents.max_queue_index = queue->max().v;

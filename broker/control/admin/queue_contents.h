@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The entries of a queue, for people who are looking for a missing message. Log shard only.
+// Lists consume queue entries, to help administrators find a missing message. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,8 @@
 
 namespace gantry::broker {
 
-// At most `count` entries from `from` on, and, if `group` is online, whether it would get them.
+// Returns at most `count` entries, starting at offset `from`. If `group` is online, each entry also
+// says whether it matches the group's filter.
 std::expected<protocol::QueryConsumeQueueResponse, Refusal> queue_contents(
     HandlerContext& context, std::string_view topic, std::int32_t queue_id, QueueOffset from,
     std::int32_t count, std::string_view group);

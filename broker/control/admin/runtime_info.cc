@@ -20,7 +20,7 @@ std::string rates(const StatsItem& item) {
   return fmt::format("{:.2f} {:.2f} {:.2f}", item.rate(10), item.rate(60), item.rate(600));
 }
 
-// "252.0 GiB": the exporter splits on single spaces and reads the unit.
+// Formats a size like "252.0 GiB". rocketmq-exporter expects exactly one space before the unit.
 std::string human_bytes(std::int64_t bytes) {
   static constexpr const char* kUnits[] = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
   auto value = static_cast<double>(bytes);
@@ -71,7 +71,8 @@ void add_log(HandlerContext& context, LogLookup& lookup, Table& t) {
   const replog::Log& log = context.storage.log();
   t["commitLogMinOffset"] = std::to_string(log.begin().v);
   t["commitLogMaxOffset"] = std::to_string(log.committed().v);
-  t["dispatchBehindBytes"] = "0";  // queues are filled in the commit itself
+  // Consume queues never lag, because they are updated as each message commits.
+  t["dispatchBehindBytes"] = "0";
   t["dispatchMaxBuffer"] = "0";
   t["remainHowManyDataToFlush"] = human_bytes(log.written() - log.durable());
   t["remainTransientStoreBufferNumbs"] = std::to_string(INT32_MAX);

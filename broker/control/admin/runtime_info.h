@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of code 28: what mqadmin, the dashboard and the exporter show of a broker. Keys and
-// formats are RocketMQ's; the exporter gives up on a broker when one it parses is missing.
+// Builds the response to GET_BROKER_RUNTIME_INFO, which mqadmin, the dashboard and
+// rocketmq-exporter display. Keys and formats are RocketMQ's. The exporter skips a broker if any
+// key that it parses is missing.
 #pragma once
 
 #include "broker/common/log_lookup.h"
@@ -9,7 +10,7 @@
 
 namespace gantry::broker {
 
-// A pass of look_up().
+// Call this inside look_up(). The result is valid only if lookup.complete() is true.
 protocol::KVTable runtime_info(HandlerContext& context, LogLookup& lookup);
 
 }  // namespace gantry::broker

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The offsets of many topics and the lag of many groups at once. A pass of look_up(). Log shard
-// only.
+// Reports the offsets of many topics and the lag of many groups in one response. Call it inside
+// look_up(), which repeats it until the records it needs are in memory. Log shard only.
 #pragma once
 
 #include <string>

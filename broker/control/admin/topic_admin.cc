@@ -30,8 +30,8 @@ using protocol::ResponseCode;
 // Rejects invalid names and system topics.
 Verdict check_topic_name(const HandlerContext& context, std::string_view topic) {
   std::string checked(topic);
-  if (protocol::is_retry_topic(topic))
-    std::ranges::replace(checked, '+', '_');  // %RETRY%group+topic
+  // A POP retry topic, "%RETRY%group+topic", contains a '+', which validation would reject.
+  if (protocol::is_retry_topic(topic)) std::ranges::replace(checked, '+', '_');
   if (const auto valid = state::validate_topic_name(checked); !valid) {
     return refuse(ResponseCode::kInvalidParameter, Cause::kBadName, valid.error().message);
   }
@@ -81,7 +81,7 @@ Result<protocol::TopicConfig> complete(HandlerContext& context, TopicChange chan
   return std::move(config);
 }
 
-// Logical queues may only be added.
+// Checks a static topic's new mapping against the current one. Logical queues may only be added.
 Result<void> check_successor(const protocol::TopicQueueMappingInfo& known,
                              const protocol::TopicQueueMappingInfo& next) {
   const auto wrong = [](std::string why) {
@@ -121,12 +121,13 @@ Result<protocol::SharedQueueMapping> mapping_of(const HandlerContext& context,
   return protocol::SharedQueueMapping(*std::move(fixed));
 }
 
-// The topic's POP retry topics, which are deleted with it.
+// Appends the topic's POP retry topics to `names`, so that they are deleted with the topic.
 void add_retry_topics(HandlerContext& context, const std::string& topic,
                       std::vector<std::string>& names) {
   const state::Proposals& tables = context.storage.proposals();
   std::vector<std::string> groups = context.storage.offsets().groups_of(topic);
-  // A light message queue loses its offsets with its last message, and its retries outlive that.
+  // The consumer offsets of a light message queue are deleted with its last message, but its retry
+  // topics remain. The groups must therefore also be derived from the names of retry topics.
   if (protocol::has_light_prefix(topic)) {
     const std::size_t prefix = protocol::kRetryTopicPrefix.size();
     const std::string ending = state::pop_retry_topic({}, topic).substr(prefix + 1);
@@ -194,7 +195,8 @@ void put_topics(HandlerContext& context, std::string_view user, std::vector<Topi
     const std::string name = change.config.topic_name;
     if (const auto queue = resolve_queue(context, name); queue && queue->is_linked()) {
       const bool is_restricted = (queue->config.perm & ~change.config.perm) != 0;
-      if (!is_restricted && change.attributes.empty()) continue;  // it exists already
+      // The request asks for no settings that the queue lacks, so there is nothing to store.
+      if (!is_restricted && change.attributes.empty()) continue;
       return done(refuse(ResponseCode::kInvalidParameter, Cause::kBadSettings,
                          fmt::format("{} has no settings of its own", name)));
     }
@@ -212,7 +214,8 @@ void put_topics(HandlerContext& context, std::string_view user, std::vector<Topi
   if (auto ok = quotas.creations.check(user, protocol::QuotaKind::kTopic, created); !ok) {
     return done(ok);
   }
-  // Programs such as RocketMQ Streams look up the route as soon as they have the response.
+  // The response waits until the NameServers are updated, because programs such as RocketMQ Streams
+  // look up the route as soon as they have the response.
   context.storage.proposals().put_topics(
       std::move(topics), when_applied([&context, done = std::move(done)](Verdict verdict) mutable {
         if (!verdict) return done(std::move(verdict));
@@ -244,15 +247,15 @@ void delete_topics(HandlerContext& context, std::vector<std::string> topics, Whe
     add_retry_topics(context, topic, names);
     context.stats.dropped_with_topic += context.storage.state().pops().leases_of({}, topic);
   }
-  // A command holds a limited number of names. The topics themselves go last, so a tool can try
-  // again.
+  // One command holds a limited number of names. Retry topics are deleted first and the requested
+  // topics last, so that a tool can repeat a request that failed halfway.
   constexpr std::ptrdiff_t kPerCommand = 200;
   while (std::ssize(names) >= kPerCommand + std::ssize(topics)) {
     context.storage.proposals().delete_topics({names.end() - kPerCommand, names.end()}, {});
     names.erase(names.end() - kPerCommand, names.end());
   }
-  // Tools delete the route next. A registration that still has the topic and arrives after that
-  // would bring the route back for good.
+  // The response waits for registrations in flight, because tools next delete the route at the
+  // NameServers. A late registration that still lists the topic would restore the route for good.
   context.storage.proposals().delete_topics(
       std::move(names),
       when_applied([&context, failure, done = std::move(done)](Verdict verdict) mutable {

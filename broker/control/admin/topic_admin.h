@@ -18,7 +18,8 @@
 namespace gantry::broker {
 
 struct TopicChange {
-  protocol::TopicConfig config;  // without attributes
+  // The topic's settings, except for its attributes.
+  protocol::TopicConfig config;
   // Comma-separated "+key=value" and "-key" items. Other attributes keep their values.
   std::string attributes;
 };
@@ -26,7 +27,7 @@ struct TopicChange {
 // Applies all changes or none.
 void put_topics(HandlerContext& context, std::string_view user, std::vector<TopicChange> changes,
                 Arrival arrival, WhenDone done);
-// Also deletes their POP retry topics.
+// Deletes the topics together with their POP retry topics.
 void delete_topics(HandlerContext& context, std::vector<std::string> topics, WhenDone done);
 // Creates a static topic, or adds queues to one.
 void put_static_topic(HandlerContext& context, std::string_view user, protocol::TopicConfig config,
@@ -38,7 +39,8 @@ void warn_of_unsupported_attributes(const HandlerContext& context,
 // Makes all committed messages of the topic expire. Its settings and offsets stay.
 void purge_topic(HandlerContext& context, const std::string& topic, WhenDone done);
 
-// Returns each queue's offset range and last store time. A pass of look_up().
+// Returns each queue's offset range and last store time. Call this inside look_up(); the result is
+// valid only if lookup.complete() is true.
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(HandlerContext& context,
                                                               LogLookup& lookup,
                                                               const std::string& topic);

@@ -57,7 +57,7 @@ const access::User* find(const BrokerContext& context, std::string_view name) {
   return context.storage.state().users().find(name);
 }
 
-// `wording` is RocketMQ's, which tools match.
+// `wording` must be RocketMQ's exact error text, because tools match on it.
 std::unexpected<Refusal> no_such_user(std::string_view name,
                                       std::string_view wording = "The subject is not exist.") {
   return not_permitted(fmt::format("{} (there is no user {})", wording, name));

@@ -14,7 +14,8 @@
 
 namespace gantry::broker {
 
-// `by_super`: only super users make, change and delete super users, and are told passwords.
+// `by_super` says whether the caller is a super user. Only a super user may create, change or
+// delete super users, or see passwords.
 void create_user(BrokerContext& context, const protocol::UserInfo& user, bool by_super,
                  Arrival arrival, WhenDone done);
 // Omitted fields keep their values.
@@ -26,9 +27,10 @@ void delete_user(BrokerContext& context, std::string_view name, bool by_super, W
 std::vector<protocol::UserInfo> users(const BrokerContext& context, std::string_view filter,
                                       bool by_super);
 
-// Each rule replaces the user's one for the same resource.
+// Adds ACL rules. A new rule replaces the user's existing rule for the same resource.
 void put_rules(BrokerContext& context, const protocol::AclInfo& acl, WhenDone done);
-// An empty `resource` deletes all rules. `policy` is Custom (also if empty) or Default.
+// Deletes ACL rules of the user that `subject` names. An empty `resource` selects all resources.
+// `policy` is "Custom" or "Default"; an empty string means "Custom".
 void delete_rules(BrokerContext& context, std::string_view subject, std::string_view policy,
                   std::string_view resource, Arrival arrival, WhenDone done);
 // Both filters match substrings.

@@ -16,7 +16,7 @@ namespace {
 
 constexpr Logger kAddressLog("registrar");
 
-// The first line of the page is a value of namesrvAddr. Blocks.
+// Makes a blocking HTTP request. The first line of the response body has the format of namesrvAddr.
 Result<std::vector<std::string>> fetch_addresses(const std::string& host_port,
                                                  const std::string& path) {
   constexpr std::size_t kAddressesMax = 64, kShownBytes = 100;

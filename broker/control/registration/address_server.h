@@ -28,7 +28,7 @@ class AddressServer {
   bool is_in_use() const {
     return config_.fetch_namesrv_addr_by_address_server && config_.namesrv_addr.empty();
   }
-  // Why there are no addresses yet.
+  // Returns the reason if NameServer addresses are needed but have not been fetched yet.
   std::optional<NotReady> obstacle() const;
 
  private:
@@ -40,7 +40,8 @@ class AddressServer {
   const OnAddresses on_addresses_;
   const std::string host_port_, path_;
   bool is_fetching_ = false;
-  std::string error_;  // of the last request
+  // The error of the last HTTP request, if it failed.
+  std::string error_;
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;
   runtime::Worker worker_{"address-server"};

@@ -19,13 +19,15 @@ constexpr Logger kLog("registrar");
 constexpr std::chrono::milliseconds kUnregisterTimeout{1000};
 constexpr std::chrono::milliseconds kRetryPeriod{2000};
 constexpr std::chrono::milliseconds kAskTimeout{1000};
-constexpr std::chrono::milliseconds kWaitMax{1000};  // less than any tool waits for the broker
-// The next leader registers as soon as it leads. This delay allows for a slow one.
+// A response waits at most this long for registrations, which is less than any tool's timeout.
+constexpr std::chrono::milliseconds kWaitMax{1000};
+// A former leader waits this long before it registers as a follower, so that its successor has time
+// to register as master.
 constexpr std::chrono::milliseconds kStepDownDelay{1000};
 constexpr std::int32_t kReadWrite = protocol::kPermRead | protocol::kPermWrite;
 constexpr std::size_t kWholeBytesMax = protocol::kFrameBytesMax - (64 << 10);
-// Ordered by priority, for NameServers that fail differently: a wrong name needs an operator,
-// whereas an unreachable server may recover.
+// If NameServers fail for different reasons, the earliest reason in this list is reported. A wrong
+// host name comes first because a person must fix it, whereas an unreachable server may recover.
 constexpr std::array kReasonsByPriority{reason::kNameServerUnresolvable, reason::kNameServerRefused,
                                         reason::kNameServerUnreachable,
                                         reason::kRegistrationPending};
@@ -95,12 +97,14 @@ std::optional<std::int64_t> NamesrvRegistrar::broker_id() const {
   if (step_down_timer_) return std::nullopt;
   const raft::Core& core = replica.core();
   const raft::Member* self = core.membership().find(core.self());
-  if (self == nullptr || core.leading()) return std::nullopt;  // about to lead, or no member
+  // A broker does not register if it is not a member, or if it is elected but not yet serving.
+  if (self == nullptr || core.leading()) return std::nullopt;
   if (core.membership().voter_count() == 1 && self->voter) return std::nullopt;
   return self->number;
 }
 
-// The leader's advertised address follows the leader; any other member is reached as itself.
+// Returns the address to register. The leader uses leaderAdvertisedAddress if that is set; in all
+// other cases a member uses its own address.
 std::string NamesrvRegistrar::own_address() const {
   const std::string& leader = context_.config.leader_advertised_address;
   return leader.empty() || broker_id() != 0 ? context_.address : leader;
@@ -143,7 +147,8 @@ void NamesrvRegistrar::on_iteration_end() {
       if (namesrv.in_flight && !namesrv.warned) responses.insert(address);
     }
   };
-  add_those_in_flight();  // the changes follow these registrations
+  // A registration in flight delays the one that carries the changes, so both are awaited.
+  add_those_in_flight();
   send_changes();
   add_those_in_flight();
   for (auto& done : std::exchange(waiting_for_changes_, {})) wait_for(responses, std::move(done));
@@ -157,7 +162,7 @@ void NamesrvRegistrar::send_changes() {
   const bool deleted = std::ranges::find(topics, nullptr) != topics.end();
   const bool all = std::exchange(all_changed_, false) || deleted;
   if (!broker_id()) return;
-  // Code 217 carries no mapping.
+  // REGISTER_TOPIC_IN_NAMESRV cannot carry the queue mapping of a static topic.
   const bool one_by_one =
       context_.config.enable_single_topic_register && !all &&
       std::ranges::none_of(topics, [](const auto* topic) { return bool(topic->mapping); });
@@ -185,12 +190,14 @@ std::int32_t NamesrvRegistrar::visible_perm(const protocol::TopicConfig& topic) 
 
 protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   const state::TopicTable& table = context_.storage.state().topics();
-  // NameServers accept topics only from the leader. A new leader always has a new data version.
+  // A follower sends no topics, because NameServers accept them only from the leader. If it becomes
+  // the leader, its data version changes, so the NameServers accept its topics then.
   if (broker_id() != 0) {
     namesrv.unsent.forget();
     return registration({}, {}, false);
   }
-  // Otherwise the cost of creating a topic would grow with the number of topics.
+  // With more topics than this, only the changed topics are sent. Sending the whole table would
+  // make the cost of creating a topic grow with the number of topics.
   constexpr std::size_t kFewTopics = 64;
   const bool sends_changes =
       namesrv.takes_parts && namesrv.unsent.has_only_changes() && table.size() > kFewTopics;
@@ -232,9 +239,11 @@ protocol::Command NamesrvRegistrar::registration(
   if (!c.leader_external_address.empty()) header.external_addr = c.leader_external_address;
   if (lists_all_topics) header.lists_all_topics = true;
   protocol::RegisterBrokerBody body;
-  // A leader of an earlier term must not take the route back.
+  // NameServers prefer the master with the higher state version. Using the Raft term keeps a former
+  // leader from taking the route back.
   version.state_version = context_.storage.replica().core().term().v;
-  // Another permission needs another version, or the NameServer keeps the topics as they are.
+  // The version must change with the broker's permission, or the NameServer would keep the topics'
+  // old permissions.
   version.timestamp_ms += own_perm() ^ kReadWrite;
   body.topic_configs.data_version = version;
   for (const protocol::TopicConfig* topic : topics) {
@@ -264,7 +273,8 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   Namesrv& namesrv = namesrvs_[address];
   if (namesrv.in_flight || !namesrv.unsent.pending()) return;
   namesrv.in_flight = true;
-  // Recorded now, because the registration may succeed even if its response is lost.
+  // The follower's brokerId is recorded before sending, because the registration may succeed even
+  // if its response is lost.
   if (broker_id() != 0) namesrv.follower = broker_id();
   protocol::Command request = next_registration(namesrv);
   const Sent sent{*broker_id(), own_address(),
@@ -279,7 +289,8 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
 void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sent,
                                      const Result<protocol::Command>& reply) {
   const auto found = namesrvs_.find(address);
-  if (found == namesrvs_.end()) return;  // left out of namesrvAddr meanwhile
+  // The NameServer may have been removed from namesrvAddr while the request was in flight.
+  if (found == namesrvs_.end()) return;
   Namesrv& namesrv = found->second;
   if (sent.is_part && reply &&
       reply->code == to_int(protocol::ResponseCode::kRequestCodeNotSupported)) {
@@ -372,8 +383,8 @@ void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
   done();
 }
 
-// A failure is harmless, because the address expires after brokerNotActiveTimeout. The order
-// matters, however, so the next registration waits for this request.
+// A failure to unregister is harmless, because the address expires after brokerNotActiveTimeout.
+// The next registration waits for the response, so that it cannot overtake this request.
 void NamesrvRegistrar::forget_follower(const std::string& address, std::int64_t number) {
   client_.call(address, unregister_request(context_.address, number), kUnregisterTimeout,
                lifetime_.guard([this, address](const Result<protocol::Command>&) {

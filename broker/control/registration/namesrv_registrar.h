@@ -3,11 +3,12 @@
 // registerNameServerPeriod, at once when topics change, and when a connection to one was lost. Each
 // NameServer has its own connection; an unreachable one delays no other. Log shard only.
 //
-// The leader's registration (103) carries all topics, because a NameServer with
-// deleteTopicWithBrokerRegistration deletes the others. A large table goes in parts instead
-// (290006, docs/adr/0032-registration-in-parts.md). With enableSingleTopicRegister a changed topic
-// is made known by itself (217), which deletes nothing; a deleted one always by a registration.
-// While one registration is in flight, further changes wait for its response and go out together.
+// The leader's REGISTER_BROKER request carries all topics, because a NameServer with
+// deleteTopicWithBrokerRegistration deletes any topic that is omitted. A large topic table is sent
+// in several kRegisterPart requests instead (docs/adr/0032-registration-in-parts.md). With
+// enableSingleTopicRegister, a changed topic is sent alone in REGISTER_TOPIC_IN_NAMESRV; deleting a
+// topic still needs a full registration. While one registration is in flight, further changes wait
+// for its response and are then sent together.
 #pragma once
 
 #include <cstdint>
@@ -35,25 +36,26 @@ class NamesrvRegistrar final : private LifecycleListener,
   NamesrvRegistrar(BrokerContext& context, runtime::Shard& shard);
   ~NamesrvRegistrar() override;
 
-  // Takes the broker out of every route; `done` runs when all have answered or timed out.
+  // Removes the broker from every route. `done` runs when all NameServers have answered or timed
+  // out.
   void unregister(std::move_only_function<void()> done);
   // Registers all topics now, for example after brokerPermission has changed.
   void register_all();
-  // Routes show all topics as read-only, whatever their permission.
+  // While `read_only` is set, all topics are registered without write permission.
   void set_read_only(bool read_only);
-  // Registers at the new addresses. Registrations at the dropped ones are left to expire.
+  // Replaces the list of NameServers. Registrations at removed NameServers are left to expire.
   void set_addresses(const std::vector<std::string>& addresses);
 
-  // From namesrvAddr, or from the address server.
+  // Returns the NameServers' addresses, which come from namesrvAddr or from the address server.
   std::vector<std::string> addresses() const;
-  // The broker runs without NameServers on purpose.
+  // Whether the broker is configured to run without NameServers.
   bool is_standalone() const { return namesrvs_.empty() && !address_server_.is_in_use(); }
 
   // Runs `done` when the registrations now in flight have completed, or after one second.
   void after_registrations(std::move_only_function<void()> done);
 
-  // The same for the registrations that carry the changes made so far. Does not wait for a
-  // NameServer whose last registration failed.
+  // Runs `done` when the topic changes made so far are registered, or after one second. Does not
+  // wait for a NameServer whose last registration failed.
   void after_routes_are_updated(std::move_only_function<void()> done);
 
   // Asks the NameServers, one after the other, until one has answered. `done` gets the last error
@@ -79,15 +81,20 @@ class NamesrvRegistrar final : private LifecycleListener,
   void on_leading(Term /*term*/) override { on_raft_changed(); }
   void on_following() override { on_raft_changed(); }
   struct Namesrv {
-    bool registered = false;  // it accepted the last registration
+    // Whether the NameServer accepted the last registration.
+    bool registered = false;
     std::int64_t last_success_ms = 0;
     std::string last_error;
-    bool refused = false;  // last_error came from its response
+    // Whether `last_error` is a rejection by the NameServer rather than a network error.
+    bool refused = false;
     bool warned = false;
-    bool in_flight = false;  // a registration, or forget_follower()
+    // Whether a registration or the request of forget_follower() awaits its response.
+    bool in_flight = false;
     RegistrationParts unsent;
-    bool takes_parts = true;               // until it answers that it does not
-    std::optional<std::int64_t> follower;  // the follower brokerId that it may still list
+    // Multi-part registration is assumed to be supported until the NameServer rejects it.
+    bool takes_parts = true;
+    // The brokerId under which the NameServer may still list this broker as a follower.
+    std::optional<std::int64_t> follower;
   };
   struct Sent {
     std::int64_t broker_id;
@@ -95,7 +102,8 @@ class NamesrvRegistrar final : private LifecycleListener,
     bool is_part;
   };
   struct Waiter {
-    std::multiset<std::string> addresses;  // one for each missing response
+    // Holds a NameServer's address once for each response that is still awaited from it.
+    std::multiset<std::string> addresses;
     std::move_only_function<void()> done;
     std::unique_ptr<runtime::Timer> timer;
   };
@@ -113,14 +121,15 @@ class NamesrvRegistrar final : private LifecycleListener,
   void send_unsent(const std::string& address);
   void on_registered(const std::string& address, const Sent& sent,
                      const Result<protocol::Command>& reply);
-  // The NameServer may have restarted and lost the registration, so it must be repeated.
+  // Handles a lost connection. The NameServer may have restarted, so the broker registers again.
   void on_lost(const std::string& address);
   // Clears `in_flight`, sends pending changes and releases waiters.
   void on_request_done(const std::string& address);
   void send_changes();
   void wait_for(std::multiset<std::string> addresses, std::move_only_function<void()> done);
   void release(std::list<Waiter>::iterator waiter);
-  // Unregisters the follower address of a leader that now advertises a different one.
+  // Unregisters the address that this member used as a follower. This is needed when it becomes the
+  // leader and registers under a different address.
   void forget_follower(const std::string& address, std::int64_t number);
   protocol::Command unregister_request(const std::string& broker_addr,
                                        std::int64_t broker_id) const;
@@ -130,7 +139,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   protocol::Command registration(const std::vector<const protocol::TopicConfig*>& topics,
                                  protocol::DataVersion version, bool lists_all_topics) const;
   std::int32_t own_perm() const;
-  // As clients see it in routes: the broker's own permission limits every topic's.
+  // Returns the topic's permission for routes, which is limited by the broker's own permission.
   std::int32_t visible_perm(const protocol::TopicConfig& topic) const;
   std::string own_address() const;
   // Returns the readiness reason for a NameServer that has accepted no registration.
@@ -141,16 +150,20 @@ class NamesrvRegistrar final : private LifecycleListener,
   AddressServer address_server_;
   std::map<std::string, Namesrv> namesrvs_;
   std::list<Waiter> waiters_;
-  std::vector<std::move_only_function<void()>> waiting_for_changes_;  // until on_iteration_end()
+  // The callbacks of after_routes_are_updated(), held until on_iteration_end() sends the changes.
+  std::vector<std::move_only_function<void()>> waiting_for_changes_;
   std::set<std::string> changed_;
   bool all_changed_ = false;
   std::optional<std::int64_t> registered_id_;
   Term registered_term_;
-  std::int64_t parts_as_whole_ = 0;  // how many parts were sent with code 103
+  // Counts the parts that were sent as plain REGISTER_BROKER requests, to NameServers without
+  // multi-part support. The count gives each such part a new data version.
+  std::int64_t parts_as_whole_ = 0;
   bool read_only_ = false;
   bool running_ = false;
   std::unique_ptr<runtime::Timer> timer_, retry_timer_;
-  std::unique_ptr<runtime::Timer> step_down_timer_;  // set while routes still show it as master
+  // Set while this member no longer leads but has not yet registered as a follower.
+  std::unique_ptr<runtime::Timer> step_down_timer_;
   Lifetime lifetime_;
 };
 

@@ -17,31 +17,32 @@ namespace gantry::broker {
 
 class RegistrationParts {
  public:
-  // About 3,000 topics, which take some milliseconds to encode.
+  // A part of this size holds about 3,000 topics and takes a few milliseconds to encode.
   static constexpr std::size_t kPartBytes = 512 << 10;
-  // More changes than this wait for a round.
+  // If more topics than this have changed, the whole table is sent instead of the changes.
   static constexpr std::size_t kChangesMax = 10'000;
 
   struct Part {
     protocol::RegistrationPart place;
     std::vector<const protocol::TopicConfig*> topics;  // valid until the table changes
-    protocol::DataVersion version;                     // of the table when the round began
+    // The table's version at the time when the sending of the whole table began.
+    protocol::DataVersion version;
   };
 
-  // Requests a new round, which starts after the current one.
+  // Requests that the whole table be sent. If it is being sent now, it is sent again afterwards.
   void want_round() { wants_round_ = true; }
   void want(const std::set<std::string>& changed);
-  // Drops everything that is pending. The next request starts a round.
+  // Drops everything that is pending. The next call of want() requests the whole table.
   void forget() { *this = RegistrationParts(); }
 
-  // The NameServer gets this version of the table in one registration.
+  // Records that this version of the table is being sent whole, in a single registration.
   void note_all_told(protocol::DataVersion version) {
     forget();
     version_ = version;
   }
   bool has_only_changes() const { return !wants_round_ && !next_; }
   bool pending() const { return wants_round_ || next_ || !changed_.empty(); }
-  // Requires pending().
+  // Returns the next part to send. pending() must be true.
   Part take(const state::TopicTable& table);
 
  private:
@@ -49,8 +50,10 @@ class RegistrationParts {
   Part take_of_round(const state::TopicTable& table);
 
   bool wants_round_ = false;
-  std::optional<std::string> next_;               // the topic at which the current round continues
-  std::optional<protocol::DataVersion> version_;  // empty until a round has begun
+  // While the whole table is being sent, this is the first topic of the next part.
+  std::optional<std::string> next_;
+  // The table's version when it last began to be sent whole; empty before the first time.
+  std::optional<protocol::DataVersion> version_;
   std::set<std::string> changed_;
   bool changes_are_next_ = false;
 };

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Raises the replicated feature level as soon as every member's build supports a higher one. While
-// members are upgraded one by one, the set writes nothing that a member cannot read, and it can be
-// rolled back until the last one is upgraded. The leader decides: it knows each member's level from
-// its hello. While a member is not connected the level stays. Log shard only.
+// Raises the replicated feature level as soon as every member's build supports a higher level.
+// During a rolling upgrade, the broker set thus writes nothing that an old member cannot read, and
+// the upgrade can be undone until the last member is upgraded. The leader learns each member's
+// level from the connection handshake, and does not raise the level while a member is disconnected.
+// Log shard only.
 #pragma once
 
 #include "base/lifetime.h"
@@ -20,7 +21,7 @@ class FeatureLevel final : private LifecycleListener {
  private:
   void on_leading(Term term) override;
   void on_raft_changed() override;
-  // The highest level that all members support; 0: a member is not connected.
+  // Returns the highest level that all members support, or 0 if any member is disconnected.
   std::int32_t supported_by_all() const;
   void raise_if_possible();
 

@@ -12,8 +12,9 @@ namespace {
 constexpr Logger kLog("group");
 
 constexpr std::chrono::seconds kDrivePeriod{1};
-// Time for another voter to restart, catch up or leave maintenance. Rejecting messages costs more
-// than this wait: producers need up to 30 s to notice that a route is writable again.
+// A leader in maintenance waits this long for a voter that can take over before it rejects
+// messages. Waiting is cheaper, because producers need up to 30 s to notice that a read-only route
+// is writable again.
 constexpr std::chrono::microseconds kSuccessorWaitMax{std::chrono::seconds(10)};
 
 }  // namespace
@@ -64,7 +65,8 @@ void Maintenance::on_transfer_failed(const std::string& why) {
   const bool alone = context_.storage.replica().core().membership().voter_count() == 1;
   const bool lasts = now_us - obstacle_since_us_ >= kSuccessorWaitMax.count();
   if (alone || lasts) refuse_messages(true);
-  // Even a sole voter waits here, so that a restart moves no ordered messages to other queues.
+  // Even a sole voter waits for kSuccessorWaitMax before it makes its routes read-only. Otherwise a
+  // quick restart would make producers send ordered messages to other queues.
   if (lasts) registrar_.set_read_only(true);
 }
 

@@ -16,8 +16,9 @@ namespace {
 
 constexpr int kInFlightMax = 8;
 constexpr std::size_t kTextBytesMax = 4096;
-// A stalled member delays later requests and this broker's shutdown. Still, the timeout of a change
-// exceeds the member's own, because a tool would repeat a change that has timed out.
+// Queries time out quickly, because a stalled member delays later requests and this broker's
+// shutdown. Changes get more time than the target member itself allows for them, because a tool
+// would repeat a change that timed out here while it was still running.
 constexpr std::chrono::milliseconds kQuestionTimeout{2000}, kChangeTimeout{12000};
 
 struct Route {

@@ -29,7 +29,8 @@ Result<void> check_promotion(const raft::Core& leader, const StopPermits& permit
                       fmt::format("learner {} is about to stop", learner.id));
   }
   const raft::Membership& membership = leader.membership();
-  const raft::Member* const self = membership.find(leader.self());  // null: it is being removed
+  // `self` is null while the leader itself is being removed.
+  const raft::Member* const self = membership.find(leader.self());
   if (membership.voter_count() == 1 && self != nullptr && !permits.stays(leader, *self)) {
     return make_error(ErrorCode::kUnavailable,
                       "the only voter is about to stop, and two voters would then have no quorum");

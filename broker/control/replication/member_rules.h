@@ -9,17 +9,19 @@
 
 namespace gantry::broker {
 
-// A learner that lags does not become a voter either, because it would hold up commits.
-// kUnavailable: ask again later.
+// Fails with kUnavailable, which means "retry later", if the learner or the sole voter is about to
+// stop, or if the learner lags and would hold up commits.
 Result<void> check_promotion(const raft::Core& leader, const StopPermits& permits,
                              const raft::Member& learner);
 
-// Fails with kConflict. The request comes from another party, so a rejection does not keep the
-// member running.
+// Fails with kConflict if the remaining voters would have no quorum. Unlike check_removal(), it
+// does not mark the member as waiting: another party requests the demotion, so the member may stop
+// despite a rejection.
 Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits,
                             const raft::Member& member);
 
-// Fails with kConflict, and then marks the member as waiting (StopPermits::note_waiting).
+// Fails with kConflict if the remaining voters would have no quorum. In that case it records in
+// `permits` that the member keeps running while it waits to be removed.
 Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
                            const raft::Member& member);
 

@@ -18,7 +18,8 @@ namespace {
 
 constexpr Logger kLog("group");
 
-// replog::Log also distrusts a store time that is further ahead than this.
+// The tolerated difference between the clocks of the leader and of a joining broker. replog::Log
+// applies the same limit to store times that lie in the future.
 constexpr std::int64_t kClocksTooFarApartMs = 60000;
 constexpr std::chrono::seconds kTransferWaitMax{3};
 
@@ -139,7 +140,7 @@ Result<MembershipManager::Plan> MembershipManager::plan_join(const raft::MemberI
     member.number = next.free_number();
   }
   GANTRY_TRY(check_address(next, member));
-  // The membership of a standalone broker has no address yet.
+  // A standalone broker's own member entry has no Raft address yet, so it is filled in now.
   raft::Member self = *next.find(core().self());
   if (self.address.empty()) {
     self.address = peers_.self().address;
@@ -259,7 +260,7 @@ void MembershipManager::refused(const std::string& request, const Error& why) {
   kLog.warn("membership change rejected request={} reason=\"{}\"", request, why.message);
 }
 
-// Detects a repeated request: a recovery has already given up all of the listed members.
+// Detects a repeated request: an earlier forced recovery has removed all members in `given_up`.
 bool MembershipManager::recovered_already(const Recovery& recovery) const {
   const raft::Membership& membership = core().membership();
   return !core().given_up() && !recovery.given_up.empty() && membership.is_voter(core().self()) &&
@@ -334,7 +335,7 @@ Result<void> MembershipManager::recover(const Recovery& recovery) {
 
 Result<void> MembershipManager::begin_transfer(const raft::MemberId& target, bool leaves) {
   if (!storage_.leading()) return not_leader();
-  // The next leader would not know the unflushed consumer offsets.
+  // Flushes the consumer offsets first, because the next leader knows only the flushed offsets.
   storage_.offsets().flush([](const Result<void>&) {});
   return storage_.replica().transfer(target, leaves);
 }
@@ -361,7 +362,7 @@ void MembershipManager::wait_for_leader(const Result<void>& begun, HandedOver do
   settle_transfer();
 }
 
-// Deferred, so that the replica is not re-entered.
+// The replica calls this function, so the work is posted to avoid re-entering the replica.
 void MembershipManager::on_raft_changed() {
   if (transfer_waiters_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { settle_transfer(); }));

@@ -51,9 +51,9 @@ class MembershipManager final : private LifecycleListener {
   void promote(const raft::MemberId& uuid, Done done);
   void demote(const raft::MemberId& uuid, Done done);
   void remove(const raft::MemberId& uuid, Done done);
-  // Requests a stop permit for the member; see StopPermits::ask().
+  // Grants the member permission to stop, unless the other voters would be left without a quorum.
   Result<void> may_stop(const raft::MemberId& uuid);
-  // The member is in maintenance, but will not stop without asking again.
+  // Records that the member is in maintenance, but will call may_stop() again before it stops.
   Result<void> waits(const raft::MemberId& uuid);
   // Starts a leadership transfer. An empty `target` selects the voter that is furthest ahead.
   Result<void> transfer(const raft::MemberId& target);
@@ -61,14 +61,17 @@ class MembershipManager final : private LifecycleListener {
   void hand_over(const raft::MemberId& target, HandedOver done);
   // Like hand_over(), for a member that stops. As a last resort, it picks a voter in maintenance.
   void leave(HandedOver done);
-  // Idempotent. The recovery is durable on return.
+  // Forces the broker set to continue with this member as its only voter. The call is idempotent,
+  // and the change is durable on return.
   Result<void> recover(const Recovery& recovery);
-  void set_passive(bool passive) { storage_.replica().set_passive(passive); }  // see raft::Core
+  // A passive member still votes, but becomes the leader only as a last resort.
+  void set_passive(bool passive) { storage_.replica().set_passive(passive); }
 
  private:
   struct Plan {
     raft::Membership next;
-    std::string what;  // for the log line; empty if nothing changes
+    // Describes the change for the diagnostic log; empty if nothing changes.
+    std::string what;
   };
 
   const raft::Core& core() const { return storage_.replica().core(); }
@@ -94,7 +97,8 @@ class MembershipManager final : private LifecycleListener {
   BrokerContext& context_;
   storage::Storage& storage_;
   RaftPeers& peers_;
-  logging::LogDeduplicator log_deduplicator_;  // keyed by request
+  // Keeps a repeated rejection of the same request out of the diagnostic log.
+  logging::LogDeduplicator log_deduplicator_;
   StopPermits permits_;
   std::vector<HandedOver> transfer_waiters_;
   std::unique_ptr<runtime::Timer> transfer_timer_;

@@ -25,8 +25,8 @@ constexpr std::chrono::seconds kInvitedFor{60};
 constexpr std::chrono::seconds kSecretsPeriod{1};
 constexpr std::int64_t kLearnsOfRemovalUs = 3'000'000;
 
-// Each member dials all others, and one connection serves both directions. So a permissive member
-// need not dial without TLS: a member that has none yet dials it.
+// In permissive TLS mode, a member accepts plaintext but always dials with TLS. That is enough,
+// because a peer without TLS dials this member too, and one connection serves both directions.
 net::FrameOptions frame_options(const config::BrokerConfig& config, const Security& security) {
   const bool plain_too = config.raft_tls_mode == config::TlsServerMode::kPermissive;
   return {.buffer_bytes_max = member_buffer_bytes(runtime::process_limits().memory_bytes),
@@ -49,7 +49,7 @@ RaftPeers::RaftPeers(const BrokerContext& context, runtime::Shard& shard, storag
                     storage_.replica().receive(std::move(message), body);
                   },
                   [this] { peers_changed(); },
-                  // Deferred, so that the transport is not re-entered.
+                  // The work is posted, so that this callback does not re-enter the transport.
                   [this](const raft::Membership& newer) {
                     shard_.post(lifetime_.guard([this, newer] { given_up(newer); }));
                   },
@@ -70,7 +70,8 @@ RaftPeers::~RaftPeers() {
 Result<void> RaftPeers::listen(const std::string& client_address, std::uint16_t http_port) {
   client_address_ = client_address;
   http_port_ = http_port;
-  // Only an empty store forms a broker set. An existing set may briefly have two or four members.
+  // raftInitialMembers is checked only if the store is empty, because only then is it used to form
+  // a broker set. An existing set may briefly have two or four members.
   if (!config_.raft_initial_members.empty() && storage_.log().end().v == 0) {
     GANTRY_TRY(raft_transport::check_initial_members(config_.raft_initial_members));
   }
@@ -107,9 +108,9 @@ bool RaftPeers::all_voters_proven() const {
   });
 }
 
-// The secret is rolled out one voter at a time, so it is enforced only once all voters have proved
-// it. It then stays enforced, even while voters are unreachable. A store that belongs to no broker
-// set enforces it at once, because it loses nothing by waiting.
+// The Raft secret is rolled out one voter at a time, so it is enforced only once all voters have
+// proved that they know it. It then stays enforced, even while voters are unreachable. A broker
+// that belongs to no broker set yet enforces it at once, because it has no quorum to lose.
 void RaftPeers::consider_proofs() {
   if (config_.raft_secret_file.empty()) return;
   replog::HardStateFile& file = storage_.log().hard_state();
@@ -158,8 +159,9 @@ Result<void> RaftPeers::set_address(std::uint16_t port) {
 }
 
 Result<void> RaftPeers::start() {
-  // The log may name members that the state did not have at listen(). Also, members that a forced
-  // recovery gave up must be able to connect and learn of it.
+  // The Raft port may be needed although listen() left it closed: replaying the log may have added
+  // members, and members that a forced recovery removed must be able to connect and learn of their
+  // removal.
   const raft::Membership& membership = storage_.replica().core().membership();
   if (membership.members.size() != 1 || !membership.recoveries.empty()) GANTRY_TRY(open());
   started_ = true;
@@ -183,10 +185,11 @@ Result<void> RaftPeers::start() {
   consider_proofs();
   if (storage_.replica().formed()) return {};
   update_seeds();
-  if (storage_.log().end().v > 0) return {};  // it is joining: only empty stores form a set
+  // Only empty stores form a broker set. A store with data is joining an existing set.
+  if (storage_.log().end().v > 0) return {};
   formation_ = std::make_unique<raft_transport::Formation>(
       config_.raft_initial_members, storage_.log().member_uuid(),
-      // Deferred, so that the transport is not re-entered.
+      // The work is posted, so that this callback does not re-enter the transport.
       [this](const raft::Membership& initial) {
         shard_.post(lifetime_.guard([this, initial] { formed(initial); }));
       });
@@ -265,7 +268,7 @@ void RaftPeers::note_arrivals() {
 void RaftPeers::peers_changed() {
   note_arrivals();
   introduce_peers();
-  // Deferred, so that the transport is not re-entered.
+  // The transport calls this function, so the check is posted to avoid re-entering the transport.
   shard_.post(lifetime_.guard([this] { consider_proofs(); }));
   if (formation_ && !storage_.replica().formed()) formation_->update(transport_);
   for (const auto& [watcher, changed] : watchers_) changed();
@@ -312,7 +315,8 @@ replog::StoreClock::Median RaftPeers::median_wall() const {
       clock_ms = now_ms + clock_ahead_ms(member.id);
     }
   }
-  if (clocks_ms.empty()) clocks_ms.emplace_back(now_ms);  // not started yet: this member is alone
+  // Before start(), only this member's own clock is known.
+  if (clocks_ms.empty()) clocks_ms.emplace_back(now_ms);
   return replog::StoreClock::Median::of(clocks_ms);
 }
 

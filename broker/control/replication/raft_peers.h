@@ -40,39 +40,43 @@ class RaftPeers final : private LifecycleListener {
   // Opens the Raft port even on a standalone broker, so that another member can join.
   Result<void> open();
 
-  // Call it after the store is closed. leader_client_address() keeps its current value.
+  // Closes the transport; call it after the store is closed. leader_client_address() keeps
+  // returning the last known address.
   void close();
   replog::PeerTransport& transport() { return transport_; }
   const raft_transport::Hello& self() const { return transport_.self(); }
-  // Returns the hello of this member or of a connected peer, which may be a non-member.
+  // Returns the handshake message of this member or of a connected peer, which may be a non-member.
   std::optional<raft_transport::Hello> hello_of(const raft::MemberId& uuid) const;
   std::optional<raft_transport::Hello> hello_at(const std::string& address) const;
-  // Sends the tier settings to the other members if the settings have changed.
+  // Sends the tiered storage settings to the other members if the settings have changed.
   void announce_tier_settings();
   // The median wall clock of the voters, as far as their clocks are known.
   replog::StoreClock::Median median_wall() const;
   // How far a peer's clock was ahead of this member's when it connected.
   std::int64_t clock_ahead_ms(const raft::MemberId& uuid) const;
-  // `changed` runs when a connection opens or closes, or a hello changes.
+  // `changed` runs when a connection opens or closes, or a peer updates its handshake message.
   void watch(const void* watcher, std::function<void()> changed) {
     watchers_.emplace_back(watcher, std::move(changed));
   }
   void unwatch(const void* watcher) {
     std::erase_if(watchers_, [&](const auto& entry) { return entry.first == watcher; });
   }
-  // Returns the connected non-members. One that may still set its store aside is omitted at first.
+  // Returns the connected non-members. With setRemovedStoreAside, a newly connected peer that has
+  // been in a broker set is omitted briefly: it may learn of its removal and restart with an empty
+  // store.
   std::vector<raft_transport::Hello> non_members() const;
-  // Returns the hellos of known members and of peers that have proved the Raft secret.
+  // Returns the handshake messages of members, and of peers that proved they know the Raft secret.
   std::vector<raft_transport::Hello> trusted_hellos() const;
   // Dials `address` for a minute, so that the broker there can join.
   void invite(const std::string& address);
-  // Why a dialled address has not become a peer; empty if unknown.
+  // Returns why connecting to the broker at `address` failed; empty if no reason is known.
   std::string problem_at(const std::string& address) const;
   raft_transport::TransportStats stats() const { return transport_.stats(); }
   // Whether peers must prove that they know the Raft secret.
   bool proofs_required() const { return transport_.requires_proofs(); }
 
-  // Where the leader serves clients / HTTP, if it is another member and connected; else empty.
+  // These return the leader's client address and HTTP address. The result is empty if this member
+  // is the leader or is not connected to the leader.
   std::string leader_client_address() const;
   std::string leader_http_address() const;
   // Why the broker set is not formed yet; empty once this member has formed or joined one.
@@ -101,12 +105,15 @@ class RaftPeers final : private LifecycleListener {
   std::unique_ptr<runtime::Timer> secrets_timer_;
   std::string client_address_, http_address_, raft_address_;
   std::uint16_t http_port_ = 0;
-  bool open_ = false;                                               // the Raft port is open
-  std::map<std::string, std::unique_ptr<runtime::Timer>> invited_;  // expiry timers by address
-  std::map<raft::MemberId, std::int64_t> arrived_us_;               // when each peer connected
+  bool open_ = false;  // the Raft port is open
+  // Maps each address passed to invite() to the timer that stops dialling it.
+  std::map<std::string, std::unique_ptr<runtime::Timer>> invited_;
+  std::map<raft::MemberId, std::int64_t> arrived_us_;  // when each peer connected
   std::unique_ptr<raft_transport::Formation> formation_;
-  std::optional<std::string> last_leader_address_;  // set by close()
-  raft::Membership known_;                          // as last given to the transport
+  // The leader's client address at the time of close(); nullopt before close().
+  std::optional<std::string> last_leader_address_;
+  // The membership that was last passed to the transport.
+  raft::Membership known_;
   bool started_ = false;
   std::vector<std::pair<const void*, std::function<void()>>> watchers_;
   Lifetime lifetime_;

@@ -43,7 +43,7 @@ Json member_json(const BrokerContext& context, const RaftPeers& peers, const raf
   Json json = {{"uuid", member.id},
                {"number", member.number},
                {"voter", member.voter},
-               // The membership of a standalone broker has no address yet.
+               // A standalone broker's own member entry has no Raft address yet.
                {"address", member.address.empty() && member.id == core.self() ? peers.self().address
                                                                               : member.address},
                {"leader", member.id == core.leader()},
@@ -163,7 +163,8 @@ std::string raft_json(const BrokerContext& context, const RaftPeers& peers) {
   for (const raft::Recovery& recovery : core.membership().recoveries) {
     json["recoveries"].push_back(recovery.id);
   }
-  if (core.leader().empty())  // for gantry cluster recover
+  // `gantry cluster recover` needs the groups whose offsets must be reset after data loss.
+  if (core.leader().empty())
     json["groupsToReset"] = state::groups_with_own_offsets(context.storage.state());
   for (const raft::Epoch& epoch : core.epochs().all()) {
     json["epochs"].push_back(
@@ -191,7 +192,7 @@ std::string pre_restart_json(const BrokerContext& context) {
   const raft::Membership& membership = core.membership();
   Json risks = Json::array();
   if (!membership.is_voter(core.self())) {
-    // A learner does not count toward the quorum.
+    // Stopping a learner has no risk, because a learner does not count toward the quorum.
   } else if (membership.voter_count() == 1) {
     risks.push_back("unavailable");
   } else if (core.leading()) {

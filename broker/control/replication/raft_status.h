@@ -16,7 +16,8 @@ namespace gantry::broker {
 std::optional<NotReady> replication_obstacle(const BrokerContext& context, const RaftPeers& peers,
                                              const Maintenance& maintenance);
 
-// `waiting` describes what the membership reconciler is waiting for, if anything.
+// `waiting` is the status text last sent to PUT /v1/members/waiting. It says why an automated
+// membership change is delayed, and may be empty.
 std::string members_json(const BrokerContext& context, const RaftPeers& peers,
                          const std::string& waiting);
 std::string raft_json(const BrokerContext& context, const RaftPeers& peers);

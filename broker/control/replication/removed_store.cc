@@ -20,7 +20,8 @@ std::string without_last_slash(const std::string& path) {
   return path.substr(0, path.find_last_not_of('/') + 1);
 }
 
-// The new store would be made beside the link, which may be on another disk.
+// Rejects a store path that is a symbolic link. Renaming would move only the link, and the new
+// store would be created in the link's directory, which may be on another disk.
 Result<void> check_directory(const std::string& store) {
   std::error_code unknown;
   if (!std::filesystem::is_symlink(store, unknown)) return {};
@@ -61,7 +62,8 @@ void RemovalWatch::look() {
   removed(store + ".removed-" + core.self());
 }
 
-// An empty store that dials no current member would form a second broker set of the same name.
+// Checks that raftInitialMembers reaches a current member. Otherwise the broker, restarted with an
+// empty store, would form a second broker set of the same name.
 Result<void> RemovalWatch::check_way_back(const raft::Membership& membership) const {
   const auto leads_there = [&](const std::string& address) {
     const auto hello = peers_.hello_at(address);
@@ -76,7 +78,8 @@ Result<void> RemovalWatch::check_way_back(const raft::Membership& membership) co
   return make_error(ErrorCode::kConflict, "raftInitialMembers lists no member of its broker set");
 }
 
-// A member whose disk is too full would delete messages early as soon as it leads.
+// Checks that the disk has room for a new store beside the old one. A member whose disk is too full
+// would delete messages early as soon as it leads.
 Result<void> RemovalWatch::check_capacity() const {
   const auto space = context_.files.space(context_.config.store_path_commit_log);
   if (!space) return std::unexpected(space.error());

@@ -24,7 +24,8 @@ void StateComparison::compare() {
   storage::StoreView& storage = context_.storage;
   if (!storage.leading() || storage.replica().core().membership().members.size() < 2) return;
   if (storage.state().feature_level() < state::kCompareStateLevel) return;
-  // If the state is unchanged, only one more comparison is needed, to carry the previous digest.
+  // Each comparison command carries the leader's digest from the previous comparison. Once the
+  // state stops changing, exactly one more command is therefore needed.
   const bool same = storage.state().last_digest().position == storage.state().applied();
   if (same && std::exchange(compared_same_, true)) return;
   if (!same) compared_same_ = false;

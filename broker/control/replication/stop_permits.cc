@@ -10,9 +10,11 @@
 namespace gantry::broker {
 namespace {
 
-// Long enough to transfer leadership, linger and exit. After that, the stop counts as cancelled.
+// A permit to stop expires after this time, which is enough to transfer leadership and exit.
 constexpr std::int64_t kStopMaxUs = 300'000'000;
-constexpr std::int64_t kAsksAgainUs = 3'000'000;  // a hook that waits asks twice a second
+// A member counts as waiting for this long after its last request. A waiting member's pre-stop hook
+// repeats the request twice a second.
+constexpr std::int64_t kAsksAgainUs = 3'000'000;
 
 }  // namespace
 
@@ -29,9 +31,9 @@ bool StopPermits::given(const raft::Core& leader, const raft::MemberId& member) 
          progress->second.start == permit->second.start;
 }
 
-// A permit counts from when it is given, long before its member stops answering. A member in
-// maintenance may have a permit from an earlier leader. One that this leader has not heard from may
-// be gone.
+// A member does not count as staying if it holds a permit to stop, even while it still responds.
+// Nor does a member in maintenance that is not waiting, which may hold a permit from an earlier
+// leader, or a member that this leader has not heard from, which may be down.
 bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) const {
   if (given(leader, member.id)) return false;
   const auto waiting = waits_until_us_.find(member.id);

@@ -14,7 +14,8 @@
 
 namespace gantry::broker {
 
-// A member keeps up when it lags by no more than the bytes that may be in flight to it.
+// A member counts as caught up if it lags by at most this many bytes, which is the amount that
+// replication may have in flight to it.
 inline constexpr std::int64_t kKeepsUpLagMax = 16 << 20;
 
 std::unexpected<Error> no_member(const raft::MemberId& uuid);
@@ -27,8 +28,9 @@ class StopPermits {
   // quorum, kUnavailable if the leader has not heard from the member, and kNotFound for a
   // non-member.
   Result<void> ask(const raft::Core& leader, const raft::MemberId& member);
-  // Records that the member is waiting to stop or leave. It briefly counts as staying, even in
-  // maintenance; otherwise two such members would wait for each other.
+  // Records that the member is waiting for permission to stop or leave. For a few seconds it then
+  // counts toward the quorum even in maintenance; otherwise two waiting members would block each
+  // other.
   void note_waiting(const raft::MemberId& member);
   // Like note_waiting(), but also revokes the member's permit. It must ask again before it stops.
   Result<void> wait(const raft::Core& leader, const raft::MemberId& member);
@@ -37,7 +39,8 @@ class StopPermits {
 
  private:
   struct Permit {
-    std::uint64_t start = 0;  // the member's start count when it asked
+    // How often the member had started when it got the permit. A restart ends the permit.
+    std::uint64_t start = 0;
     std::int64_t until_us = 0;
   };
 

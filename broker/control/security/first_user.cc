@@ -23,7 +23,7 @@ FirstUser::~FirstUser() {
 void FirstUser::on_leading(Term /*term*/) { make_later(); }
 void FirstUser::on_feature_level(std::int32_t /*level*/) { make_later(); }
 
-// Deferred, so that the state machine and the replica are not re-entered.
+// Posts the work, so that callbacks of the state machine and the replica do not re-enter them.
 void FirstUser::make_later() {
   if (user_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { make(); }));

@@ -51,14 +51,16 @@ Result<void> read_certificates(const config::BrokerConfig& config, Security& sec
 
 }  // namespace
 
-// Falls back to the first user, so that a standalone broker needs no second one.
+// Without innerClientAuthenticationCredentials, requests are signed as initAuthenticationUser, so a
+// standalone broker needs only one configured user.
 net::ClientSecurity Security::as_client() const {
   return {tls::client_layer(client_tls), access::signer(member.empty() ? first_user : member)};
 }
 
 Result<Security> Security::read(const config::BrokerConfig& config) {
   Security security;
-  if (config.authentication_enabled) secrets::forbid_core_files();  // the state has passwords
+  // A core dump would expose the passwords in the replicated state.
+  if (config.authentication_enabled) secrets::forbid_core_files();
   GANTRY_TRY(
       put(access::follow_credentials("initAuthenticationUser", config.init_authentication_user),
           security.first_user));

@@ -23,10 +23,10 @@ struct Security {
   tls::Context client_tls;  // for NameServers and forwarded requests
   tls::Context raft_tls;
 
-  // For the requests that this broker makes itself.
+  // Returns the TLS layer and the request signer for this broker's outgoing requests.
   net::ClientSecurity as_client() const;
 
-  // The error names the key or the file.
+  // Loads all configured secrets. An error names the configuration key or the file at fault.
   static Result<Security> read(const config::BrokerConfig& config);
 };
 

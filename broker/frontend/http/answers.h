@@ -15,7 +15,7 @@ namespace gantry::broker {
 // How long a handler waits for the log shard.
 inline constexpr std::chrono::milliseconds kShardTimeout{5000};
 
-// The message may quote a request, so it need not be UTF-8.
+// Invalid UTF-8 in `message` is replaced, because the message may quote bytes from a request.
 inline http::Response http_error(int status, Cause cause, std::string message) {
   const nlohmann::json body{{"error", numbered(cause, std::move(message))}};
   return {.status = status,

@@ -31,7 +31,8 @@ namespace {
 constexpr std::size_t kHttpThreads = 2;
 
 constexpr std::chrono::milliseconds kTickPeriod{1000};
-constexpr std::int64_t kTickMissingUs = 30'000'000;  // after this, the loop counts as stalled
+// The event loop counts as stalled if its periodic timer has not fired for this long.
+constexpr std::int64_t kTickMissingUs = 30'000'000;
 
 }  // namespace
 
@@ -85,7 +86,8 @@ class BrokerHttp::Impl {
     health_.add(http::Probe::kStartup, "store", running);
     health_.add(http::Probe::kReady, "broker", running);
     health_.add(http::Probe::kReady, "group", [this]() -> http::CheckResult {
-      if (phase_ != BrokerPhase::kRunning) return std::nullopt;  // the "broker" check fails then
+      // While the broker is not running, the readiness check named "broker" reports the failure.
+      if (phase_ != BrokerPhase::kRunning) return std::nullopt;
       auto why = std::make_shared<http::CheckResult>(
           NotReady{.text = "the event loop does not respond", .reason = reason::kEventLoopHangs});
       shard_.call(
@@ -98,8 +100,8 @@ class BrokerHttp::Impl {
           kShardTimeout);
       return *why;
     });
-    // Clients cannot find a broker that has never registered. A later NameServer outage does not
-    // affect readiness, because clients keep their routes.
+    // A broker is not ready until its first registration, because clients cannot find it. A later
+    // NameServer outage does not affect readiness, because clients keep their routes.
     health_.add(http::Probe::kReady, "namesrv", [this]() -> http::CheckResult {
       if (phase_ != BrokerPhase::kRunning) return std::nullopt;
       auto why = std::make_shared<http::CheckResult>();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// HTTP of a broker: /metrics, health, /v1/node, /v1/lag, /v1/leadership and the administration of
-// its broker set. Listens from before recovery until after the stop. Handlers run on HTTP threads
-// and reach the broker through its shard.
+// The broker's HTTP server. It serves /metrics, health probes, /v1/node, /v1/lag, /v1/leadership
+// and the administration of the broker set. It listens from before the store is opened until the
+// broker has stopped. Handlers run on HTTP threads and post their work to the log shard.
 #pragma once
 
 #include <atomic>

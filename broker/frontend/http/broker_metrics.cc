@@ -84,7 +84,8 @@ void collect_storage(const ScrapeStep& step) {
   HandlerContext& context = step.sources.context;
   const replog::Log& log = context.storage.log();
   const Labels labels = storage_labels();
-  step.sink.sample(m::kTimerEnqueueLag, labels, 0);  // timers are indexed on commit
+  // Enqueueing never lags, because a timer is indexed as soon as its message commits.
+  step.sink.sample(m::kTimerEnqueueLag, labels, 0);
   step.sink.sample(m::kTimerEnqueueLatency, labels, 0);
   step.sink.sample(m::kTimerDequeueLatency, labels, number(context.messaging.timers.behind_ms()));
   step.sink.sample(m::kStorageSize, labels, number(log.committed() - log.begin()));

@@ -16,17 +16,18 @@ struct ConsumerLag {
   std::int64_t behind = 0;  // unacknowledged messages: inflight + ready
   std::int64_t inflight = 0;
   std::int64_t ready = 0;
-  std::int64_t oldest_unacknowledged_ms = 0;  // age; 0 if there is no such message
+  // The age of the oldest unacknowledged message; 0 if there is no such message.
+  std::int64_t oldest_unacknowledged_ms = 0;
   std::int64_t oldest_undelivered_ms = 0;
 };
 
 // Whether the group exists and stores its offsets on the broker. Broadcasting groups do not.
 bool has_lag(const MetricSources& sources, const std::string& group);
 
-// ConsumerLag::behind alone, without reading the log.
+// Counts the unacknowledged messages. Unlike consumer_lag(), it does not read the CommitLog.
 std::int64_t messages_behind(std::span<const QueueLag> queues);
 
-// The result is valid only if `step.lookup` is complete.
+// Reads message ages from the CommitLog. The result is valid only if step.lookup.complete().
 ConsumerLag consumer_lag(const ScrapeStep& step, const std::string& topic,
                          std::span<const QueueLag> queues);
 

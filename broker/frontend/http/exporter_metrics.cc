@@ -19,12 +19,12 @@ namespace {
 using metrics::Labels;
 using metrics::MetricSpec;
 
-// The exporter joins the addresses of all clients in one label; a large group would make a series
-// of many kilobytes.
+// Limits the label in which, as in rocketmq-exporter, the addresses of a group's clients are
+// joined. Without a limit, the label of a large group would take many kilobytes.
 constexpr std::size_t kJoinedMax = 1000;
 
-// Adds `cluster` and `broker` even where the exporter omits them, because each broker exports only
-// its own part.
+// Adds the `cluster` and `broker` labels even where rocketmq-exporter omits them. Each broker
+// exports only its own values, so the series of different brokers must be distinguishable.
 Labels with_broker(const ScrapeStep& step, Labels labels) {
   labels.emplace_back("cluster", step.sources.context.config.broker_cluster_name);
   labels.emplace_back("broker", step.sources.context.config.broker_name);
@@ -57,7 +57,8 @@ void export_broker(const ScrapeStep& step) {
                                     .help = "Messages delivered per second"};
   const HandlerContext& context = step.sources.context;
   if (!context.storage.leading()) return;
-  step.sources.reports.refresh();  // for the next scrape
+  // Asks clients for fresh statistics. Their responses are exported by the next scrape.
+  step.sources.reports.refresh();
   const Labels labels = with_broker(step, {{"brokerIP", context.address}});
   const std::string& cluster = context.config.broker_cluster_name;
   sample_rate(step, kPuts, StatName::kBrokerPutNums, cluster, labels);

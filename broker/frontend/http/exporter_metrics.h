@@ -10,7 +10,7 @@ namespace gantry::broker {
 
 extern const MetricSet kExporterMetrics;
 
-// Collects rocketmq_brokeruntime_*: the values of request code 28 that apply to Gantry.
+// Collects rocketmq_brokeruntime_*: the values of GET_BROKER_RUNTIME_INFO that apply to Gantry.
 void collect_exporter_runtime(const ScrapeStep& step);
 
 }  // namespace gantry::broker

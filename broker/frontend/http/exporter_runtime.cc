@@ -12,7 +12,7 @@ namespace {
 using metrics::Labels;
 using metrics::MetricSpec;
 
-// In the order of BrokerStats::put_latency.
+// kPutTimes has one metric for each bucket of BrokerStats::put_latency, in the same order.
 constexpr std::string_view kPutTimeHelp = "Messages stored, by store latency";
 constexpr std::array<MetricSpec, 13> kPutTimes = {{
     {.name = "rocketmq_brokeruntime_pmdt_0ms", .help = kPutTimeHelp},
@@ -78,7 +78,7 @@ constexpr auto kCounted = std::to_array<Counted>({
      [](const BrokerStats& s) { return number(s.put_latency_ms(0.999)); }},
 });
 
-// Over the last 10, 60 and 600 seconds.
+// One rate, exported as three metrics that cover the last 10, 60 and 600 seconds.
 struct Rates {
   std::array<MetricSpec, 3> specs;
   double (*value)(const BrokerStats& stats, std::int64_t seconds);
@@ -114,8 +114,8 @@ constexpr auto kRates = std::to_array<Rates>({
 });
 constexpr std::array<std::int64_t, 3> kRateSeconds = {10, 60, 600};
 
-// All request types are handled in arrival order, so they wait for the shard as long as the scrape
-// did.
+// The shard handles all request types in arrival order. The time that this scrape waited for the
+// shard is therefore reported as the queueing delay of every request type.
 constexpr std::string_view kWaitHelp =
     "Current queueing delay of a new request in milliseconds; the same for all request types";
 constexpr std::array<MetricSpec, 3> kWaits = {{

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// GET /v1/lag: the total lag of all consumer groups of this broker set, in messages, which the
-// operator shows. It is computed like a scrape, a few groups at a time.
+// GET /v1/lag returns the total lag of all consumer groups of this broker set, in messages, for the
+// Kubernetes operator. It is computed a few groups at a time, so that the shard is not blocked.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@ namespace gantry::broker {
 
 class LagHttp {
  public:
-  // All must outlive it; `sources` belong to the shard.
+  // All arguments must outlive this object. `sources` is accessed only on the shard.
   LagHttp(runtime::Shard& shard, http::HttpServer& server,
           const std::optional<MetricSources>& sources);
 

@@ -14,9 +14,11 @@
 namespace gantry::broker {
 
 struct Leadership {
-  bool leading = false;  // this member leads and may decide
+  // Whether this member is the leader and is ready to accept writes.
+  bool leading = false;
   std::int64_t term = 0;
-  std::string leader{};  // uuid; empty if unknown
+  // The leader's uuid; empty if no leader is known.
+  std::string leader{};
   bool operator==(const Leadership&) const = default;
 
   // Returns an opaque token that is unique to this state.
@@ -41,7 +43,8 @@ class LeadershipCache {
   const std::size_t waiting_max_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  Leadership now_;  // guarded by mutex_, as are the others
+  // `mutex_` guards this field and the fields below.
+  Leadership now_;
   std::size_t waiting_ = 0;
   bool closed_ = false;
 };

@@ -41,7 +41,7 @@ std::string query_value(const http::Request& request, const std::string& name) {
   return found == request.query.end() ? std::string() : found->second;
 }
 
-// The path with its query, for a redirection.
+// Returns the request's path and query string, for use in a redirect.
 std::string target_of(const http::Request& request) {
   std::string target = request.path;
   char separator = '?';
@@ -139,7 +139,7 @@ void MembershipHttp::mount_members(http::HttpServer& server) {
                     members.join(join.uuid, join.address, std::move(done));
                   });
   });
-  // The handler of a request about the member that the path names.
+  // Builds the handler for a request about the member whose uuid is in the URL path.
   const auto of_member = [this](auto request_of) {
     return [this, request_of](const http::Request& request) {
       return change(request, [request_of, uuid = request.params.at("uuid")](
@@ -165,7 +165,8 @@ std::string MembershipHttp::members(ReplicationSources& sources) const {
   return members_json(sources.context, sources.peers, fresh ? waiting_ : std::string());
 }
 
-// The text expires, so the membership reconciler repeats it for as long as it waits.
+// Stores a text that says why an automated membership change is delayed. The text expires, so the
+// caller must send it again for as long as the delay lasts.
 http::Response MembershipHttp::note_waiting(const http::Request& request) {
   const Json json = parse_json(request.body);
   if (!json.is_object() || json.size() != 1 || !json.contains("text") ||
@@ -233,7 +234,8 @@ http::Response MembershipHttp::ask(std::function<std::string(ReplicationSources&
 
 http::Response MembershipHttp::ask_leader(
     const http::Request& request, std::function<std::string(ReplicationSources&)> question) {
-  auto leader = std::make_shared<std::optional<std::string>>();  // set if this member does not lead
+  // Receives the leader's HTTP address, or stays nullopt if this member is the leader.
+  auto leader = std::make_shared<std::optional<std::string>>();
   const bool ran = shard_.call(
       [this, leader] {
         if (sources_ && !sources_->context.storage.leading()) {

@@ -2,19 +2,19 @@
 // HTTP administration of a broker set; docs/operations/members.md describes it for its users.
 //
 //   GET    /v1/members                 lists members and candidates; with ?leader:
-//                                      as the leader knows it
+//                                      redirects to the leader for its view
 //   PUT    /v1/members                 {"uuid": …, "address": …}: joins as a learner
 //   POST   /v1/members/{uuid}/promote  learner to voter
 //   POST   /v1/members/{uuid}/demote   voter to learner
 //   POST   /v1/members/{uuid}/stop     requests a stop permit
-//   POST   /v1/members/{uuid}/wait     it has drained, but does not stop yet
+//   POST   /v1/members/{uuid}/wait     the member has drained, but does not stop yet
 //   DELETE /v1/members/{uuid}
-//   PUT    /v1/members/waiting         {"text": …}: why the membership reconciler waits
+//   PUT    /v1/members/waiting         {"text": …}: why a membership change is delayed
 //   GET    /v1/raft                    the consensus state of this member
 //   POST   /v1/raft/transfer?target=   transfers leadership and waits until it is done
 //   POST   /v1/raft/recover            {"acceptLoss": true, "survivors": […], "givenUp": […]}: this
 //                                      member restarts the set as the only voter
-//   GET, PUT, DELETE /v1/maintenance   see Maintenance
+//   GET, PUT, DELETE /v1/maintenance   shows, starts or ends the draining of this member
 //   GET    /v1/probes/pre_restart, /v1/probes/post_restart
 //
 // Changes are made by the leader; other members answer 307 with its address. Handlers run on HTTP
@@ -72,7 +72,8 @@ class MembershipHttp {
 
   runtime::Shard& shard_;
   std::optional<ReplicationSources> sources_;  // shard only
-  std::string waiting_;                        // shard only, like waiting_since_us_
+  // The text last sent to PUT /v1/members/waiting, and when it arrived. Both are shard only.
+  std::string waiting_;
   std::int64_t waiting_since_us_ = 0;
 };
 

@@ -14,7 +14,7 @@ metrics::Labels common_labels(const config::BrokerConfig& config) {
                             {"node_type", "broker"},
                             {"node_id", config.broker_name}};
   for (auto& [name, value] : config::split_pairs(config.metrics_label)) {
-    // One invalid name would make Prometheus reject the whole page.
+    // Label names are sanitized, because one invalid name makes Prometheus reject the whole scrape.
     std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
     if (std::isdigit(static_cast<unsigned char>(name.front())) != 0) name.insert(0, 1, '_');
     if (name != "le") labels.emplace_back(std::move(name), std::move(value));

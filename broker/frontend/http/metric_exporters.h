@@ -12,12 +12,12 @@
 
 namespace gantry::broker {
 
-// The labels of every series, with those of metricsLabel.
+// Returns the labels that every series carries, including those configured in metricsLabel.
 metrics::Labels common_labels(const config::BrokerConfig& config);
 
 class MetricExporters {
  public:
-  // `registry` must outlive it.
+  // `registry` must outlive this object.
   Result<void> start(const config::BrokerConfig& config, metrics::Registry& registry);
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parts of a scrape: functions for the broker itself, each consumer group, each topic of a
-// group and each topic, so that a large scrape can be done in steps. There is one set for each path
-// with metrics; Scrape calls its functions.
+// A MetricSet holds the functions that collect the metrics of one HTTP endpoint. Separate functions
+// cover the broker, a group, a group's topic and a topic, so that Scrape can spread a large scrape
+// over many event loop iterations.
 #pragma once
 
 #include <cstdint>
@@ -33,8 +33,8 @@ struct MetricSources {
   const StateComparison& comparison;
 };
 
-// The part of a scrape that runs in one loop iteration. It is a pass of look_up(), so the samples
-// in `sink` are valid only if `lookup` is complete.
+// The part of a scrape that runs in one event loop iteration. It is repeated if it needs records
+// that are not in memory, so the samples in `sink` are valid only if lookup.complete() is true.
 struct ScrapeStep {
   const MetricSources& sources;
   LogLookup& lookup;
@@ -42,7 +42,7 @@ struct ScrapeStep {
   std::int64_t waited_us;  // time spent in the shard's queue
 };
 
-// All run on the shard. `topic` may be null: topics are left out.
+// All functions run on the shard. If `topic` is null, no per-topic metrics are collected.
 struct MetricSet {
   void (*broker)(const ScrapeStep& step);
   // `group` is a producer or consumer group, which may no longer exist.

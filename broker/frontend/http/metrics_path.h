@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One metrics endpoint. A scrape runs on an HTTP thread and queries the shard. Omitted series are
-// reported in a metric and in the log.
+// Serves one metrics endpoint. A scrape runs on an HTTP thread and queries the shard. If it omits
+// series because of its size or time limit, a metric and a logged message say so.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@ struct ScrapeResult;
 
 class MetricsPath {
  public:
-  // All references must outlive it; `sources` belong to the shard.
+  // All reference arguments must outlive this object. `sources` is accessed only on the shard.
   MetricsPath(std::string path, const MetricSet& set, metrics::Labels common,
               std::size_t series_max, runtime::Shard& shard,
               const std::optional<MetricSources>& sources);
@@ -38,7 +38,8 @@ class MetricsPath {
   const std::optional<MetricSources>& sources_;
   metrics::Registry registry_;
   LogDeduplicator log_deduplicator_;  // needs no lock: scrapes run one at a time
-  std::shared_ptr<void> collector_;   // must be destroyed first
+  // Declared last, so that the collector is unregistered before the fields it uses are destroyed.
+  std::shared_ptr<void> collector_;
 };
 
 }  // namespace gantry::broker

@@ -29,7 +29,8 @@ class Samples final : public metrics::Sink {
 
  private:
   struct Value {
-    const metrics::MetricSpec* spec;  // the families are constants
+    // Points to a static constant, so it never dangles.
+    const metrics::MetricSpec* spec;
     metrics::Labels labels;
     double value;
   };

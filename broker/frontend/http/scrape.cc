@@ -15,7 +15,7 @@
 namespace gantry::broker {
 namespace {
 
-// A pass waits for an exact consumer lag only during this first part of a scrape.
+// Once a scrape has run for this long, it no longer waits for exact consumer lag values.
 constexpr std::chrono::microseconds kDeferralTime = std::chrono::seconds(1);
 
 // The topics in which the group has offsets, deliveries or lag.
@@ -31,7 +31,8 @@ std::vector<std::string> topics_of(const MetricSources& sources, const std::stri
   return {topics.begin(), topics.end()};
 }
 
-// Limits the work of one step, but always allows one item.
+// Limits the groups or topics collected in one event loop iteration, but always allows at least
+// one.
 class StepBudget {
  public:
   void spend() { ++items_; }
@@ -84,7 +85,8 @@ Scrape::Scrape(runtime::Shard& shard, const std::optional<MetricSources>& source
 
 std::optional<Scrape::StepResult> Scrape::ask(Pass pass) {
   const auto delivery = std::make_shared<Delivery>();
-  // Passes are dropped when the log closes. The deleter then wakes the scraping thread.
+  // If the CommitLog closes, look_up() destroys its callback without running it. This deleter then
+  // wakes the scraping thread.
   std::shared_ptr<Delivery> promise(delivery.get(),
                                     [delivery](Delivery* d) { d->put(std::nullopt); });
   shard_.post([&sources = sources_, promise = std::move(promise), pass = std::move(pass),
@@ -154,7 +156,7 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
       collect(set, step, work, out);
     });
     if (!collected) break;
-    // The last group of a step may continue in the next step.
+    // The last group may be only partly collected. It then stays in `rest` for the next iteration.
     std::size_t complete = work.size() - collected->rest.size();
     for (Samples& samples : collected->samples) {
       samples.move_to(sink_);

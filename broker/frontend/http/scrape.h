@@ -23,7 +23,7 @@ namespace gantry::broker {
 
 struct ScrapeResult {
   bool begun = false;  // the broker is serving and responded in time
-  // These groups and topics lack some or all of their series.
+  // The numbers of groups and topics for which some or all series were omitted.
   std::size_t groups_left_out = 0, topics_left_out = 0;
   bool too_slow = false;  // the scrape ran out of time
 };
@@ -31,7 +31,8 @@ struct ScrapeResult {
 class Scrape {
  public:
   static constexpr std::size_t kItemsPerIteration = 25;
-  // A step starts no further item after this time, because a topic may have many queues.
+  // After this time, no further group or topic is started in the same event loop iteration.
+  // Limiting their number is not enough, because a topic may have many queues.
   static constexpr std::int64_t kIterationUs = 2000;
   static constexpr std::chrono::milliseconds kTimeMax{8000};  // Prometheus times out after 10 s
 
@@ -46,14 +47,19 @@ class Scrape {
   // A consumer group that is not completely collected yet.
   struct Group {
     std::string name;
-    std::vector<std::string> topics;  // not collected yet
-    bool begun = false;               // `topics` has been completed by topics_of()
+    // The group's topics whose metrics have not been collected yet.
+    std::vector<std::string> topics;
+    // Whether topics_of() has already added all of the group's topics to `topics`.
+    bool begun = false;
   };
-  // The result of one step on the shard.
+  // What the shard has collected in one event loop iteration.
   struct StepResult {
-    std::vector<Samples> samples;                           // one per item
-    std::vector<Group> rest;                                // left for the next step
-    std::vector<std::string> groups, group_topics, topics;  // names; `topic@group`
+    // The samples, with one element for each collected group or topic.
+    std::vector<Samples> samples;
+    // The groups that remain for the next iteration.
+    std::vector<Group> rest;
+    // The names that list() found. Each element of `group_topics` has the form "topic@group".
+    std::vector<std::string> groups, group_topics, topics;
   };
   using Pass = std::function<void(const ScrapeStep& step, StepResult& collected)>;
   class Delivery;

@@ -12,11 +12,11 @@ namespace gantry::broker {
 
 class SeriesLimit final : public metrics::Sink {
  public:
-  // `sink` must outlive it.
+  // `sink` must outlive this object.
   SeriesLimit(metrics::Sink& sink, std::size_t series_max) : sink_(sink), left_(series_max) {}
 
   bool reached() const { return reached_; }
-  // For series that are always exported and do not count toward the limit.
+  // Returns the underlying sink, for series that are always exported and are exempt from the limit.
   metrics::Sink& without_limit() { return sink_; }
 
   void sample(const metrics::MetricSpec& spec, metrics::Labels labels, double value) override {
