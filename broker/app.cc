@@ -40,7 +40,7 @@ class BrokerApp::Impl {
  private:
   // Runs `task` on the shard, and blocks without a timeout until it calls `done`.
   void complete(const std::function<void(std::function<void()> done)>& task);
-  // The result of `question`, which runs on the shard.
+  // Runs `question` on the shard, waits for it, and returns its result.
   template <class Question>
   auto ask(Question question) {
     decltype(question()) result{};
@@ -58,12 +58,13 @@ class BrokerApp::Impl {
   std::atomic<BrokerPhase> phase_{BrokerPhase::kStarting};
   runtime::Shard shard_;
   std::unique_ptr<BrokerHttp> http_;
-  std::unique_ptr<RunningBroker> running_;  // from a start that succeeded until the stop
-  std::string aside_path_;                  // where the store goes after the stop; empty: it stays
+  std::unique_ptr<RunningBroker> running_;  // null unless the broker is running
+  // If this path is not empty, the store directory is renamed to it after the stop.
+  std::string aside_path_;
 };
 
 void BrokerApp::Impl::complete(const std::function<void(std::function<void()> done)>& task) {
-  // Shared: the waiting thread may go on while the other is still inside set_value().
+  // The promise is shared because this function may return while the shard is still in set_value().
   const auto over = std::make_shared<std::promise<void>>();
   shard_.post([&task, over] { task([over] { over->set_value(); }); });
   over->get_future().wait();
@@ -113,7 +114,8 @@ Result<void> BrokerApp::Impl::start() {
   return result;
 }
 
-// Remoting clients fetch routes every 30 s, and not after an error.
+// Remoting clients fetch routes only every 30 s, even after an error. A former leader therefore
+// forwards their requests for a while before it exits.
 void BrokerApp::Impl::forward_for_clients(const Interrupted& interrupted) {
   const std::chrono::milliseconds time = ask([this] { return running_->forward_time(); });
   if (time.count() == 0) return;

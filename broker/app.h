@@ -2,9 +2,9 @@
 // A whole broker: storage, request handlers, listeners, NameServer registration, HTTP. Used by
 // gantry-broker and, in-process, by `gantry up` and by tests.
 //
-// Start: HTTP (so that probes answer during recovery) -> storage -> handlers -> listeners ->
-// registration. Stop: transfer leadership -> unregister -> storage -> forward for clients with an
-// old route -> GOAWAY -> listeners -> HTTP.
+// The start order is HTTP (so that probes answer during recovery), storage, handlers, listeners and
+// registration. A stop transfers leadership, unregisters, closes the store, forwards requests of
+// clients with an old route, sends GOAWAY, and closes the listeners and then HTTP.
 #pragma once
 
 #include <chrono>
@@ -24,12 +24,14 @@ namespace gantry::broker {
 
 // The process environment. `files` and `clock` outlive the broker; several threads use them.
 struct BrokerEnvironment {
-  // The sources of the configuration. Code 25 saves changes to their file, if there is one.
+  // The sources of the configuration. UPDATE_BROKER_CONFIG saves its changes to the configuration
+  // file named here, if there is one.
   config::Inputs inputs{};
   io::FileSystem* files = &io::posix_file_system();
   Clock* clock = &system_clock();
-  // Asks for this broker to be stopped and for another one to be started. Any thread. Without it,
-  // no store is set aside.
+  // Asks the owner to stop this broker and start a new one; callable from any thread. A broker that
+  // was removed from its broker set uses this to restart with an empty store. If the function is
+  // empty, the broker keeps its old store.
   std::function<void()> start_again{};
   // A new store gets small log files, unless mappedFileSizeCommitLog is given.
   bool starts_small = false;
@@ -39,11 +41,11 @@ class BrokerApp {
  public:
   // The peak thread count, excluding optional_threads() and one thread per DNS lookup.
   static constexpr int kThreads = 26;
-  // The time limit of a stop. Acknowledged data is durable by then, even if a step hangs.
+  // The time limit for stopping. Acknowledged data is durable by then, even if the stop hangs.
   static constexpr std::chrono::seconds kStopMax{120};
 
   explicit BrokerApp(config::BrokerConfig config, BrokerEnvironment environment = {});
-  ~BrokerApp();  // stops
+  ~BrokerApp();  // calls stop()
   BrokerApp(const BrokerApp&) = delete;
   BrokerApp& operator=(const BrokerApp&) = delete;
 
@@ -53,15 +55,15 @@ class BrokerApp {
   Result<void> start();
   // Waits for the given time. Returns true if the stop should end early.
   using Interrupted = std::function<bool(std::chrono::milliseconds)>;
-  // A clean stop. With `interrupted`, a leader may go on forwarding for forwardAfterStopMillis.
-  // Idempotent. Any thread.
+  // Stops the broker cleanly. If `interrupted` is given, a former leader may keep forwarding
+  // requests to the new leader for forwardAfterStopMillis. Idempotent; callable from any thread.
   void stop(const Interrupted& interrupted = {});
   // Applies the settings of `read` that can change at run time. Call it after start().
   Result<config::Reread> reread(config::BrokerConfig read);
 
-  // After start(): the ports in use, also when the configuration said 0.
+  // These return the ports that start() has bound, even if the configuration asked for port 0.
   std::uint16_t remoting_port() const;
-  std::uint16_t grpc_port() const;  // 0: none
+  std::uint16_t grpc_port() const;  // 0 if gRPC is not served
   std::uint16_t http_port() const;
   // Request codes this broker handles, ascending.
   std::vector<std::int32_t> request_codes() const;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry-broker: the process around the broker.
+// The entry point of the gantry-broker executable.
 #include <fmt/format.h>
 
 #include <memory>
@@ -38,7 +38,8 @@ int main(int argc, char** argv) {
   if (enables_proxy && !gantry::config::is_given(server.inputs(), "grpcServerPort")) {
     server.inputs().overrides.emplace_back("grpcServerPort=8081");
   }
-  // Only once: a store that cannot be renamed would make it start again and again.
+  // A removed member renames its store and restarts. Only one restart is allowed, because a store
+  // that cannot be renamed would cause an endless loop.
   std::function<void()> start_again = gantry::process::ask_to_start_again;
   return server.run(
       [&] { return gantry::config::load_broker_config(server.inputs()); },

@@ -49,7 +49,7 @@ namespace {
 constexpr Logger kLog("broker");
 constexpr std::string_view kLogFileSizeKey = "mappedFileSizeCommitLog";
 constexpr std::chrono::seconds kSamplePeriod{10};
-constexpr int kEventLoopsMax = 8;     // unless `shards` says otherwise
+constexpr int kEventLoopsMax = 8;     // the `shards` setting overrides this limit
 constexpr int kFastPortDistance = 2;  // RocketMQ's "VIP" port: listenPort - 2
 
 // Owns every part that needs an open store. Each part is constructed from those declared above it
@@ -117,7 +117,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   ClientConnections client_connections_;
   ConnectionDirectory connections_;
   BrokerStats stats_;
-  // Deferred responses refer to the hooks, so these must outlive the parts below.
+  // Deferred responses refer to hooks_, so it must outlive the fields declared below.
   const remoting::ExchangeHooks hooks_{
       [this](net::ConnectionId id) { return connections_.find(id); },
       [this](const remoting::Answered& answered) { note_answer(answered); },
@@ -125,7 +125,8 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   net::BufferBudget buffers_{net::client_buffer_bytes(runtime::process_limits().memory_bytes)};
   const std::unique_ptr<net::SocketThreads> socket_threads_ = make_socket_threads();
   Listener main_listener_{*this, false}, fast_listener_{*this, true};
-  // The destructor resets the servers first, because closing a connection notifies later parts.
+  // The destructor resets the servers first, because closing a connection notifies fields that are
+  // declared below and would otherwise be destroyed already.
   std::unique_ptr<net::RemotingServer> server_ =
       std::make_unique<net::RemotingServer>(shard_, main_listener_, server_options());
   std::unique_ptr<net::RemotingServer> fast_server_ =
@@ -286,7 +287,8 @@ Result<void> BrokerParts::begin() {
     warn_of_unsupported_attributes(handlers_, *topic);
   dependencies_.attach({handlers_, *server_, access_, reports_, peers_, forwarder_, comparison_},
                        {context_, peers_, members_, maintenance_});
-  // A sole voter serves once it leads. Other members serve at once, as another one may lead.
+  // A sole voter begins to serve clients when it becomes leader. In any other case, this member
+  // serves at once, because it may remain a follower.
   const raft::Core& core = storage_->replica().core();
   const bool alone =
       core.membership().voter_count() == 1 && core.membership().is_voter(core.self());
@@ -335,7 +337,8 @@ void BrokerParts::stop() {
 
 config::Reread BrokerParts::reread(config::BrokerConfig read) {
   if (!config::is_given(dependencies_.environment.inputs, kLogFileSizeKey)) {
-    read.mapped_file_size_commit_log = config_.mapped_file_size_commit_log;  // as at the start
+    // Keep the file size that was chosen when the store was opened.
+    read.mapped_file_size_commit_log = config_.mapped_file_size_commit_log;
   }
   return take_over_config(handlers_, read);
 }
@@ -358,7 +361,8 @@ void BrokerParts::hand_over(std::function<void()> done) {
 
 }  // namespace
 
-// Every event loop but the shard is a socket thread. On two CPUs they would only compete with it.
+// One event loop is the broker's shard, and the others are socket threads. With two CPUs, the
+// default is no socket threads, because they would only compete with the shard for CPU time.
 int count_socket_threads(const config::BrokerConfig& config) {
   const int loops = config.shards > 0
                         ? config.shards

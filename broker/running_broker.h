@@ -20,11 +20,13 @@ struct BrokerDependencies {
   const Security& security;
   runtime::Shard& shard;
   std::uint16_t http_port = 0;
-  // The sources are valid from attach() until detach().
+  // attach() gives the HTTP server the objects that it reports on. They stay valid until detach().
   std::function<void(const MetricSources&, const ReplicationSources&)> attach;
   std::function<void()> detach;
   std::function<void()> on_serving;  // called once, when the broker begins to serve clients
-  std::function<void(std::string path)> on_removed{};  // see RemovalWatch
+  // Called if the store belongs to a member that was removed from the broker set. After the stop,
+  // the owner should rename the store directory to `path`.
+  std::function<void(std::string path)> on_removed{};
   std::int32_t supported_level = state::kSupportedFeatureLevel;
 };
 
@@ -41,12 +43,13 @@ class RunningBroker {
   virtual std::vector<std::int32_t> request_codes() const = 0;
   virtual config::Reread reread(config::BrokerConfig read) = 0;
 
-  // The steps of a clean stop, in their order.
+  // A clean stop calls the following functions in the order of their declaration.
   virtual void hand_over(std::function<void()> done) = 0;
   virtual void unregister(std::function<void()> done) = 0;
-  // How long to forward for clients with an old route; 0 if that is unnecessary or impossible.
+  // Returns how long to keep forwarding requests to the new leader, for clients with an old route.
+  // Returns 0 if forwarding is unnecessary or impossible.
   virtual std::chrono::milliseconds forward_time() const = 0;
-  // Closes the store, and forwards all requests.
+  // Closes the store, and from then on forwards all requests to the leader.
   virtual void only_forward() = 0;
   virtual void drain_grpc(std::function<void()> done) = 0;
   virtual void stop() = 0;

@@ -31,8 +31,8 @@ using Congested = std::function<bool()>;
 template <class Held>
 class BacklogScheduler {
  public:
-  // Within these bounds, a slice lasts as long as it has waited for other work. Consumers therefore
-  // catch up even while producers keep the shard busy.
+  // The bounds of a time slice for serving consumers. A slice lasts as long as other work delayed
+  // its start, so consumers catch up even while producers keep the shard busy.
   static constexpr std::int64_t kSliceUsMin = 250, kSliceUsMax = 5000;
   static constexpr std::size_t kPerSessionMax = 256;
   static constexpr std::size_t kBytesMax = 2U << 20;
@@ -41,7 +41,8 @@ class BacklogScheduler {
                    std::function<bool(const Held&)> must_wait, std::function<void(Held)> run)
       : loop_(loop), clock_(clock), must_wait_(std::move(must_wait)), run_(std::move(run)) {}
 
-  // At capacity, the session's oldest request runs at once, which may be this one.
+  // Queues a request. If a limit is reached, the session's oldest request runs at once to make
+  // room. If memory is still short, `held` runs at once too.
   void add(Held held);
   void take_all(std::vector<Held>& out);
   void drop_session(SessionId session) { lines_.erase(session); }
@@ -57,7 +58,7 @@ class BacklogScheduler {
   };
   struct Line {
     std::list<Waiting> waiting;  // never empty
-    bool has_turn = false;       // it is in turns_
+    bool has_turn = false;       // whether the session is in turns_
   };
 
   void give_turn(SessionId session, Line& line);
@@ -73,7 +74,8 @@ class BacklogScheduler {
   const std::function<void(Held)> run_;
   memory::Pool pool_{kBytesMax};
   std::map<SessionId, Line> lines_;
-  std::deque<SessionId> turns_;  // some may have ended
+  // The sessions to serve, in round-robin order. It may include sessions that have ended.
+  std::deque<SessionId> turns_;
   bool is_posted_ = false;
   std::int64_t posted_us_ = 0;
   std::unique_ptr<runtime::Timer> congested_timer_;

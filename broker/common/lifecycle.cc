@@ -40,8 +40,9 @@ void Lifecycle::session_ended(SessionId session) {
   notify(reverse(stages_), &Listener::on_session_ended, session);
 }
 
-// Only the messaging stages stop when a term ends, so only they are reversed. Replication is still
-// notified first, and the front ends last, because they announce the resulting role.
+// The stages between kReplication and kFrontend stop when leadership ends, so they are notified in
+// reverse order. kReplication still comes first. kFrontend comes last, because it announces the
+// broker's new role.
 void Lifecycle::on_following() {
   const std::span all(stages_);
   notify(all.first(1), &Listener::on_following);

@@ -46,7 +46,7 @@ class LifecycleListener : public storage::RoleObserver {
   std::vector<LifecycleListener*>& stage_;
 };
 
-// Delivers each event to all listeners, which it outlives.
+// Delivers each event to all listeners. A Lifecycle must outlive its listeners.
 class Lifecycle final : private storage::RoleObserver {
  public:
   explicit Lifecycle(storage::StoreView& storage);

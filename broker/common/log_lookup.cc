@@ -13,8 +13,8 @@
 namespace gantry::broker {
 namespace {
 
-// A round's blocks have to stay in the reader's cache until the pass has seen them. Others read
-// too, so a block may be gone again: then it is fetched once more.
+// The data fetched between two runs of the handler is limited, because it must stay cached until
+// the handler reads it. Other readers may still evict it, so a fetch can be repeated a few times.
 constexpr std::size_t kRoundBytesMax = 2U << 20, kRoundPiecesMax = 8;
 constexpr int kFetchesMax = 5, kPieceFetchesMax = 20;
 
@@ -88,7 +88,8 @@ std::optional<tier::MessagePlace> LogLookup::find_offloaded(Question question,
   if (const auto known = offloaded_.find(question); known != offloaded_.end()) return known->second;
   const auto found = search(*history_);
   if (!found) need(found.error());
-  // A miss is not cached, because more of the log may be offloaded before the next pass.
+  // "Not found" is not cached, because more messages may be offloaded before the handler runs
+  // again.
   if (!found || !*found) return std::nullopt;
   return offloaded_[std::move(question)] = **found;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets a handler read the log without waiting for the disk on the shard. Such a handler is written
-// as a pass that asks for the records it needs. Records that are not in memory are fetched by the
-// cold reader, and the pass runs again until it has found everything. Results are kept between
-// passes, so that every pass gets further.
+// Lets a handler read the CommitLog without blocking the shard on the disk. The handler is a
+// repeatable function, called a pass, that asks a LogLookup for records. Another thread fetches the
+// records that are not in memory, and the pass runs again until it has found everything. Results
+// are kept between runs, so that every run gets further.
 //
 // Log shard only.
 #pragma once
@@ -24,14 +24,14 @@
 
 namespace gantry::broker {
 
-// A lookup keeps copies of its records, so a pass that reads many must stop at this total.
+// A LogLookup keeps a copy of each record that it reads. Callers must stop at this many bytes.
 inline constexpr std::size_t kLookupBytesMax = 1U << 20;
 
 // Whether a lookup waits for offloaded messages.
 enum class HistoryUse : std::uint8_t {
   kNever,
-  kIfAvailable,  // the pass can do without them
-  kRequired,     // the pass must check failure()
+  kIfAvailable,  // after a bucket error, offloaded messages count as not found
+  kRequired,     // the caller must check LogLookup::failure() for bucket errors
 };
 
 class LogLookup {
@@ -39,13 +39,16 @@ class LogLookup {
   LogLookup(const replog::Log& log, tier::History* history, HistoryUse use)
       : log_(log), history_(history), use_(use) {}
 
-  // False if data was not in memory. The pass must then have no effect, because it runs again.
+  // Returns false if requested data was not in memory. The handler must then return without side
+  // effects, because look_up() runs it again after fetching the data.
   bool complete() const { return missing_.empty() && pieces_.empty() && !deferral_ && !failure_; }
-  // The bucket has failed. This is the last pass, and it must fail its request.
+  // Returns the error if reading from the bucket failed. The handler then does not run again, and
+  // must fail its request.
   const std::optional<Error>& failure() const { return failure_; }
 
-  // For a pass that may get a better result later. After the pass, `wait` gets a function that runs
-  // it again, and must not call it inline. A lookup that has been deferred too often ignores this.
+  // A handler calls defer() if it may get a better result later. After the handler returns, `wait`
+  // receives `resume`, which reruns the handler and must not be called inline. defer() does nothing
+  // once the lookup has been deferred too often.
   using Wait = std::function<void(std::function<void()> resume)>;
   void defer(Wait wait) {
     if (deferrals_left_ > 0) deferral_ = std::move(wait);
@@ -54,19 +57,23 @@ class LogLookup {
 
   // Requests a fetch of `piece`. Returns false if this lookup does not wait for it.
   bool need(const tier::Piece& piece);
-  // The message that `search` finds, which is kept under `question`. nullopt: there is none, this
-  // lookup does not wait for it, or it is not complete().
+  // find_offloaded() runs `search` and caches the message it finds under the key `question`. It
+  // returns nullopt if no message matches, if this lookup skips the bucket, or if data must be
+  // fetched first.
   using Question = std::tuple<std::string, std::int32_t, std::string_view, std::int64_t>;
   using Search = std::function<tier::Found<std::optional<tier::MessagePlace>>(tier::History&)>;
   std::optional<tier::MessagePlace> find_offloaded(Question question, const Search& search);
 
-  // Store time of the record there; nullopt: none, it cannot be read, or not complete().
+  // Returns the store time of the record at `position`, or nullopt if the record is absent,
+  // unreadable or not fetched yet.
   std::optional<std::int64_t> store_time_ms(LogPosition position);
-  // The record's bytes, verified. kNotFound, kCorrupt, or kBusy if not complete(). Commands are
-  // never found: clients choose positions, and some commands contain passwords.
+  // Returns the verified bytes of the record. Fails with kNotFound, kCorrupt, or kBusy if the
+  // record is not fetched yet. Replicated commands yield kNotFound, because clients can ask for any
+  // position and some commands contain passwords.
   Result<std::string> record(LogPosition position);
-  // The position that `read` finds in the record there, without a copy of the record. nullopt: as
-  // for store_time_ms(). A lookup follows the links of only one queue.
+  // link() uses `read` to extract a link to another record from the record at `position`, without
+  // copying it. It returns nullopt if the link is absent, unreadable or not fetched yet. All calls
+  // on one lookup must pass the same `queue`.
   using ReadLink = std::optional<LogPosition> (*)(std::string_view queue,
                                                   const protocol::RecordView&);
   std::optional<LogPosition> link(LogPosition position, std::string_view queue, ReadLink read);
@@ -91,12 +98,12 @@ class LogLookup {
   Wait deferral_;
   int deferrals_left_ = 20;
   std::map<Question, tier::MessagePlace> offloaded_;
-  std::map<tier::PieceKey, tier::Piece> pieces_;  // to be fetched
+  std::map<tier::PieceKey, tier::Piece> pieces_;  // what to fetch from the bucket next
   std::map<tier::PieceKey, int> pieces_fetched_;
   std::map<LogPosition, std::optional<std::int64_t>> times_;
   std::map<LogPosition, std::optional<LogPosition>> links_;
   std::map<LogPosition, Result<std::string>> records_;
-  std::map<replog::Log::Missing, int> fetched_;  // fetch counts
+  std::map<replog::Log::Missing, int> fetched_;  // how often each range has been fetched
   std::set<replog::Log::Missing> missing_;
 };
 
@@ -106,10 +113,10 @@ inline bool is_transient_failure(const Result<std::string>& record) {
          (record.error().code == ErrorCode::kBusy || record.error().code == ErrorCode::kIo);
 }
 
-// Runs `pass` now, and again after each fetch, until it finds complete() to be true. Passes are
-// dropped when the log closes.
+// Runs `pass` now, and again after each fetch, until a run ends with LogLookup::complete() true. If
+// the CommitLog closes meanwhile, `pass` is destroyed without running again.
 void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
-// The same for the local log only.
+// This overload reads only the local CommitLog, never the bucket.
 inline void look_up(const replog::Log& log, std::move_only_function<void(LogLookup&)> pass) {
   look_up(LogLookup(log, nullptr, HistoryUse::kNever), std::move(pass));
 }

@@ -10,8 +10,8 @@
 
 namespace gantry::broker {
 
-// The buffers of all connections within the broker set, which clients cannot use. The largest
-// message between members always fits.
+// Limits the buffers of all connections between members. Clients cannot use this memory. The
+// minimum is enough for the largest message that members exchange.
 inline std::size_t member_buffer_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::max<std::int64_t>(memory_bytes / 8, 96 << 20));
 }
@@ -20,83 +20,85 @@ inline std::size_t held_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// One budget each for pulls, pops and sends that wait for the disk or for response buffers.
+// Pulls, pops and sends that wait for the disk or for response buffers each get this budget.
 inline std::size_t stalled_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 32);
 }
 
-// One budget each for pending gRPC calls, gRPC client state and messages for push consumers.
+// Pending gRPC calls, gRPC client state and messages for push consumers each get this budget.
 inline std::size_t grpc_budget_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// One budget each for request filters and for the match counts of consumer lag.
+// Two tables for computing consumer lag each get this budget: the filters seen in requests, and the
+// counts of messages that match a filter.
 inline std::size_t lag_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 128);
 }
 
-// Each takes some 550 bytes, at all members of the broker set.
+// An open transaction takes about 550 bytes on every member of the broker set.
 inline std::size_t open_transactions_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::min<std::int64_t>(memory_bytes / 8 / 550, 1'000'000));
 }
 
-// Each takes up to a kilobyte with a subscription and an offset, at all members of the broker set.
+// A lite topic with one subscription and one consumer offset takes up to 1 KiB on every member.
 inline std::size_t lites_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 1024);
 }
 
-// The replicated tables, by the estimates of state/footprint.h.
+// The next four budgets limit replicated tables, whose sizes state/footprint.h estimates.
 inline std::size_t topic_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 4);
 }
 inline std::size_t offset_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 8);
 }
-// One budget each for groups and their subscriptions.
+// Consumer groups get this budget, and their subscriptions get the same amount again.
 inline std::size_t group_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 32);
 }
-// One budget each for users with their rules, read bans, and request modes.
+// Three tables each get this budget: users with their access rules, bans on a group reading a
+// topic, and the groups' choices between pull and POP.
 inline std::size_t setting_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 64);
 }
 
-// The limit applies per QuotaKind. An account takes about 400 bytes.
+// Users, topics and groups may each have this many quota accounts, of about 400 bytes apiece.
 inline std::size_t quota_accounts_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 128 / 400);
 }
 
-// One budget each for the client tables and for queued heartbeats.
+// The tables of connected clients get this budget, and queued heartbeats get the same amount again.
 inline std::size_t client_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// For ConsumerReports.
+// Limits the statistics that ConsumerReports collects from consumers.
 inline std::size_t report_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 64);
 }
 
-// Messages that were taken by POP and not acknowledged. Each takes some 200 bytes, at all members.
+// Limits the popped messages that await an ack. Each takes about 200 bytes on every member.
 inline std::size_t pop_leases_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 8 / 200);
 }
 
-// The counters of groups get half as much as the rates.
+// Limits the rate samples in BrokerStats. Its per-group counters get another half of this amount.
 inline std::size_t rate_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// For blocks and index pages that were fetched from the bucket.
+// Limits the cache of blocks and index pages that were fetched from the bucket.
 inline std::size_t history_cache_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::min<std::int64_t>(memory_bytes / 16, 1 << 30));
 }
 
-// For the segment that is being written.
+// Limits the memory for building the next segment to upload.
 inline std::size_t segment_builder_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::min<std::int64_t>(memory_bytes / 8, 256 << 20));
 }
 
-// How far behind the end of the log messages count as being in memory.
+// Messages within this many bytes of the end of the CommitLog are assumed to be in memory.
 inline std::int64_t in_memory_bytes(const config::BrokerConfig& config, std::int64_t memory_bytes) {
   return memory_bytes / 100 * config.access_message_in_memory_max_ratio;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shrinks the tail cache and the buffers of connections when the broker nears its memory limit, and
-// lets them grow again afterwards (memory/memory_monitor.h). Log shard only.
+// Shrinks the cache of recent CommitLog records and the connection buffers when the broker nears
+// its memory limit, and lets them grow again afterwards. Log shard only.
 #pragma once
 
 #include <cstddef>

@@ -21,7 +21,7 @@ std::uint64_t hashed_key(const Parts&... parts) {
 template <class Value>
 class RecentTable {
  public:
-  // The table keeps at least this many entries, and at most twice as many.
+  // The table keeps at least the kKept most recently used entries, and at most twice as many.
   static constexpr std::size_t kKept = 20'000;
 
   Value value_or(std::uint64_t key, Value absent) const {

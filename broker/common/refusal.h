@@ -21,18 +21,18 @@ struct Refusal {
   std::string remark;
 };
 
-// For functions that return std::expected<T, Refusal>.
+// Builds the error result of a function that returns std::expected<T, Refusal>.
 inline std::unexpected<Refusal> refuse(protocol::ResponseCode code, Cause cause,
                                        std::string remark) {
   return std::unexpected<Refusal>({code, cause, std::move(remark)});
 }
 
-// For a failure that has no response code of its own.
+// Reports an error that has no specific response code as SYSTEM_ERROR.
 inline Refusal refusal_of(const Error& error) {
   return {protocol::ResponseCode::kSystemError, cause_of(error), error.message};
 }
 
-// For a read of offloaded messages that has failed. Clients try again.
+// Reports a failed read of offloaded messages as SYSTEM_BUSY, so that clients try again.
 inline Refusal history_failure(const Error& error) {
   return {protocol::ResponseCode::kSystemBusy, cause_of(error), error.message};
 }

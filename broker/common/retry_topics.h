@@ -10,8 +10,8 @@
 
 namespace gantry::broker {
 
-// The topic of a retried message whose RETRY_TOPIC names a light message queue. Permissions need
-// it.
+// When a message from a light message queue is retried, RETRY_TOPIC names that queue. This property
+// records the topic that the message was sent to, for permission checks.
 inline constexpr std::string_view kSourceTopicProperty = "__GANTRY_SOURCE_TOPIC";
 
 // Whether any existing group may own `retry_topic`.
@@ -19,8 +19,8 @@ bool retry_topic_has_group(const state::Proposals& tables, std::string_view retr
 // Whether another existing group may own %RETRY%group_topic.
 bool is_pop_retry_name_shared(const state::Proposals& tables, std::string_view group,
                               std::string_view topic);
-// Where POP retries are written: %RETRY%group_topic, which all clients can acknowledge, unless that
-// name is shared. Then it is %RETRY%group+topic.
+// Returns the topic for the group's POP retries. It prefers %RETRY%group_topic, which all clients
+// support. If another group may own that name, it returns %RETRY%group+topic.
 std::string own_pop_retry_topic(const state::Proposals& tables, std::string_view group,
                                 std::string_view topic);
 

@@ -19,7 +19,7 @@ class RpcLatency {
     Result result = Result::kSuccess;
     auto operator<=>(const Key&) const = default;
   };
-  // Upper bounds in ms as RocketMQ's; the last bucket is open.
+  // The histogram's upper bounds in ms, as in RocketMQ. An extra bucket counts slower requests.
   static constexpr std::array<std::int64_t, 9> kBounds = {1, 3, 5, 7, 10, 100, 1000, 2000, 3000};
   struct Cell {
     std::array<std::int64_t, kBounds.size() + 1> counts{};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The hot-path counters, per topic and per (topic, group). Metrics and codes 28 and 315 read them.
-// Log shard only.
+// The hot-path counters, per topic and per (topic, group). They feed the metrics and the requests
+// GET_BROKER_RUNTIME_INFO and VIEW_BROKER_STATS_DATA. Log shard only.
 #pragma once
 
 #include <array>
@@ -25,9 +25,9 @@ struct TopicStats {
   bool of_system = false;
   std::uint64_t put_messages = 0;
   std::uint64_t put_bytes = 0;
-  std::array<std::uint64_t, 4> put_by_type{};  // by MessageType
+  std::array<std::uint64_t, 4> put_by_type{};  // message counts, indexed by MessageType
   // Message size histogram: <=1KiB, 4KiB, 512KiB, 1MiB, 2MiB, 4MiB, larger (RocketMQ's buckets).
-  std::array<std::array<std::uint64_t, 7>, 4> size_buckets{};  // by MessageType
+  std::array<std::array<std::uint64_t, 7>, 4> size_buckets{};  // indexed by MessageType, then size
   std::array<std::uint64_t, 4> size_sum{};
 };
 
@@ -40,7 +40,7 @@ struct GroupTopicStats {
   std::uint64_t get_latency_ms_sum = 0;
 };
 
-// The statistics of RocketMQ's code 315 that Gantry supports.
+// The statistics that a VIEW_BROKER_STATS_DATA request can ask for.
 enum class StatName : std::uint8_t {
   kTopicPutNums,
   kTopicPutSize,
@@ -50,17 +50,20 @@ enum class StatName : std::uint8_t {
   kBrokerPutNums,
   kBrokerGetNums,
 };
-std::optional<StatName> stat_name(std::string_view text);  // "TOPIC_PUT_NUMS", ...
+// Parses RocketMQ's name of a statistic, such as "TOPIC_PUT_NUMS".
+std::optional<StatName> stat_name(std::string_view text);
 
 class BrokerStats {
  public:
   static constexpr std::array<std::uint64_t, 6> kSizeBounds = {1 << 10, 4 << 10, 512 << 10,
                                                                1 << 20, 2 << 20, 4 << 20};
-  // Put latency buckets of code 28, upper bounds in ms; the last is open.
+  // The upper bounds in ms of the put latency histogram in GET_BROKER_RUNTIME_INFO. An extra bucket
+  // counts slower puts.
   static constexpr std::array<std::int64_t, 12> kPutBounds = {0,    10,   50,   100,  200,  500,
                                                               1000, 2000, 3000, 4000, 5000, 10000};
 
-  // Sets the memory budget of rates; group counters get half as much. The default is unlimited.
+  // Limits the rate samples to `bytes` of memory, and the per-group counters to `bytes` / 2. Both
+  // are unlimited by default.
   void limit(std::size_t bytes);
   // Drops what was counted for topics and groups that do not exist any more.
   using Exists = std::function<bool(std::string_view name)>;
@@ -76,7 +79,7 @@ class BrokerStats {
     }
     return *last_topic_.remember(*it);
   }
-  // `topic@group`, RocketMQ's key.
+  // Finds or creates the counters under the key `topic@group`, the format that RocketMQ uses.
   GroupTopicStats& group_topic(std::string_view topic, std::string_view group) {
     key_.assign(topic);
     key_.push_back('@');
@@ -97,17 +100,18 @@ class BrokerStats {
   void count_put(std::string_view topic, MessageType type, std::uint64_t record_bytes,
                  std::uint64_t body_bytes);
   void count_put_latency(std::int64_t ms, std::uint64_t messages = 1);
-  // The lower bound of the bucket that contains the quantile.
+  // Returns the lower bound of the histogram bucket that contains the quantile.
   std::int64_t put_latency_ms(double quantile) const;
 
-  // Call every 10 s; `cluster` is the key of the broker's own items.
+  // Samples all counters; call it every 10 s. Broker-wide totals are stored under the key
+  // `cluster`.
   void sample(std::int64_t now_ms, std::string_view cluster);
-  // An item that was never sampled has empty windows.
+  // If `key` was never sampled, returns an item whose sums and rates are zero.
   const StatsItem& item(StatName name, std::string_view key) const;
   bool has_item(StatName name, std::string_view key) const {
     return items(name).find(key) != items(name).end();
   }
-  // Totals of the broker, for code 28.
+  // These are the broker-wide rates that GET_BROKER_RUNTIME_INFO reports.
   const StatsItem& puts() const { return puts_; }
   const StatsItem& found() const { return found_; }
   const StatsItem& missed() const { return missed_; }
@@ -122,14 +126,16 @@ class BrokerStats {
   };
   const Day& day() const { return day_; }
 
-  // Delayed, half and unacknowledged messages whose topic or group was deleted.
+  // These count the delayed, half and unacknowledged messages that were dropped because their topic
+  // or group was deleted.
   std::uint64_t dropped_with_topic = 0, dropped_with_group = 0;
   std::uint64_t put_messages = 0, put_bytes = 0, put_failed = 0;
   std::uint64_t get_messages = 0, get_bytes = 0, get_found = 0, get_miss = 0;
   std::int64_t put_entire_time_max_ms = 0, get_entire_time_max_ms = 0;
   std::array<std::uint64_t, 13> put_latency{};
   RpcLatency rpc;
-  RpcLatency grpc;  // by the number of the method and by status: see grpc/port.h
+  // In this histogram, request_code is the gRPC method's index and response_code is its status.
+  RpcLatency grpc;
 
  private:
   template <class T>
@@ -143,7 +149,7 @@ class BrokerStats {
   StatsItem& mutable_item(StatName name, std::string_view key) {
     return entry(items_[static_cast<std::size_t>(name)], key);
   }
-  GroupTopicStats& new_group_topic();  // for key_
+  GroupTopicStats& new_group_topic();  // adds an entry for key_ to groups_, if memory allows
   bool has_capacity_for_item();
 
   memory::MemoryBudget item_budget_{"rates of topics and groups"},

@@ -8,7 +8,7 @@ constexpr std::int64_t kSecond = 1000;
 
 void StatsItem::push(std::vector<Sample>& samples, const Sample& sample, std::int64_t every_ms,
                      std::size_t keep) {
-  // Half a period of slack: timers are not exact.
+  // Accept a sample up to half a second early, because the sampling timer is not exact.
   if (!samples.empty() && sample.time_ms - samples.back().time_ms < every_ms - kSecond / 2) return;
   samples.reserve(keep);
   if (samples.size() == keep) samples.erase(samples.begin());

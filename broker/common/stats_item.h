@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rates of one counter over the last minute, hour and day, from samples, as RocketMQ reports them
-// (code 315): every 10 s for the minute, every 10 min for the hour, every hour for the day.
+// Computes the rates of one counter for VIEW_BROKER_STATS_DATA. As in RocketMQ, it keeps a sample
+// every 10 s for the last minute, every 10 min for the last hour, and every hour for the last day.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@ namespace gantry::broker {
 struct StatsWindow {
   std::int64_t sum = 0;
   double tps = 0;
-  double avgpt = 0;  // sum per recorded event
+  double avgpt = 0;  // `sum` divided by the number of events
 };
 
 class StatsItem {
@@ -20,12 +20,13 @@ class StatsItem {
   // The memory of an item with a full day of samples, including its key.
   static constexpr std::size_t kBytes = 2800;
 
-  // Call every 10 s with the counter's value and the number of events that made it.
+  // Call this every 10 s. `value` is the counter's total, and `times` is how often it was
+  // increased.
   void sample(std::int64_t now_ms, std::int64_t value, std::int64_t times);
   StatsWindow minute() const { return window(minute_); }
   StatsWindow hour() const { return window(hour_); }
   StatsWindow day() const { return window(day_); }
-  // Events a second over the last `seconds`, 10 to 600.
+  // Returns the counter's increase per second over the last `seconds`, which must be 10 to 600.
   double rate(std::int64_t seconds) const;
 
  private:
@@ -37,7 +38,7 @@ class StatsItem {
                    std::size_t keep);
 
   std::vector<Sample> minute_, hour_, day_;
-  std::vector<Sample> recent_;  // every 10 s, ten minutes
+  std::vector<Sample> recent_;  // the samples of the last ten minutes, 10 s apart
 };
 
 }  // namespace gantry::broker

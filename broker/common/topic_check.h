@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Authorizes a request for a topic that only the message names. An empty function allows all.
+// A callback that checks a client's permission on a topic, for requests whose topic is known only
+// from the message itself. An empty function allows every topic.
 #pragma once
 
 #include <functional>

@@ -21,7 +21,8 @@ inline std::size_t json_bytes(const protocol::TopicConfig& topic) {
          kMappedQueueBytes * topic.mapping->curr_id_map.size();
 }
 
-// Takes time in proportion to `bytes_max`, however many topics there are.
+// Returns whether the topics fit into `bytes_max` bytes of JSON. It stops counting at that limit,
+// so a huge table does not make it slow.
 inline bool fit_into(const state::TopicTable& topics, std::size_t bytes_max) {
   std::size_t bytes = 0;
   for (const protocol::TopicConfig* topic : topics.all()) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs held requests that have been woken. They run at the end of the loop iteration, so that one
-// response carries all of its messages. They run in batches, because one message may wake every
-// held request. Log shard only.
+// Runs long-polling requests that new messages have woken. They run at the end of the event loop
+// iteration, so that one response carries all messages that arrived in that iteration. They run in
+// batches, because one message may wake every waiting request. Log shard only.
 #pragma once
 
 #include <algorithm>
@@ -23,8 +23,10 @@ template <class Held>
 class WakeupQueue final : private runtime::IterationHook {
  public:
   static constexpr std::size_t kPerIteration = 500;
-  static constexpr std::int64_t kIterationUs = 5000;  // large responses take long
-  // Above that, requests that find nothing should not be held again.
+  // A batch also has a time limit, because large responses take long to build.
+  static constexpr std::int64_t kIterationUs = 5000;
+  // Once this many woken requests are queued, a request that finds no messages should be answered
+  // instead of going back to long polling.
   static constexpr std::size_t kBackpressureThreshold = 50 * kPerIteration;
 
   WakeupQueue(runtime::Loop& loop, const Clock& clock, std::function<void(Held)> run)

@@ -21,7 +21,7 @@ namespace gantry::broker {
 class BrokerStats;
 
 struct MessagingContext {
-  const config::BrokerConfig& config;  // its values may change between two tasks
+  const config::BrokerConfig& config;  // may change between event loop tasks
   Clock& clock;
   io::FileSystem& files;
   runtime::Loop& loop;
@@ -29,9 +29,12 @@ struct MessagingContext {
   tier::History& history;  // reads offloaded messages
   Lifecycle& lifecycle;
   BrokerStats& stats;
-  const protocol::RecordHost& store_host;  // goes into records and message ids: see StoreHost
-  bool& refuses_messages;                  // set by Maintenance while no other member can lead
-  net::BufferBudget* buffers = nullptr;    // limits the responses to all clients; may be null
+  // The broker address that is written into records and message ids.
+  const protocol::RecordHost& store_host;
+  // Whether sends are rejected. Maintenance mode sets this while no other member can become leader.
+  bool& refuses_messages;
+  // Limits the memory of the responses to all clients. May be null.
+  net::BufferBudget* buffers = nullptr;
 };
 
 }  // namespace gantry::broker

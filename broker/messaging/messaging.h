@@ -43,8 +43,9 @@ class Messaging final : private LifecycleListener {
   // Drops the counters of deleted topics and groups. The owner calls it periodically.
   void forget_deleted();
 
-  // A service uses only those above it. Two callbacks point the other way: lite events wake POP
-  // consumers, and an upload starts retention.
+  // Each service depends on the services declared before it. Two callbacks reach later services:
+  // `lite_events` wakes consumers that wait in `pops`, and `tiering` runs `retention` after an
+  // upload.
   Quotas quotas{context_};
   GroupResolver groups{context_, quotas.creations};
   LitePlaces lite_places{context_};
@@ -62,7 +63,9 @@ class Messaging final : private LifecycleListener {
   ConsumerOffsets offsets{context_, groups, clients, stale_offsets};
   LagService lag{context_, clients, offsets, lite_lags};
   Scheduler scheduler{context_.loop};
-  // Delay levels start before timers, so they come first. Only relocation uses `timers`.
+  // `delays` must start before `timers`, so it is declared first. Passing the unconstructed
+  // `timers` is safe, because `delays` uses it only later, to move messages out of old CommitLog
+  // files.
   DelayDelivery delays{context_, appender, timers, scheduler};
   TimerDelivery timers{context_, appender, scheduler};
   Transactions transactions{context_, appender, clients, scheduler};

@@ -21,11 +21,12 @@ struct Reading {
   std::vector<LogPosition> positions;
   std::function<bool(const protocol::RecordView&)> wanted;
   std::move_only_function<void(FoundMessages)> done;
-  std::size_t next = 0;  // in `positions`
+  std::size_t next = 0;  // the index in `positions` of the next record to read
   FoundMessages found{};
 };
 
-// A lookup keeps all that it reads, wanted or not, so each one reads only a part.
+// Reads the remaining positions. A LogLookup keeps a copy of every record that it reads, so a new
+// lookup is started after kLookupBytesMax bytes to bound the memory.
 void read_on(MessagingContext& context, const std::shared_ptr<Reading>& reading) {
   look_up_messages(context,
                    [&context, reading, bytes_read = std::size_t{0}](LogLookup& lookup) mutable {
@@ -39,7 +40,7 @@ void read_on(MessagingContext& context, const std::shared_ptr<Reading>& reading)
                        }
                        const auto bytes = lookup.record(reading->positions[reading->next]);
                        if (!lookup.complete()) return;
-                       if (!bytes) continue;  // deleted since, or corrupt (which is logged)
+                       if (!bytes) continue;  // the record is deleted or corrupt
                        bytes_read += bytes->size();
                        const auto record = protocol::decode_record(*bytes);
                        if (!record || !reading->wanted(*record) || is_expired(context, *record))
@@ -60,7 +61,8 @@ struct KeySearch {
 
 Result<void> search_key_page(MessagingContext& context, std::shared_ptr<KeySearch> search);
 
-// The index holds only hashes, so a whole page may belong to other topics.
+// Reads one page of key index results, and requests the next page if no record matches. The index
+// holds only hashes, so a whole page may belong to other topics.
 void read_key_page(MessagingContext& context, const std::shared_ptr<KeySearch>& search,
                    index::KeyQueryResult page) {
   const bool is_full = !page.positions.empty() && page.positions.size() == search->query.max;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages by key and by position, as consumers would get them. Log shard only.
+// Finds messages by key or position, in the format that consumers receive. Log shard only.
 #pragma once
 
 #include <functional>
@@ -26,12 +26,12 @@ Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
                     std::function<bool(const protocol::RecordView&)> may_read,
                     std::move_only_function<void(const FoundMessages&)> done);
 
-// Finds one record, or none.
+// Passes the message at `position` to `done`. The result is empty if there is no such message.
 void find_at(MessagingContext& context, LogPosition position,
              std::move_only_function<void(const FoundMessages&)> done);
 
-// Adds the offloaded matches of `query` to those of the local log, which are at `positions`. `done`
-// gets the `wanted` records in order, as many as fit into a response.
+// Reads the local matches at `positions`, followed by the matches of `query` in the bucket. `done`
+// gets the records that `wanted` accepts, in order, as many as fit into a response.
 void read_matches(MessagingContext& context, tier::MessageQuery query,
                   std::vector<LogPosition> positions,
                   std::function<bool(const protocol::RecordView&)> wanted,

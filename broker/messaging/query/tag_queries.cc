@@ -43,7 +43,8 @@ Verdict TagQueries::find(TagQuery query, WhenFound done) {
   return {};
 }
 
-// Store times increase with log positions, so one queue yields a range that holds for all.
+// Converts the query's time range to CommitLog positions. Store times increase with positions, so
+// the range found in the topic's longest queue is valid for all of its queues.
 index::LogRange TagQueries::range_of(LogLookup& lookup, const TagQuery& query) const {
   index::LogRange range{LogPosition(0), query.below};
   index::ConsumeQueue* longest = nullptr;
@@ -103,20 +104,21 @@ void TagQueries::read(Id id, std::vector<LogPosition> positions) {
   };
   const tier::MessageQuery offloaded{query.topic,    query.tag,    true,       query.max,
                                      query.begin_ms, query.end_ms, query.below};
-  read_matches(
-      context_, offloaded, std::move(positions), wanted,
-      lifetime_.guard([this, id, more, reached](FoundMessages found) {
-        Search& search = searches_.at(id);
-        if (found.records.empty() && more && !found.failure) {  // other tags with the same hash
-          search.range.end = reached;
-          return search_queues(id);
-        }
-        const replog::Log& log = context_.storage.log();
-        found.last = {log.last_store_time_ms(), log.committed()};
-        WhenFound done = std::move(search.done);
-        searches_.erase(id);
-        done(found);
-      }));
+  read_matches(context_, offloaded, std::move(positions), wanted,
+               lifetime_.guard([this, id, more, reached](FoundMessages found) {
+                 Search& search = searches_.at(id);
+                 // All candidates were rejected, for example because of tag hash collisions. Search
+                 // older messages.
+                 if (found.records.empty() && more && !found.failure) {
+                   search.range.end = reached;
+                   return search_queues(id);
+                 }
+                 const replog::Log& log = context_.storage.log();
+                 found.last = {log.last_store_time_ms(), log.committed()};
+                 WhenFound done = std::move(search.done);
+                 searches_.erase(id);
+                 done(found);
+               }));
 }
 
 }  // namespace gantry::broker

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages by tag, as consumers would get them. A thread of its own searches the consume queues
-// (index/tag_search.h) for one query after the other. Log shard only.
+// Finds messages by tag, in the format that consumers receive. A worker thread searches the consume
+// queues (index/tag_search.h), one query at a time. Call this class only on the log shard.
 #pragma once
 
 #include <atomic>
@@ -26,10 +26,12 @@ struct TagQuery {
   std::string topic;
   std::string tag;
   std::size_t max = index::kKeyQueryMax;
-  std::int64_t begin_ms = 0;  // store time, both ends included
+  std::int64_t begin_ms = 0;  // store times in [begin_ms, end_ms] match
   std::int64_t end_ms = std::numeric_limits<std::int64_t>::max();
-  LogPosition below = index::kLogPositionMax;                   // the end of the previous page
-  std::function<bool(const protocol::RecordView&)> may_read{};  // empty: every message
+  // Only messages before this position match. For paging, pass the previous page's last position.
+  LogPosition below = index::kLogPositionMax;
+  // Decides whether the client may read a message. An empty function allows every message.
+  std::function<bool(const protocol::RecordView&)> may_read{};
 };
 
 class TagQueries {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rules of light message queues (docs/adr/0038-light-message-queues.md). They share the table,
-// the offsets and the reader of lite topics. Log shard only.
+// The rules of light message queues (docs/adr/0038-light-message-queues.md). These queues use the
+// same LiteTable, consumer offset storage and LiteReader as lite topics. Log shard only.
 #pragma once
 
 #include <expected>
@@ -19,15 +19,17 @@ inline bool is_light_queue(const MessagingContext& context, std::string_view nam
          context.storage.proposals().find_topic(name) == nullptr;
 }
 
-// Statistics have one entry for all of these queues, and one for all of their groups.
+// Returns the name under which statistics count a topic or group. All light message queues share
+// one name, and so do their consumer groups.
 inline std::string_view statistics_name(const MessagingContext& context, std::string_view name) {
   const bool is_light = context.config.enable_lmq && protocol::has_light_prefix(name);
   return is_light ? protocol::kLightPrefix : name;
 }
 
-// Retries and dead letters do not enter the queues that they name.
+// Messages in retry, dead-letter and system topics never enter light message queues, even if their
+// properties ask for it.
 bool can_feed_light_queues(std::string_view topic);
-// Whether new messages of this topic go to the queues that they name.
+// Whether new messages of `topic` also enter the light message queues listed in their properties.
 bool dispatches_to_light_queues(const MessagingContext& context, std::string_view topic);
 
 }  // namespace gantry::broker

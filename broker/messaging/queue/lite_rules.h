@@ -21,7 +21,7 @@ inline std::string_view attribute(const Attributes& attributes, std::string_view
   return found == attributes.end() ? std::string_view() : found->second;
 }
 
-// The topic whose lite topics the group consumes; empty: it consumes none.
+// Returns the topic whose lite topics the group consumes, or "" for an ordinary group.
 inline std::string_view lite_topic_of(const protocol::SubscriptionGroupConfig& group) {
   return attribute(group.attributes, "lite.bind.topic");
 }

@@ -16,17 +16,18 @@ namespace gantry::broker {
 
 enum class QueueKind : std::uint8_t { kTopic, kRetryTopic, kStaticTopic, kLiteTopic, kLightQueue };
 
-// Valid until the task ends or the topics change.
+// A resolved queue name. It is valid until the event loop task ends or the topic table changes.
 struct NamedQueue {
   const MessagingContext& context;
   std::string_view name;
   QueueKind kind;
-  const protocol::TopicConfig& config;  // all linked queues share one
+  // All lite topics and light message queues share one placeholder configuration.
+  const protocol::TopicConfig& config;
 
   // A linked queue is a list of records of other topics. LiteReader reads it, and the retention of
   // those topics applies. The other kinds have consume queues and a retention of their own.
   bool is_linked() const { return kind == QueueKind::kLiteTopic || kind == QueueKind::kLightQueue; }
-  // Including those that can only be read or only be written.
+  // The count includes read-only and write-only queues.
   std::int32_t queue_count() const {
     return std::max(config.read_queue_nums, config.write_queue_nums);
   }
@@ -36,13 +37,14 @@ struct NamedQueue {
   protocol::QueueSubjects subjects() const { return protocol::subjects_of(name); }
 };
 
-// A linked queue exists even without messages. A topic of the same name takes precedence.
+// Lite topics and light message queues resolve even if they have no messages. A topic of the same
+// name takes precedence.
 std::optional<NamedQueue> resolve_queue(const MessagingContext& context, std::string_view name);
 
-// Lite topics are consumed by subscription, so a request to consume cannot name one.
+// Rejects a pull or pop that names a lite topic. Consumers must subscribe to lite topics instead.
 Verdict check_direct_consumer(const NamedQueue& queue);
 
-// Removes a linked queue with all messages that it has so far, and with its consumer offsets.
+// Deletes a lite topic or light message queue, with its current messages and consumer offsets.
 void delete_linked_queue(const NamedQueue& queue, WhenDone done);
 
 }  // namespace gantry::broker

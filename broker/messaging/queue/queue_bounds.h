@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which offsets a queue has, whether it is a topic's, a lite topic's or a light message queue.
+// Finds the offset range of a topic's queue, a lite topic or a light message queue.
 #pragma once
 
 #include <algorithm>
@@ -16,10 +16,10 @@ namespace gantry::broker {
 struct QueueBounds {
   QueueOffset min, max;
   QueueOffset local_min;                 // the messages in [min, local_min) are in the bucket
-  index::ConsumeQueue* local = nullptr;  // null: it has no consume queue on this member
+  index::ConsumeQueue* local = nullptr;  // null if this member has no such consume queue
 };
 
-// Messages that wait in a system topic stay in the local log.
+// The system topics for delayed messages, timers and transactions are never offloaded.
 inline bool is_offloaded_topic(std::string_view topic) {
   return topic != state::kScheduleTopic && topic != state::kTimerTopic &&
          topic != state::kTransHalfTopic && topic != state::kTransOpHalfTopic;
@@ -29,20 +29,23 @@ inline bool is_offloaded_topic(std::string_view topic) {
 inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
                                                std::string_view topic, std::int32_t queue_id) {
   const state::StateMachine& state = context.storage.state();
-  // Apache RocketMQ may have left files of a light message queue, which are not read.
+  // A store from Apache RocketMQ may have consume queues for light message queues. Ignore them.
   index::ConsumeQueue* const queue =
       is_light_queue(context, topic) ? nullptr : context.storage.queues().find(topic, queue_id);
   QueueBounds bounds;
   bounds.local = queue;
   if (queue != nullptr) {
-    // Damaged entries before min() may lead to messages that are not in the bucket.
+    // Damaged consume queue entries below min() still count as local, because their messages may
+    // not be in the bucket.
     const index::OffsetRange& damage = queue->damage();
     bounds.local_min = damage.empty() ? queue->min() : std::min(queue->min(), damage.from);
     bounds.max = queue->max();
   } else if (const auto* lite = queue_id == 0 ? state.lites().find_queue(topic) : nullptr) {
     return QueueBounds{lite->begin(), lite->end(), lite->begin()};
   }
-  if (bounds.local_min == bounds.max) {  // this member may never have seen its messages
+  // The queue is empty on this member, which may never have stored its messages. The replicated
+  // state may still know the queue's end offset.
+  if (bounds.local_min == bounds.max) {
     const auto& ends = state.topics().queue_ends(topic);
     const auto end = ends.find(queue_id);
     if (end == ends.end() && queue == nullptr) return std::nullopt;

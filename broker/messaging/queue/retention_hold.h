@@ -23,10 +23,10 @@ class RetentionHold {
   virtual ~RetentionHold() = default;
   // Describes the held records for operators, such as "open transactions".
   virtual std::string_view needs() const = 0;
-  // The oldest position below `limit` that it needs.
+  // Returns the position of the oldest record below `limit` that this service still needs.
   virtual std::optional<LogPosition> needed_before(LogPosition limit) const = 0;
-  // Appends the needed records below `limit` again, or releases them, where possible. Calls `done`
-  // after trying all of them.
+  // Tries to copy each needed record below `limit` to the end of the CommitLog, or to stop
+  // depending on it. Calls `done` after trying all such records.
   virtual void relocate(LogPosition limit, std::move_only_function<void()> done) = 0;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a record that was read at a position of a client's choice is a message at all. The body
-// of a message can look like a record, with any topic and any properties.
+// Checks that the record at a client-supplied position is a real message. The position could point
+// into a message body that imitates a record, with any topic and any properties.
 #pragma once
 
 #include "broker/common/log_lookup.h"
@@ -9,7 +9,7 @@
 
 namespace gantry::broker {
 
-// As look_up(), also for offloaded messages.
+// Calls look_up() with a LogLookup that reads both local and offloaded messages.
 inline void look_up_messages(MessagingContext& context,
                              std::move_only_function<void(LogLookup&)> pass,
                              HistoryUse use = HistoryUse::kRequired) {

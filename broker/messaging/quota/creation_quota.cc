@@ -103,7 +103,8 @@ Verdict CreationQuota::check(std::string_view user, QuotaKind kind,
                              ->refusal(protocol::ResponseCode::kNoPermission, limit));
 }
 
-// Without a user the command changes nothing, but it tells when the names are committed.
+// set_creator() is proposed even with an empty user. It then changes nothing, but its callback
+// signals that the new topics or groups are committed and can leave pending_.
 void CreationQuota::note(std::string_view user, QuotaKind kind,
                          std::span<const std::string> names) {
   Pending created{

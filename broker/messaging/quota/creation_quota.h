@@ -19,7 +19,8 @@ class CreationQuota {
       : context_(context), accounts_(accounts) {}
   ~CreationQuota() { lifetime_.end(); }
 
-  // `kind`: kTopic or kGroup. None of `names` exists yet.
+  // Checks whether the quotas let `user` create `names`, which must not exist yet. `kind` is kTopic
+  // or kGroup.
   Verdict check(std::string_view user, protocol::QuotaKind kind,
                 std::span<const std::string> names);
   // Charges `names` to the quotas. Call it after proposing their creation.
@@ -41,7 +42,7 @@ class CreationQuota {
 
   MessagingContext& context_;
   QuotaAccounts& accounts_;
-  std::list<Pending> pending_;  // until they are committed
+  std::list<Pending> pending_;  // creations that are proposed but not yet committed
   Lifetime lifetime_;
 };
 

@@ -18,23 +18,28 @@
 
 namespace gantry::broker {
 
-// The total usage of all names under one quota, for metrics.
+// The total usage of all users, topics or groups that one quota covers. Metrics report it.
 struct QuotaUsage {
-  std::array<std::uint64_t, protocol::kQuotaRates> used{};  // by QuotaLimit
-  std::uint64_t delayed = 0, refused = 0;                   // requests
+  std::array<std::uint64_t, protocol::kQuotaRates> used{};  // indexed by QuotaLimit
+  std::uint64_t delayed = 0, refused = 0;                   // numbers of requests
 };
 
-// The progress of one of an account's lines; see ReadQuota.
+// Consumers that wait for an account's tokens get increasing sequence numbers from ReadQuota. This
+// struct records how far ReadQuota has got in serving them.
 struct LineProgress {
-  std::uint64_t called = 0;   // every place below it has had its turn, or missed it
-  bool may_overdraw = false;  // for one reader that has missed its turn
+  // Consumers with a lower sequence number have been served, or were absent when they were next.
+  std::uint64_t called = 0;
+  // Whether one consumer that was absent may now be served even though the account has no tokens.
+  bool may_overdraw = false;
 };
 
-// The names under a prefix share an account. Under the default, each name has its own.
+// Holds the token buckets and connections that count against a quota. All names that match a prefix
+// quota share one account. Under the default quota, each user, topic or group has its own.
 class QuotaAccount {
  public:
   const protocol::Quota& quota() const { return quota_; }
-  std::uint64_t number() const { return number_; }  // in the order of creation
+  // Accounts are numbered in the order of their creation.
+  std::uint64_t number() const { return number_; }
   QuotaUsage& usage() { return *usage_; }
   LineProgress& progress(bool is_cold) { return is_cold ? cold_progress_ : progress_; }
 
@@ -43,11 +48,12 @@ class QuotaAccount {
   void take(protocol::QuotaLimit limit, std::int64_t tokens, std::int64_t now_us);
   std::int64_t debt_us(protocol::QuotaLimit limit, std::int64_t now_us);
 
-  // Both return whether the connection is admitted. add_connection() stores `is_open`.
+  // add_connection() returns false at the connection limit. Otherwise it keeps `is_open`, to detect
+  // later that the connection has closed.
   bool knows_connection(std::uint64_t id) const { return connections_.contains(id); }
   bool add_connection(std::uint64_t id, std::function<bool()> is_open);
 
-  // Counts the refusal.
+  // Builds the error for exceeding `limit`, and increments usage().refused.
   Refusal refusal(protocol::ResponseCode code, protocol::QuotaLimit limit);
 
  private:
@@ -67,9 +73,11 @@ class QuotaAccounts {
  public:
   explicit QuotaAccounts(MessagingContext& context);
 
-  // Null: no quota applies, or the name is empty. Super users have only quotas that name them.
+  // Returns the quota for `name`, or null if no quota applies or `name` is empty. Super users are
+  // exempt from prefix and default quotas.
   const protocol::Quota* match(protocol::QuotaKind kind, std::string_view name) const;
-  // The account stays for as long as somebody holds it.
+  // Finds or creates the account for `name`; returns null if no quota applies. An account is never
+  // evicted while a caller holds the pointer.
   std::shared_ptr<QuotaAccount> find(protocol::QuotaKind kind, std::string_view name);
   // Reloads the limits of a held account, whose quota may have been changed or deleted.
   void refresh(QuotaAccount& account) const;
@@ -79,7 +87,9 @@ class QuotaAccounts {
   void sweep();
 
   MessagingContext& context_;
-  const std::size_t accounts_max_;  // of one kind; further names share the default's account
+  // The account limit per QuotaKind. Beyond it, new names under the default quota share one
+  // account.
+  const std::size_t accounts_max_;
   std::uint64_t created_ = 0;
   std::array<StringMap<std::shared_ptr<QuotaAccount>>, protocol::kQuotaKindNames.size()> accounts_;
   std::map<std::pair<protocol::QuotaKind, std::string>, std::shared_ptr<QuotaUsage>> usages_;

@@ -23,7 +23,8 @@ std::int32_t lowered_to(double balance, std::int32_t most) {
   return static_cast<std::int32_t>(std::clamp(balance, 1.0, static_cast<double>(most)));
 }
 
-// The keys of the places of the reader's queue, and of the reader itself.
+// Returns two keys into ReadQuota::places_: one for the queue being read, and one for this consumer
+// of that queue.
 std::pair<std::uint64_t, std::uint64_t> place_keys(const ReadQuota::Line& line,
                                                    ReadQuota::Reader reader) {
   const std::uint64_t of_queue = hashed_key(line.account->number(), line.is_cold, reader.queue);
@@ -65,7 +66,9 @@ void ReadQuota::limit_by(const std::shared_ptr<QuotaAccount>& payer, const Quota
       payer->progress(is_cold) = {next_place_, true};
     }
   }
-  if (allowance.line) allowance.messages = 1;  // enough to see whether there is any
+  // A request that would have to wait for tokens reads one message, only to learn whether the queue
+  // has anything to deliver.
+  if (allowance.line) allowance.messages = 1;
 }
 
 ReadQuota::Allowance ReadQuota::allowance(const QuotaTicket& ticket, std::string_view user,
@@ -124,7 +127,8 @@ memory::Pool::Claim ReadQuota::claim(const Line& line, std::size_t bytes) {
   return claim;
 }
 
-// A consumer without a place takes that of its queue, which outlasts reconnects and rebalances.
+// Returns the reader's sequence number in the waiting line. A new consumer inherits the number
+// stored for its queue, so that a reconnect or rebalance does not send the queue to the back.
 std::uint64_t ReadQuota::place_of(const Line& line, Reader reader) {
   const auto [of_queue, own] = place_keys(line, reader);
   return places_.use(own, places_.use(of_queue, next_place_++));
@@ -146,8 +150,9 @@ void ReadQuota::wait(const Line& line, Waiter waiter) {
   }
 }
 
-// A reader that pauses between requests may be absent whenever there are tokens. After each regular
-// turn, one such reader may therefore overdraw the account by a message.
+// Resumes the first waiting request if the quota allows it. A consumer that pauses between requests
+// could starve by being absent whenever tokens are available. So after each request served with
+// tokens, one consumer that was passed over may overdraw the account by a message.
 bool ReadQuota::serve_next(const Line& line) {
   const auto found = lines_.find(line);
   if (found == lines_.end()) return false;
@@ -168,7 +173,8 @@ bool ReadQuota::serve_next(const Line& line) {
   return true;
 }
 
-// A request that is resumed may join another line, and its response may end a session.
+// Iterates over a copy of the keys, because resuming a request can change lines_: the request may
+// wait for another account, or its response may end a session.
 void ReadQuota::serve_lines() {
   std::vector<Line> lines;
   for (const auto& entry : lines_) lines.push_back(entry.first);

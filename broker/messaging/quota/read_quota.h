@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits pulls and pops. A request that has found messages, but no tokens, waits in the line of
-// that account, first come, first served. A reader whose request times out keeps its place for its
-// next request. Log shard only.
+// Limits the rate of pulls and pops. If a request finds messages but a quota account has no tokens,
+// the request waits in that account's first-come, first-served line. A consumer whose request times
+// out keeps its place in the line for its next request. Log shard only.
 #pragma once
 
 #include <map>
@@ -18,8 +18,8 @@ namespace gantry::broker {
 
 // The quota state of one request.
 struct QuotaTicket {
-  // A bit for each line that it has stood in. It does not wait there again, or two busy lines could
-  // pass it back and forth for ever.
+  // Holds the Line::bit() of each waiting line that the request has been through. The request skips
+  // those lines from then on; otherwise two busy lines could pass it back and forth forever.
   std::uint8_t passed = 0;
 };
 
@@ -29,7 +29,7 @@ class ReadQuota final : private LifecycleListener {
     std::shared_ptr<QuotaAccount> account;
     bool is_cold = false;
 
-    // Not by address, so that equal runs serve the lines in the same order.
+    // Compares account numbers rather than pointers, so that the serving order is deterministic.
     bool operator<(const Line& other) const {
       return std::pair(account->number(), is_cold) <
              std::pair(other.account->number(), other.is_cold);
@@ -37,19 +37,23 @@ class ReadQuota final : private LifecycleListener {
     std::uint8_t bit() const;
   };
   struct Allowance {
-    std::array<std::shared_ptr<QuotaAccount>, 3> payers;   // each may be null
-    std::int32_t messages = INT32_MAX, bytes = INT32_MAX;  // at least 1
+    // The accounts of the user, the topic and the group. Each may be null.
+    std::array<std::shared_ptr<QuotaAccount>, 3> payers;
+    // The most that the request may read. Both limits are at least 1.
+    std::int32_t messages = INT32_MAX, bytes = INT32_MAX;
     std::optional<Line> line, cold_line;
-    bool has_sources = false;  // the records belong to other topics, which pay too
+    // True for a light message queue. The topics that its messages were sent to are charged too.
+    bool has_sources = false;
 
-    // The line in which a request that has found messages must wait, or null if it may proceed.
+    // Returns the line in which a request that has found messages must wait for tokens, or null if
+    // it may proceed. `is_cold` means that the messages are offloaded or too old to be in memory.
     const Line* line_for(bool is_cold) const {
       return line ? &*line : is_cold && cold_line ? &*cold_line : nullptr;
     }
   };
-  // Identifies successive requests, by hashed_key().
+  // Identifies a consumer of a queue across its requests. Both fields are hashed_key() values.
   struct Reader {
-    std::uint64_t queue = 0;  // with the group
+    std::uint64_t queue = 0;  // the hash covers the queue and the consumer group
     std::uint64_t consumer = 0;
   };
   struct Waiter {
@@ -58,15 +62,16 @@ class ReadQuota final : private LifecycleListener {
     std::string group;
     std::int64_t deadline_ms = 0;  // by the monotonic clock
     memory::Pool::Claim claim;
-    std::move_only_function<void(bool has_turn)> resume;  // false on timeout
+    // Continues the request. The argument is true if it may read now, and false if it timed out.
+    std::move_only_function<void(bool has_turn)> resume;
   };
 
   ReadQuota(MessagingContext& context, QuotaAccounts& accounts);
 
   Allowance allowance(const QuotaTicket& ticket, std::string_view user, std::string_view topic,
                       std::string_view group);
-  // Applies the quotas of the topics that a read of a light message queue has found. True: the
-  // allowance is lower now, so read again.
+  // Applies the quotas of the topics of `records`, which were read from a light message queue.
+  // Returns true if that lowered `allowance`; the caller must then repeat the read.
   bool limit_by_sources(const QuotaTicket& ticket, std::string_view records, Allowance& allowance);
   void charge(const Allowance& allowance, std::int64_t messages, std::string_view records,
               bool is_cold);
@@ -74,10 +79,12 @@ class ReadQuota final : private LifecycleListener {
   // Reserves memory for a waiter. If too many wait, counts a rejection and returns null.
   memory::Pool::Claim claim(const Line& line, std::size_t bytes);
   void wait(const Line& line, Waiter waiter);
-  // Takes a place in the line without waiting. True: the turn of that place has come.
+  // Reserves the reader's place in the waiting line without queuing a request. Returns true if the
+  // line has already advanced past that place and the reader may be served now.
   bool is_due(const Line& line, Reader reader);
 
-  // The groups that wait, or have waited in the last seconds, with the subject of the quota.
+  // Maps each group that a quota has recently delayed to a label of that quota, such as "topic
+  // orders".
   std::map<std::string, std::string, std::less<>> throttled() const;
 
  private:
@@ -100,10 +107,11 @@ class ReadQuota final : private LifecycleListener {
   MessagingContext& context_;
   QuotaAccounts& accounts_;
   memory::Pool memory_;
-  std::map<Line, std::multimap<std::uint64_t, Waiter>> lines_;  // by place
+  // The waiting requests of each line, keyed by the sequence number that decides their order.
+  std::map<Line, std::multimap<std::uint64_t, Waiter>> lines_;
   RecentTable<std::uint64_t> places_;
   std::uint64_t next_place_ = 0;
-  std::map<std::string, Throttling, std::less<>> throttled_;  // by group
+  std::map<std::string, Throttling, std::less<>> throttled_;  // keyed by group name
   std::unique_ptr<runtime::Timer> turn_timer_, timeout_timer_;
 };
 

@@ -34,7 +34,8 @@ Verdict SendQuota::check(const Payers& payers, const protocol::RecordHost& sende
     for (const protocol::QuotaLimit limit : kSendLimits) {
       const std::int64_t debt_us = payer ? payer->debt_us(limit, now_us) : 0;
       if (debt_us < kSendDebtMaxUs) continue;
-      // A flood keeps the debt at that limit. The rest is reserved for senders that owe nothing.
+      // A flooding sender keeps the account's debt at kSendDebtMaxUs. So that it cannot lock others
+      // out, a sender whose earlier messages are paid for may raise the debt up to kSendDelayMaxUs.
       if (debt_us >= kSendDelayMaxUs ||
           repaid_us_.value_or(sender_key(payer.get(), sender), 0) > now_us) {
         return std::unexpected(payer->refusal(protocol::ResponseCode::kFlowControl, limit));

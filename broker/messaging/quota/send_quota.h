@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits sends: a message is stored at once, and its response waits until the debt is repaid. Only
-// a sender that does not wait for responses is refused. Log shard only.
+// Limits the send rate. A message over the quota is stored at once and puts the token bucket into
+// debt; the response is delayed until the debt is repaid. Sends are refused only if the debt keeps
+// growing, as when a sender does not wait for responses. Log shard only.
 #pragma once
 
 #include <map>
@@ -22,7 +23,8 @@ class SendQuota final : private LifecycleListener {
 
   Payers payers(std::string_view user, std::string_view topic);
   Verdict check(const Payers& payers, const protocol::RecordHost& sender) const;
-  // Returns when the response is due, by the monotonic clock; 0: at once.
+  // Charges a send to `payers`. Returns the monotonic time in microseconds at which to respond, or
+  // 0 to respond at once.
   std::int64_t charge(const Payers& payers, const protocol::RecordHost& sender,
                       std::int64_t messages, std::int64_t bytes);
 
@@ -36,9 +38,11 @@ class SendQuota final : private LifecycleListener {
 
   MessagingContext& context_;
   QuotaAccounts& accounts_;
-  std::multimap<std::int64_t, runtime::Loop::Task> responses_;  // by when they are due
+  // The delayed responses, keyed by their due time in microseconds.
+  std::multimap<std::int64_t, runtime::Loop::Task> responses_;
   std::unique_ptr<runtime::Timer> timer_;
-  RecentTable<std::int64_t> repaid_us_;  // when a sender's last message to an account is paid for
+  // Maps a hash of (account, sender) to the time when the debt of the sender's last send is repaid.
+  RecentTable<std::int64_t> repaid_us_;
   bool has_stopped_ = false;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A token bucket that holds one second of its rate, starts full, and may go into debt.
+// A token bucket that holds one second's worth of tokens, starts full, and may go into debt.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,8 @@ namespace gantry::broker {
 
 class TokenBucket {
  public:
-  // The rate is given each time, so that a changed one also repays old debts.
+  // Refills and returns the tokens. Every call passes the rate, so that a changed quota also
+  // applies to existing debt.
   double balance(std::int64_t per_second, std::int64_t now_us) {
     const auto rate = static_cast<double>(per_second);
     tokens_ = std::min(rate, tokens_ + rate * static_cast<double>(now_us - at_us_) / 1e6);
@@ -20,7 +21,7 @@ class TokenBucket {
   void take(std::int64_t tokens, std::int64_t per_second, std::int64_t now_us) {
     tokens_ = balance(per_second, now_us) - static_cast<double>(tokens);
   }
-  // How long it takes to repay the debt; 0: there is none.
+  // Returns the time until the balance is back at zero, or 0 if the balance is not negative.
   std::int64_t debt_us(std::int64_t per_second, std::int64_t now_us) {
     const double debt = std::max(0.0, -balance(per_second, now_us));
     return static_cast<std::int64_t>(1e6 * debt / static_cast<double>(per_second));

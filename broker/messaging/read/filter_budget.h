@@ -9,15 +9,15 @@ namespace gantry::broker {
 
 class FilterBudget {
  public:
-  // To read the queues for one pull or pop.
+  // Allows 1 ms for reading the queues of one pull or pop.
   static FilterBudget for_request() { return FilterBudget(1'000'000); }
-  // To find the waiting requests that want the messages of one commit.
+  // Allows 5 ms for matching newly committed messages against the filters of waiting requests.
   static FilterBudget for_commit() { return FilterBudget(5'000'000); }
 
   void spend_ns(std::size_t ns) { spent_ns_ += ns; }
-  // A queue entry or a waiting request was looked at.
+  // Charges the cost of examining one consume queue entry or one waiting request.
   void spend_on_look() { spend_ns(16); }
-  // A record was read but not delivered.
+  // Charges the cost of reading a record that the filter then rejected.
   void spend_on_record(std::size_t bytes) { spend_ns(100 + bytes / 4); }
   bool is_spent() const { return spent_ns_ >= limit_ns_; }
 

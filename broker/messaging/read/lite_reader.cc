@@ -15,7 +15,8 @@ namespace {
 
 constexpr LogPosition kNoRecord = state::LiteMessage::kNoPrevious;
 
-// No earlier record is a retained message of the light message queue.
+// Returns the lowest position retained by any of `sources`, the topics that feed a light message
+// queue. The queue has no messages before that position.
 LogPosition sources_retained_from(const state::StateMachine& state, state::SourceTopics sources) {
   if (!sources.is_known()) return state.retained_from();
   LogPosition from(INT64_MAX);
@@ -57,7 +58,8 @@ PullResult LiteReader::read(std::string_view queue, QueueOffset offset, std::uin
     result.next_begin = lite->begin();
     return result;
   }
-  // After a snapshot, a follower's table is ahead of its log. Those records are not gone.
+  // After installing a snapshot, a follower may know of messages that its CommitLog lacks so far.
+  // Report "no new messages", so that the consumer does not skip them as deleted.
   if (!context_.storage.leading() && lite->last() >= context_.storage.log().committed()) {
     result.status = PullStatus::kOffsetOverflowOne;
     result.next_begin = offset;
@@ -118,7 +120,8 @@ LiteReader::Place LiteReader::step_back(std::string_view queue, const state::Lit
   return before;
 }
 
-// Sets next_begin to the first message that can be read. False: something has to be fetched first.
+// Collects the positions of the records to read in way_, and sets result.next_begin to the first
+// readable offset. Returns false if result.missing must be fetched first.
 bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, QueueOffset offset,
                           PullResult& result) {
   constexpr std::size_t kLinksMax = 8192;
@@ -131,7 +134,8 @@ bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, 
   way_.clear();
   const Place newest = lite.place_behind(offset);
   for (Place at = newest; at.position >= begin && at.offset >= offset;) {
-    way_.resize(static_cast<std::size_t>(newest.offset - at.offset), kNoRecord);  // erased ones
+    // Fill in kNoRecord for the offsets of erased messages.
+    way_.resize(static_cast<std::size_t>(newest.offset - at.offset), kNoRecord);
     way_.push_back(at.position);
     if (at.offset == offset) break;
     at = step_back(queue, lite, at, result);
@@ -152,7 +156,7 @@ void LiteReader::gather(std::uint32_t max_messages, std::int64_t max_bytes, cons
     const auto record = find_record(way_.back(), result);
     if (result.missing) {
       if (result.messages == 0) return;
-      result.missing.reset();  // the next read begins with it
+      result.missing.reset();  // the next read will fetch this record
       break;
     }
     ++result.next_begin;

@@ -18,22 +18,25 @@
 
 namespace gantry::broker {
 
-// The position of the message before `record` in `queue`; nullopt: the record does not say.
+// Returns the position of the previous message in `queue`, or nullopt if `record` has no such link.
 std::optional<LogPosition> previous_in(std::string_view queue, const protocol::RecordView& record);
 
 class LiteReader {
  public:
   explicit LiteReader(MessagingContext& context) : context_(context) {}
 
-  using Wanted = std::function<bool(const protocol::RecordView&)>;  // empty: every message
-  // `queue`: see state::LiteTable::find_queue(). May return fewer messages than there are.
+  // A message filter. An empty function accepts every message.
+  using Wanted = std::function<bool(const protocol::RecordView&)>;
+  // `queue` is the name of a light message queue, or the protocol::lite_queue() name of a lite
+  // topic. The result may hold fewer messages than are available.
   PullResult read(std::string_view queue, QueueOffset offset, std::uint32_t max_messages,
                   std::int64_t max_bytes, const Wanted& is_wanted = {});
 
  private:
   using Place = state::LiteTopic::Place;
 
-  // The message before `from`; its position is kNoPrevious if none. May set result.missing.
+  // Returns the message before `from`, with the position kNoPrevious if there is no such message.
+  // Sets result.missing if data must be fetched first.
   Place step_back(std::string_view queue, const state::LiteTopic& lite, Place from,
                   PullResult& result);
   Place search_back(std::string_view queue, const state::LiteTopic& lite, Place erased,
@@ -43,15 +46,18 @@ class LiteReader {
   void gather(std::uint32_t max_messages, std::int64_t max_bytes, const Wanted& is_wanted,
               PullResult& result);
 
-  // Valid until the next call. Sets result.missing if it is not in memory.
+  // The returned view is valid until the next call. Sets result.missing if the record is not in
+  // memory.
   Result<protocol::RecordView> find_record(LogPosition position, PullResult& result);
 
   MessagingContext& context_;
-  tier::StoredRecord offloaded_;  // the last one that was found
+  // Keeps alive the offloaded record that find_record() returned last.
+  tier::StoredRecord offloaded_;
   // Caches the links of offloaded records, because the block cache may not hold a whole chain.
   std::map<std::pair<LogPosition, std::string>, Place> links_;
-  std::map<std::pair<LogPosition, std::string>, LogPosition>
-      searches_;  // how far back each has got
+  // Maps (position of an erased record, queue) to the position that the backward search for the
+  // previous message has reached.
+  std::map<std::pair<LogPosition, std::string>, LogPosition> searches_;
   std::string records_;
   std::vector<LogPosition> way_;  // the records to read, newest first
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which messages a subscription wants: by the hash of the tag, which the queue entry has, or by an
-// SQL92 expression over the properties, which only the record has. Clients check the tag's text
-// themselves.
+// Decides which messages match a subscription. A tag filter needs only the tag hash in the consume
+// queue entry; clients compare the tag's text themselves. An SQL92 filter needs the properties in
+// the record.
 #pragma once
 
 #include <algorithm>
@@ -24,9 +24,9 @@ namespace gantry::broker {
 
 class MessageFilter {
  public:
-  MessageFilter() = default;  // everything
+  MessageFilter() = default;  // matches every message
   explicit MessageFilter(const protocol::SubscriptionData& data) : all_(data.subscribes_all()) {
-    if (!all_) codes_.assign(data.code_set.begin(), data.code_set.end());  // ascending
+    if (!all_) codes_.assign(data.code_set.begin(), data.code_set.end());  // code_set is sorted
   }
   explicit MessageFilter(std::vector<std::int32_t> ascending_codes)
       : all_(false), codes_(std::move(ascending_codes)) {}
@@ -37,7 +37,7 @@ class MessageFilter {
     return all_ || std::ranges::binary_search(codes_, static_cast<std::int32_t>(tags_code));
   }
   bool needs_properties() const { return sql_ != nullptr; }
-  // The tier::tag_bit() of every tag that may match.
+  // Returns a bit mask that has the tier::tag_bit() of every tag that may match.
   std::int64_t tag_bits() const {
     std::int64_t bits = all_ ? -1 : 0;
     for (const std::int32_t code : codes_) bits |= tier::tag_bit(code);
@@ -60,7 +60,7 @@ class MessageFilter {
  private:
   bool all_ = true;
   std::vector<std::int32_t> codes_;
-  std::shared_ptr<const filter::SqlExpression> sql_;  // null: there is none
+  std::shared_ptr<const filter::SqlExpression> sql_;  // null unless this is an SQL92 filter
 };
 
 }  // namespace gantry::broker

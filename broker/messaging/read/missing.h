@@ -23,8 +23,8 @@ struct MissingEntries {
 using Missing =
     std::variant<replog::Log::Missing, replog::RunsToFetch, MissingEntries, tier::Piece>;
 
-// Reads it on another thread, then posts `fetched`, unless the log has been closed. Only a fetch
-// from the bucket reports a failure.
+// Loads `missing` on another thread, then posts `fetched` to the shard unless the CommitLog has
+// been closed. `fetched` receives errors of the bucket, but not errors of the local disk.
 void fetch_missing(MessagingContext& context, Missing missing,
                    std::move_only_function<void(const Result<void>&)> fetched);
 

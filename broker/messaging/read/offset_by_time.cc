@@ -9,7 +9,8 @@
 namespace gantry::broker {
 namespace {
 
-// Follows the links back from the next known position.
+// Finds a message of a lite topic or light message queue. It starts at a later message whose
+// position is known, and follows each record's link to its predecessor.
 std::optional<LogPosition> position_in_linked_queue(MessagingContext& context, LogLookup& lookup,
                                                     std::string_view queue, QueueOffset offset) {
   auto [at, position] = context.storage.state().lites().find_queue(queue)->place_behind(offset);
@@ -78,7 +79,7 @@ tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& look
   QueueOffset high = queue.max;
   while (low < high) {
     const QueueOffset middle = low + (high - low) / 2;
-    // A blank counts as the next message.
+    // If the offset `middle` has no readable message, compare the next message instead.
     const auto message = first_message_in(context, lookup, topic, queue_id, middle, high);
     if (!message && !lookup.complete()) return found;
     if (message && !is_past(message->position, message->store_ms)) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Offsets of queues by time. Log shard only.
+// Converts between queue offsets and store times. Log shard only.
 #pragma once
 
 #include "broker/common/log_lookup.h"
@@ -7,25 +7,27 @@
 
 namespace gantry::broker {
 
-// Code 29: the first offset stored at or after `timestamp_ms` (lower), or the last at or before it
-// (upper). Matches RocketMQ at both ends of the queue. Valid only once `lookup` is complete.
+// offset_by_time() returns the first offset stored at or after `timestamp_ms` (kLower), or the last
+// offset stored at or before it (kUpper). It matches RocketMQ's SEARCH_OFFSET_BY_TIMESTAMP at both
+// ends of the queue. The result is valid only if lookup.complete() is true.
 enum class Boundary : std::uint8_t { kLower, kUpper };
 QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary);
 
-// The first message for which `is_past` holds; if there is none, the end of the queue and of the
-// log. Within one lookup, equal `question`s must have the same answer. Means nothing until `lookup`
-// is complete.
+// Returns the first message for which `is_past` holds, or else the queue's end offset with the
+// committed position. `question` is a cache key that must identify `is_past` within `lookup`. The
+// result is valid only if lookup.complete() is true.
 tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& lookup,
                                       std::string_view topic, std::int32_t queue_id,
                                       std::int64_t question, const tier::History::IsPast& is_past);
 
-// nullopt: there is none at that offset, or `lookup` is not complete.
+// Returns nullopt if there is no message at `offset`, or if `lookup` must fetch data first.
 std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLookup& lookup,
                                              std::string_view topic, std::int32_t queue_id,
                                              QueueOffset offset);
 
-// If the message is offloaded and `lookup` does not wait for it, returns an earlier estimate.
+// Returns the store time of the message at `offset`. If the message is offloaded and `lookup` does
+// not fetch it, returns an estimate that errs on the early side.
 std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A pull request, independent of the protocol. It owns its strings, because it may be held.
+// A protocol-independent pull request. It owns its strings, because long polling may keep it alive.
 #pragma once
 
 #include <cstdint>
@@ -30,8 +30,8 @@ struct PullRequest {
 
   SessionId session = 0;     // the pull is dropped when this session ends
   bool lite = false;         // sent by a lite pull consumer; unrelated to lite topics
-  bool can_go_away = false;  // see PullService::send_away()
-  std::string user{};        // whose quotas apply; empty if none do
+  bool can_go_away = false;  // the client understands GO_AWAY, which makes it reconnect
+  std::string user{};        // the user whose quotas apply, or empty
 
   bool has(std::int32_t flag) const { return (sys_flag & flag) != 0; }
 };

@@ -25,22 +25,23 @@ enum class PullStatus : std::uint8_t {
   kOffsetFoundNull,
   kOffsetReset,
 };
-std::string_view pull_status_name(PullStatus status);  // RocketMQ's, e.g. "NO_MESSAGE_IN_QUEUE"
+// Returns RocketMQ's name for the status, such as "NO_MESSAGE_IN_QUEUE".
+std::string_view pull_status_name(PullStatus status);
 
 struct PullResult {
   PullStatus status = PullStatus::kNoMatchedLogicQueue;
   QueueOffset next_begin, min, max;
   std::string_view records;  // concatenated; valid until the next read
-  SharedBytes block;         // holds exactly the records, if they are worth sharing
+  SharedBytes block;         // owns `records` if QueueReader::share() has moved them here
   std::uint32_t messages = 0;
   bool lagging = false;       // the records are too old to be in memory
-  bool is_offloaded = false;  // reads blocks of the bucket
+  bool is_offloaded = false;  // the read went to the bucket, not the local CommitLog
   bool has_finished_block = false;
   std::size_t offloaded_block_bytes = 0;  // the size of the last block read
-  std::int64_t oldest_store_ms = 0;       // of the first message
+  std::int64_t oldest_store_ms = 0;       // the store time of the first message
 
-  // Fetch this, then read again from `next_begin`: the messages before it are not wanted. Nothing
-  // else is set.
+  // If set, the read returned no messages because this data is not in memory. The caller must fetch
+  // it and then read again from `next_begin`.
   std::optional<Missing> missing;
 };
 

@@ -19,10 +19,12 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("pull");
-// Later reads are larger, because needing one shows that the filter skips many entries.
+// A pull first reads a small batch of consume queue entries. If it needs more, its filter evidently
+// skips many entries, so further batches are larger.
 constexpr std::size_t kEntriesAtFirst = 64, kEntriesPerRead = 256;
-constexpr std::size_t kEntriesAhead = 4;  // the records of a queue lie far apart
-// After a miss, the records for this many more requests are read ahead.
+// Records are prefetched this many entries ahead, because they lie far apart in the CommitLog.
+constexpr std::size_t kEntriesAhead = 4;
+// When a record must be fetched from disk, the records for kRequestsAhead pulls are read with it.
 constexpr std::size_t kRequestsAhead = 8, kEntriesToPlan = 1024;
 constexpr std::size_t kReservedBytesMax = 512 << 10;
 
@@ -54,7 +56,7 @@ struct QueueReader::Walk {
   std::int64_t max_bytes = 0;
   const MessageFilter& filter;
   ReadPlan plan;
-  PullResult& result;  // next_begin is the cursor
+  PullResult& result;  // result.next_begin is the next offset to read
   ReadLimits limits{};
   std::int64_t scanned = 0;
   bool has_matched = false;
@@ -88,7 +90,8 @@ PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, R
                                    const MessageFilter& filter, FilterBudget& budget) {
   const state::LiteTable& table = context_.storage.state().lites();
   const state::LiteTopic* const stored = table.find_queue(queue);
-  // Readers cannot know where a new queue begins, so they need no correction to get there.
+  // A new light message queue may begin above offset 0, which consumers cannot know. Skip to its
+  // first message instead of reporting that the offset is too small.
   if (stored != nullptr && offset.v >= 0) offset = std::max(offset, stored->begin());
   PullResult result = lites_.read(
       queue, offset, most.count, most.bytes,
@@ -98,10 +101,12 @@ PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, R
   }
   if (offset <= result.max) return result;
   if (context_.storage.leading() && (stored != nullptr || offset > table.first_light_offset())) {
-    // An earlier release has removed the queue, and counted from 0 again.
+    // An older Gantry release deleted this queue and restarted its offsets at 0. Rewind the
+    // consumer.
     result.next_begin = result.min;
   } else {
-    result.status = PullStatus::kOffsetOverflowOne;  // it was removed, or this follower is behind
+    // The queue was deleted, or this follower lags. The consumer keeps its offset.
+    result.status = PullStatus::kOffsetOverflowOne;
     result.next_begin = offset;
   }
   return result;
@@ -128,7 +133,8 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
     result.next_begin = offset;
     return result;
   }
-  // While enableLmq is off, the state may still know a light message queue of this name.
+  // A queue with messages but no consume queue is a light message queue left over from before
+  // enableLmq was turned off. Treat it as missing.
   if (!queue || (queue->local == nullptr && queue->local_min < queue->max)) {
     // A queue of a topic that exists and was never written to is empty, not unknown.
     const auto* config = context_.storage.proposals().find_topic(topic);
@@ -186,7 +192,7 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
     result.offloaded_block_bytes = next->piece.record_bytes;
     budget.spend_ns(kLookNs);
     tier::StoredRecord stored = next->record;
-    if (!stored.block) result.has_finished_block = true;  // by skipping it
+    if (!stored.block) result.has_finished_block = true;  // a skipped block counts as finished
     is_full = !stored.block && budget.is_spent();
     for (; stored.block && !is_full && stored.index < stored.block->entries.size();
          ++stored.index) {
@@ -288,7 +294,8 @@ bool QueueReader::gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudge
     bool would_block = false;
     const auto record = record_of(entries, walk, &would_block);
     if (would_block) {
-      // Otherwise the response has what is there, and the next request starts at this entry.
+      // Fetch the record only if the response is still empty. Otherwise return the messages found
+      // so far; the next request starts at this entry.
       if (result.messages == 0) result.missing = to_fetch(entries, walk);
       return false;
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads messages of one queue for a pull: walks the consume queue, filters by tag hash, gathers
-// records up to the limits. RocketMQ's rules for what an offset outside the queue means. Log shard
-// only; never waits for the disk.
+// Reads messages of one queue for a pull: walks the consume queue, filters by tag hash, and gathers
+// records up to the limits. Out-of-range offsets are handled as in RocketMQ. Log shard only; never
+// waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,13 @@ namespace gantry::broker {
 class QueueReader {
  public:
   explicit QueueReader(MessagingContext& context);
-  // Ends early when `budget` is spent, but always gets past at least one message. Consumers of lite
-  // topics have no filter.
+  // The read ends early when `budget` is spent, but examines at least one message. `filter` is
+  // ignored for lite topics.
   PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                   std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter,
                   FilterBudget& budget);
-  // Moves the records of the last read into `result.block`, unless a copy of them costs less.
+  // Moves the records of the last read into `result.block`, so that they can be sent without a
+  // copy. Does nothing for small results, which are cheaper to copy.
   void share(PullResult& result);
   // The memory that a connection will hold for these records, including unused block capacity.
   std::size_t memory_of(const PullResult& result) const;
@@ -34,13 +35,15 @@ class QueueReader {
   bool is_worth_sharing(const PullResult& result) const;
   struct Walk;
   void gather(Walk& walk, FilterBudget& budget);
-  // False: the response is complete, or something has to be fetched.
+  // Adds the matching records to the response. Returns false if reading must stop, because a limit
+  // is reached or a record is not in memory.
   bool gather_from(ReadPlan::Entries entries, Walk& walk, FilterBudget& budget);
-  // Appends a record from the tail cache without decoding it. False: it needs the general path.
+  // Appends a record from the CommitLog's tail cache to records_ without decoding it. Returns false
+  // if the caller must read and decode the record instead.
   bool copy_cached(const index::QueueEntry& entry);
   Result<protocol::RecordView> record_of(ReadPlan::Entries entries, Walk& walk, bool* would_block);
   Missing to_fetch(ReadPlan::Entries entries, const Walk& walk) const;
-  // Reads from result.next_begin, up to `end`.
+  // Reads the messages at the offsets [result.next_begin, end) from the bucket.
   void gather_offloaded(std::string_view topic, std::int32_t queue_id, QueueOffset end,
                         ReadLimits most, const MessageFilter& filter, FilterBudget& budget,
                         PullResult& result);

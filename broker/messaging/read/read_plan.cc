@@ -9,7 +9,8 @@ namespace {
 constexpr std::int64_t kPageBytes = 4096;
 constexpr auto kRunBytesMax = static_cast<std::int64_t>(replog::RunReader::kRunBytesMax);
 constexpr std::int64_t kAheadBytesMax = 2 << 20;
-// A topic is dense where its consumers want at least one part in this many of the log.
+// A topic is dense in a range of the CommitLog if the records that its consumers want fill at least
+// 1/kDenseParts of that range.
 constexpr std::int64_t kDenseParts = 5;
 
 LogPosition record_end(const index::QueueEntry& entry) { return entry.position + entry.size; }
@@ -18,7 +19,8 @@ bool fits_a_run(const index::QueueEntry& entry) {
   return entry.size > 0 && entry.size <= kRunBytesMax;
 }
 
-// Extends the last run if the entry begins at most `gap_max` bytes after its end.
+// Adds the entry's record to `runs`, the byte ranges to read. The record is merged into the last
+// range if it begins at most `gap_max` bytes after that range.
 void add_to(std::vector<replog::Run>& runs, const index::QueueEntry& entry, std::int64_t gap_max) {
   const std::int64_t gap = runs.empty() ? -1 : entry.position - runs.back().end();
   if (gap >= 0 && gap <= gap_max) {
@@ -31,7 +33,7 @@ void add_to(std::vector<replog::Run>& runs, const index::QueueEntry& entry, std:
 }  // namespace
 
 bool ReadPlan::is_dense(Entries entries) const {
-  // Without the first record, so that each counted one comes with the gap before it.
+  // Measure from the end of the first record, so that the range has as many gaps as records.
   std::int64_t bytes = 0;
   LogPosition end;
   for (const index::QueueEntry& entry : entries.subspan(1)) {
@@ -83,7 +85,8 @@ Missing ReadPlan::to_fetch(Entries entries, ReadLimits limits, std::size_t ahead
                        fits_a_run(entry))) {
       add_to(runs.needed, entry, 0);
     } else if (count <= ahead && bytes <= kAheadBytesMax && fits_a_run(entry)) {
-      add_to(runs.ahead, entry, kPageBytes);  // such a gap has no page of its own
+      // Reading across a gap smaller than a page loads no additional page from disk.
+      add_to(runs.ahead, entry, kPageBytes);
     } else {
       break;
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses how to read the records of a queue from the log's files: in blocks, which the queues of a
-// topic share and the kernel reads ahead, or in exact runs
-// (docs/adr/0040-reading-along-a-queue.md). Pure.
+// Chooses how to read a queue's records from the CommitLog files. It reads either whole blocks,
+// which also serve the topic's other queues and benefit from kernel read-ahead, or runs: byte
+// ranges with only the wanted records (docs/adr/0040-reading-along-a-queue.md). It does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -19,18 +19,19 @@ struct ReadLimits {
   std::uint32_t count = 0;
 };
 
-// In all calls, `entries` begin with the one that is read next, which the filter matches.
+// In every method, entries.front() must be the next entry to read, and must match the filter.
 class ReadPlan {
  public:
   using Entries = std::span<const index::QueueEntry>;
 
-  // `queues`: how many the topic has. Its consumers are expected to read all of them.
+  // `queues` is the topic's queue count. The plan assumes that consumers read all of those queues.
   ReadPlan(const MessageFilter& filter, std::size_t queues) : filter_(filter), queues_(queues) {}
 
   bool wants(const index::QueueEntry& entry) const {
     return !entry.blank() && filter_.matches(entry.tags_code);
   }
-  // Where the run that begins with the first entry ends; nullopt: read that entry through blocks.
+  // Returns the end of the adjacent wanted records that begin at the first entry and can be read at
+  // once. Returns nullopt if reading whole blocks is better.
   std::optional<LogPosition> run_end(Entries entries, ReadLimits limits);
   // Plans the fetch when the first record is not in memory. Reads ahead up to `ahead` entries.
   Missing to_fetch(Entries entries, ReadLimits limits, std::size_t ahead) const;
