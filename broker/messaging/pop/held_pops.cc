@@ -24,8 +24,9 @@ void HeldPops::hold(HeldPop pop) {
   if (pop.request.only_asks) {
     place = consumers.begin();
   } else if (!consumers.empty() && is_later(consumers.back())) {
-    // A request that was woken in vain, as by another consumer's ack, keeps its place.
-    constexpr int kStepsMax = 64;  // one message may wake thousands
+    // A request that was woken but found no message returns to its place in the order of arrival.
+    // The search is limited, because one message may wake thousands of requests.
+    constexpr int kStepsMax = 64;
     place = consumers.begin();
     for (int steps = 0; !is_later(*place) && steps < kStepsMax; ++place) {
       if (!place->request.only_asks) ++steps;

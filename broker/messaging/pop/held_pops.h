@@ -19,7 +19,8 @@
 
 namespace gantry::broker {
 
-// The key under which a lite consumer's pops wait. It is unique, since no topic name has a '$'.
+// Returns the key that replaces the topic name in HeldPops for a consumer of lite topics. It cannot
+// collide with a topic name, which never contains '$'.
 inline std::string lite_news_for(std::string_view consumer) {
   return std::string("$").append(consumer);
 }
@@ -32,7 +33,8 @@ struct HeldPop {
   std::int64_t arrived_us = 0;   // reset on wakeup, so that latency excludes long polling
   std::int64_t first_arrived_us = 0;
   bool was_held = false;
-  memory::Pool::Claim stall{};  // held while waiting for the disk or for buffer space
+  // Accounts for the request's memory while it waits for the disk or for buffer space.
+  memory::Pool::Claim stall{};
   QuotaTicket ticket{};
 
   // The request's key in HeldPops.
@@ -53,14 +55,15 @@ class HeldPops : public HeldRequests {
   using HeldRequests::HeldRequests;
 
   void hold(HeldPop pop);
-  // Takes out the requests that this message wakes. Once the filter budget is spent, it takes out
-  // all requests for the topic, and each applies its own filter when it reads.
+  // Moves the requests that this message wakes to `out`. Once the budget for evaluating filters is
+  // spent, all requests for the topic are moved, and each applies its own filter when it reads.
   void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
                      std::string_view properties, std::vector<HeldPop>& out);
-  // Takes out one of the group's pops for this queue, and its notification requests.
+  // Moves one of the group's pops for this queue to `out`, and also the group's notification
+  // requests for the queue.
   void take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
                 std::vector<HeldPop>& out);
-  // The same, for the group and topic that a POP retry topic belongs to.
+  // Calls take_one() for the group and topic that a POP retry topic belongs to.
   void take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out);
   void take_expired(std::int64_t now_ms, std::vector<HeldPop>& out);
   void take_all(std::vector<HeldPop>& out);

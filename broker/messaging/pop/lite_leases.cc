@@ -43,8 +43,9 @@ std::optional<LogPosition> LiteLeases::needed_before(LogPosition limit) const {
   return std::ranges::min(leases, {}, &Lease::not_before).not_before;
 }
 
-// A lease in a light message queue may be of any topic. One that is newer than the last round does
-// not count, or a busy queue would keep every topic from expiring.
+// A light message queue mixes topics, and a message's topic is known only after relocate_in() has
+// read it. Messages that it has not tried to read are ignored here, or a busy queue would keep
+// every topic from expiring.
 bool LiteLeases::needs_before(std::string_view topic, LogPosition limit) const {
   return std::ranges::any_of(maybe_before(topic, limit), [&](const Lease& lease) {
     return protocol::is_lite_queue(lease.of.topic) ||
@@ -74,7 +75,8 @@ void LiteLeases::go_on_later(Round round) {
 }
 
 void LiteLeases::go_on(Round round) {
-  constexpr int kFetchesMax = 128;  // finding a message follows at most 64 links
+  // Finding a message follows at most 64 links between records, and each may need a fetch.
+  constexpr int kFetchesMax = 128;
   if (round.left.empty() || !context_.storage.leading()) return round.done();
   const Lease next = round.left.back();
   const auto* const window =
@@ -100,7 +102,8 @@ void LiteLeases::go_on(Round round) {
       return go_on_later(std::move(round));
   }
   WhenDone then = lifetime_.guard([this, round = std::move(round)](const Verdict&) mutable {
-    go_on_later(std::move(round));  // after a refusal the lease stays, and keeps its file
+    // After a failure, the message stays unacknowledged and its log file is kept.
+    go_on_later(std::move(round));
   });
   if (is_gone) return pops_.ack({{next.of, {delivery}}}, std::move(then));
   relocator_.relocate(next.of, record->position, lease->returns,

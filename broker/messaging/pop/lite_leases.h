@@ -31,7 +31,7 @@ class LiteLeases final : public RetentionHold {
   void relocate(LogPosition limit, std::move_only_function<void()> done) override {
     relocate_in({}, limit, std::move(done));
   }
-  // The same for one topic, whose messages before `limit` are about to expire.
+  // Like relocate(), but only for `topic`, whose messages before `limit` are about to expire.
   void relocate_in(std::string_view topic, LogPosition limit, std::move_only_function<void()> done);
   bool needs_before(std::string_view topic, LogPosition limit) const;
 
@@ -39,21 +39,22 @@ class LiteLeases final : public RetentionHold {
   struct Lease {
     state::QueueKey of;
     QueueOffset offset;
-    LogPosition not_before;  // not_before <= the position of its record
+    LogPosition not_before;  // A lower bound on the message's log position.
   };
   struct Found {
     LogPosition position;
     std::string topic;  // empty if the record could not be read
   };
   struct Round {
-    std::string topic;  // empty: any
+    std::string topic;  // Empty means all topics.
     LogPosition limit;
     std::vector<Lease> left;  // processed from the back
-    int fetches = 0;          // made so far for left.back()
+    int fetches = 0;          // Counts the fetches made to read the message of left.back().
     std::move_only_function<void()> done;
   };
 
-  std::vector<Lease> maybe_before(std::string_view topic, LogPosition limit) const;  // empty: any
+  // Returns the unacknowledged messages that may lie before `limit`. An empty `topic` matches all.
+  std::vector<Lease> maybe_before(std::string_view topic, LogPosition limit) const;
   void forget_acked();
   void go_on(Round round);
   void go_on_later(Round round);
@@ -62,7 +63,8 @@ class LiteLeases final : public RetentionHold {
   PopService& pops_;
   LeaseRelocator& relocator_;
   LiteReader reader_;
-  // Caches the positions that were read, because the state has those of only a few lite messages.
+  // Maps (queue name, offset) to the message's position and topic, as read from its record. The
+  // replicated state has the positions of only a few messages per lite topic.
   std::map<std::pair<std::string, QueueOffset>, Found> found_;
   Lifetime lifetime_;
 };

@@ -16,15 +16,16 @@ class PopAges {
  public:
   static constexpr std::chrono::microseconds kAgeMax = std::chrono::hours(24);
 
-  // Everything below `next` has been taken by now.
+  // Notes that the queue's messages below offset `next` have been popped by `now_us`.
   void taken(const state::QueueKey& of, QueueOffset next, std::int64_t now_us);
   // Exempts a queue that is consumed in order, because its messages must not be relocated.
   void forget(const state::QueueKey& of) { marks_.erase(of); }
   void clear() { marks_.clear(); }
-  // Restarts the clock for each queue whose marked messages have all been acknowledged.
+  // For each queue whose messages below Mark::next are all acknowledged, starts timing the messages
+  // that have been popped since.
   void follow(const state::PopTable& windows, std::int64_t now_us);
 
-  // Unacknowledged messages below this offset are too old.
+  // Unacknowledged messages below the returned offset were first popped at least kAgeMax ago.
   QueueOffset overdue_before(const state::QueueKey& of, std::int64_t now_us) const;
 
  private:

@@ -21,7 +21,8 @@ std::size_t bytes_of(const state::PopStep& step) {
          messages * kMessageBytes;
 }
 
-// Most clients acknowledge the messages of a pop one by one.
+// Merges `next` into `last` if both acknowledge messages of the same queue. This saves log space,
+// because most clients acknowledge messages one by one.
 bool merge_acks(state::PopStep& last, const state::PopStep& next) {
   auto* const earlier = std::get_if<state::PopFinish>(&last.what);
   const auto* const later = std::get_if<state::PopFinish>(&next.what);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Batches the POP steps of one loop iteration into a log command. Leader only, log shard only.
+// Batches the POP state changes of one loop iteration into one replicated command. Leader only, log
+// shard only.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The leader's view of POP queues: the committed state plus the takes in flight. Log shard only.
+// The leader's view of POP queues: the committed state plus the takes in flight. A take (PopTake)
+// is the state change that leases messages of one queue to a consumer. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -18,10 +19,14 @@ class PopQueues {
   explicit PopQueues(MessagingContext& context) : context_(context) {}
 
   struct View {
-    std::optional<QueueOffset> from;                     // for PopTake
-    const state::PopWindow* window = nullptr;            // null: nothing has been taken
-    const std::set<QueueOffset>* taken_again = nullptr;  // null if no take is in flight
-    // The group's offset was just moved from outside POP. Do not read until that is committed.
+    // The offset at which new messages begin, or nullopt if the group has no offset in the queue.
+    std::optional<QueueOffset> from;
+    // The committed unacknowledged messages, or null if there are none.
+    const state::PopWindow* window = nullptr;
+    // The offsets that uncommitted pops redeliver, or null if no pop is in flight.
+    const std::set<QueueOffset>* taken_again = nullptr;
+    // The group's offset was just changed by something other than POP, such as a reset. The queue
+    // must not be read until the changes in flight are committed.
     bool unsettled = false;
   };
   View view(const state::QueueKey& of) const;
@@ -39,9 +44,10 @@ class PopQueues {
  private:
   struct Taking {
     int takes = 0;
-    QueueOffset next;  // `to` of the newest take
+    QueueOffset next;  // The offset up to which the pops in flight have read the queue.
     std::set<QueueOffset> again;
-    bool void_ = false;  // a take had no effect, so the later ones have none either
+    // Set when a PopTake had no effect. The later ones in flight build on it, and fail too.
+    bool void_ = false;
   };
 
   MessagingContext& context_;

@@ -51,8 +51,8 @@ void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) 
                          saturating_add(record->reconsume_times, returns));
 }
 
-// Gives the last record in `records` its place in the light queue. For a redelivered message, the
-// Java client builds the receipt handle from the record's own queue and offset.
+// Overwrites the queue id and offset of the last record in `records` with those in the light
+// message queue. The Java client builds a redelivered message's receipt handle from these fields.
 void show_in_light_queue(std::string& records, std::size_t bytes, QueueOffset offset) {
   constexpr std::size_t kQueueIdAt = 12;
   char* const begin = records.data() + records.size() - bytes;
@@ -72,16 +72,21 @@ struct PopReader::Pass {
   std::int64_t bytes_max;
   bool skips_cold = request.skips_cold;
   bool has_skipped_cold = false;
-  bool has_displaced_new = false;    // redeliveries have kept a queue's new messages out
-  const Source* served = nullptr;    // the first queue with messages, or else the last read
-  std::optional<Missing> failing{};  // the last queue needs this from a bucket that fails
-  bool missed = false;               // the last queue needs something that is not in memory
-  const Source* last = nullptr;      // the queue that was read last
+  // Redeliveries have kept a queue's new messages out of the response.
+  bool has_displaced_new = false;
+  // The first queue that yielded messages, or else the queue that was read last.
+  const Source* served = nullptr;
+  // The data for which a queue was skipped, because requests to the bucket are failing.
+  std::optional<Missing> failing{};
+  bool missed = false;           // The queue that was read last needs data that is not in memory.
+  const Source* last = nullptr;  // the queue that was read last
   const Source* replayed = nullptr;  // the last queue whose new messages are in the bucket
   bool keeps_turn = false;           // `replayed` is read first by the next pop
-  bool has_unforeseen_miss = false;  // a missing piece was not being read ahead
-  std::size_t finished_turns = 0;    // counts only offloaded queues
-  std::size_t queues = 0;            // the number of queues in the rotation
+  // Data is needed from the bucket, and its download has not started yet.
+  bool has_unforeseen_miss = false;
+  // Counts the offloaded queues that the round robin has moved past during this read.
+  std::size_t finished_turns = 0;
+  std::size_t queues = 0;  // the number of queues in the rotation
   FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
@@ -91,9 +96,10 @@ struct PopReader::Pass {
   bool full() const {
     return messages_left() == 0 || bytes_left() <= 0 || (keeps_turn && batch.messages > 0);
   }
-  // If the cache cannot hold a block of every queue, a turn lasts for a whole block. Otherwise each
-  // block would be downloaded many times. A queue that only fills up a response has not had its
-  // turn.
+  // Decides whether the next pop begins at the same offloaded queue. If the cache cannot hold a
+  // block of every queue, pops stay on one queue until its block is consumed; otherwise each block
+  // would be downloaded many times. A queue that only filled the rest of a response also goes
+  // first.
   void note_replay(const PullResult& read, bool is_first_read, tier::FetchCache& cache) {
     if (!read.is_offloaded || (read.missing && !missed)) return;
     const bool exceeds_cache = queues * read.offloaded_block_bytes > cache.windows().share();
@@ -126,7 +132,7 @@ PopReader::PopReader(MessagingContext& context, const ConsumerOffsets& offsets,
       reader_(context),
       leases_max_(pop_leases_max(runtime::process_limits().memory_bytes)) {}
 
-// The share of a group's pops that begin with the most urgent queue.
+// Returns the percentage of the group's pops that begin with the highest-priority queue.
 std::uint32_t PopReader::priority_percent(const PopRequest& request,
                                           const protocol::TopicConfig& topic) const {
   if (topic.message_type() != "PRIORITY" || request.in_order) return 0;
@@ -153,7 +159,8 @@ void PopReader::advance(PopRequest& request, const Outcome& outcome) {
     PopRotation& rotation = rotations_.use(outcome.rotation_key);
     if (!request.resumes_at) {
       rotation = outcome.rotation;
-    } else if (outcome.rotation.has_displaced_new) {  // the rotation advanced before the fetch
+    } else if (outcome.rotation.has_displaced_new) {
+      // The request already advanced the round robin before its fetch, so save only this flag.
       rotation.has_displaced_new = true;
     }
   }
@@ -206,10 +213,12 @@ void PopReader::read_topic(Pass& pass) {
   if (all.empty()) return;
   const std::span sources(all);
 
-  // Pops that skip cold queues have their own rotation, so that those queues keep their turn.
+  // Pops that skip queues with cold (old) messages use a separate round robin, so that the skipped
+  // queues do not lose their place in the normal one.
   const std::uint64_t key =
       hashed_key(request.group, request.topic, request.queue_id, request.skips_cold);
-  // A rotation that has been dropped must not begin at the same queue each time.
+  // A rotation may be evicted from rotations_. Vary its first queue, so that repeated evictions do
+  // not favor one queue.
   const PopRotation initial{
       .next = static_cast<std::uint32_t>(hashed_key(rotations_.generation(), 0) % all.size())};
   PopRotation& rotation = pass.outcome.rotation;
@@ -223,7 +232,8 @@ void PopReader::read_topic(Pass& pass) {
     if (pass.served == nullptr) return;
     if (pass.replayed != nullptr) read_ahead(sources, rotation.next, key, pass);
   }
-  if (pass.outcome.resumes_at) rotation.count_pop();  // otherwise it is counted after its fetch
+  // Without resumes_at, the pop is counted when it reads again after its fetch.
+  if (pass.outcome.resumes_at) rotation.count_pop();
   if (pass.batch.messages > 0 || pass.missed || pass.budget.is_spent())
     pass.outcome.rotation_key = key;
 }
@@ -248,8 +258,8 @@ void PopReader::read_in_turn(std::span<const Source> sources, Pass& pass) {
   if (pass.outcome.missing && !pass.request.only_asks) pass.outcome.resumes_at.reset();
 }
 
-// Fetches the blocks of the coming turns. It does so in batches, because the blocks of neighbouring
-// queues can share a request.
+// Prefetches offloaded blocks for the queues that the next pops will read. It does so in batches,
+// because the blocks of neighbouring queues can share one request to the bucket.
 void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, std::uint64_t reader,
                            Pass& pass) {
   if (pass.request.only_asks) return;
@@ -285,7 +295,8 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
     };
     std::size_t bytes =
         fetch({window.bytes / (coming.size() - covered), window.blocks / coming.size()});
-    if (bytes == 0) bytes = fetch({window.bytes, 1});  // a block is larger than an equal share
+    // If no block fits in this queue's share of the read-ahead bytes, offer all remaining bytes.
+    if (bytes == 0) bytes = fetch({window.bytes, 1});
     if (bytes == 0) break;
     window.bytes -= bytes;
     ++covered;
@@ -324,7 +335,9 @@ void PopReader::read_lites(Pass& pass) {
   }
   for (Source& source : std::views::reverse(rest)) news.put_back(consumer, std::move(source.topic));
   if (pass.batch.messages > 0) return news.count_delivery(consumer);
-  if (!pass.missed) pass.outcome.missing = std::move(failing);  // the consumer gets the error
+  // Nothing else was readable, so attempt the failing fetch, which reports its error to the
+  // consumer.
+  if (!pass.missed) pass.outcome.missing = std::move(failing);
   pass.outcome.more = news.has_more(consumer);
 }
 
@@ -369,7 +382,8 @@ void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
     if (wanted != Wanted::kOnlyNew && !pass.missed) read_again(view, queue, pass);
   }
   if (wanted == Wanted::kOnlyRedeliveries && !queue.messages.empty()) {
-    // This step is applied after the one that takes the queue's new messages.
+    // The batch may already take new messages from this queue. That PopTake is applied first, so
+    // this PopTake must start at the offset where it ends.
     const auto earlier = std::ranges::find(pass.batch.queues, queue.of, &PoppedQueue::of);
     if (earlier != pass.batch.queues.end()) queue.take.from = queue.take.to = earlier->take.to;
   }
@@ -426,7 +440,8 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
 tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const PoppedQueue& queue) {
   const QueueBounds stored = *queue_bounds(context_, queue.of.topic, queue.of.queue_id);
   if (!request.begins_at_end || queue.topic != PopTopic::kItself) return stored.min;
-  // A group loses its offset in a light message queue when retention empties that.
+  // When retention empties a light message queue, groups lose their offsets in it. A group without
+  // an offset there may thus not be new, and must not skip recent messages.
   if ((context_.config.init_pop_offset_by_check_msg_in_mem ||
        is_light_queue(context_, queue.of.topic)) &&
       first_message_in_memory(context_, queue.of.topic, queue.of.queue_id)) {
@@ -439,8 +454,8 @@ tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const Po
   return std::min(last, begin->value_or(last));
 }
 
-// The second half of the lease budget is reserved for queues with few leases, so that a group which
-// never acknowledges does not stop the others.
+// Half of leases_max_ is reserved for queues with few unacknowledged messages, so that a group
+// which never acknowledges does not stop other groups.
 bool PopReader::has_capacity(const PopQueues::View& view, const PoppedQueue& queue, Pass& pass) {
   constexpr std::size_t kFew = 64;
   const bool holds_many = view.window != nullptr && view.window->leases().size() >= kFew;
@@ -467,7 +482,7 @@ bool PopReader::has_capacity(const PopQueues::View& view, const PoppedQueue& que
 bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
   const auto& [group, topic, queue_id] = queue.of;
   const auto stored = queue_bounds(context_, topic, queue_id);
-  if (!stored) return false;  // nothing was ever written to it
+  if (!stored) return false;  // The queue has never had a message.
   const std::size_t held = view.window == nullptr ? 0 : view.window->leases().size();
   if (held >= static_cast<std::size_t>(context_.config.pop_inflight_message_threshold))
     return false;

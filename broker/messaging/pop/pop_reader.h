@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses the messages that a consumer gets. Queues take turns (PopRotation), except in a priority
-// topic. Log shard only; never waits for the disk.
+// Chooses the messages that a POP request gets. Queues are read round robin (PopRotation), except
+// in a priority topic. Log shard only; never waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -31,23 +31,25 @@ class PopReader {
     std::optional<Missing> missing;
     // The read stopped early, so the caller should retry soon.
     bool more = false;
-    // Only messages were found that PopRequest::skips_cold leaves out.
+    // All available messages were skipped because of PopRequest::skips_cold.
     bool has_only_cold = false;
     // Steps that end the leases of messages which no longer exist.
     std::vector<state::PopStep> gone;
-    // A queue was left out, because the group has no offset there and cannot get one.
+    // Set if a queue was skipped because the broker cannot store another consumer offset.
     std::optional<Error> no_capacity;
-    // For advance(): the group's rotation after this read, and where to resume after a fetch.
+    // advance() stores `rotation`, the group's round-robin state after this read, under this key.
     std::uint64_t rotation_key = 0;
     PopRotation rotation;
-    std::optional<PopRotation> resumes_at;  // nullopt follows the group's rotation
+    // Where the request continues after a fetch. With nullopt, it uses the group's current
+    // rotation.
+    std::optional<PopRotation> resumes_at;
   };
   // The batch also includes queues without messages, if the group's offset advances in them.
   Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
-  // Ends the turn of the queue that was read. A read that takes nothing, such as a notification,
-  // must not do so, or the pops between such reads would always skip the same queues.
+  // Advances the group's round robin past the queue that was read. A read that takes no messages,
+  // such as a notification, must not advance it, or pops could always skip the same queues.
   void advance(PopRequest& request, const Outcome& outcome);
-  // The batch is not handed out, so the next read has to find its messages again.
+  // Call if `batch` will not be delivered, so that the next read visits its lite topics again.
   void put_back(const PopRequest& request, const PopBatch& batch);
 
  private:
@@ -79,7 +81,7 @@ class PopReader {
   LiteEvents& lite_events_;
   const PopQueues& queues_;
   QueueReader reader_;
-  const std::size_t leases_max_;  // of all groups and queues
+  const std::size_t leases_max_;  // Limits the unacknowledged messages of all groups together.
   memory::PressureLimit pressure_limit_;
   RecentTable<PopRotation> rotations_;
 };

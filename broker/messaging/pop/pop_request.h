@@ -22,26 +22,30 @@ inline constexpr std::size_t kAttemptBytesMax = 128;
 struct PopRequest {
   std::string group;
   std::string topic;
-  std::int32_t queue_id = -1;  // below 0: any
+  std::int32_t queue_id = -1;  // A negative id means any queue.
   std::uint32_t messages_max = 0;
   std::int64_t invisible_ms = 0;
-  std::int64_t poll_ms = 0;    // how long it may wait for a message
+  std::int64_t poll_ms = 0;    // How long the request may wait for a message.
   bool begins_at_end = false;  // a group without an offset begins at the last message
-  bool in_order = false;       // a queue is blocked until its leases are acknowledged
-  std::string attempt{};       // with in_order, a repeated id gets the same messages
-  bool only_asks = false;      // a notification request: reports messages, but takes none
-  SessionId session = 0;       // the request is dropped when this session ends
-  // If set, the request reads this LiteConsumer's lite topics of `topic`, each in order.
+  // If set, a queue yields no new messages until its popped messages are acknowledged.
+  bool in_order = false;
+  // The client's attempt id. With in_order, a request that repeats the id gets the same messages.
+  std::string attempt{};
+  bool only_asks = false;  // a notification request: reports messages, but takes none
+  SessionId session = 0;   // the request is dropped when this session ends
+  // If not empty, the request reads the lite topics of `topic` to which the consumer of this name
+  // subscribes. Each lite topic is read in order.
   std::string lite_consumer{};
-  // Empty unless the protocol lets a consumer cancel a single request.
+  // Tells whether the consumer has cancelled this request. Empty if the protocol cannot cancel.
   std::function<bool()> is_cancelled{};
   Congested congested{};
-  std::int64_t bytes_max = INT64_MAX;  // set by a quota
-  bool skips_cold = false;             // set by a quota
-  std::uint64_t client = 0;            // distinguishes the consumers that share a session
+  std::int64_t bytes_max = INT64_MAX;  // The response size that the read quotas allow.
+  // Skips queues whose next messages are cold (old), while the quota for cold reads is used up.
+  bool skips_cold = false;
+  std::uint64_t client = 0;  // distinguishes the consumers that share a session
   // Set during a fetch, so that the request returns to the queue that it has fetched for.
   std::optional<PopRotation> resumes_at{};
-  std::string user{};  // whose quotas apply; empty if none do
+  std::string user{};  // The user whose quotas apply, or empty for no user.
 };
 
 // Whether a queue belongs to the requested topic or to one of its retry topics.
@@ -50,7 +54,7 @@ enum class PopTopic : std::uint8_t { kItself = 0, kRetryV1 = 1, kRetryV2 = 2 };
 struct PoppedMessage {
   QueueOffset offset;
   std::int32_t returns = 0;  // the number of redeliveries
-  std::size_t bytes = 0;     // of its record
+  std::size_t bytes = 0;     // the size of the message's record
 };
 
 struct PoppedQueue {
@@ -63,13 +67,15 @@ struct PoppedQueue {
 struct PopBatch {
   // A queue of a priority topic may appear twice: with new messages, and with redeliveries.
   std::vector<PoppedQueue> queues;
-  std::string records;  // of all messages, in their order
+  std::string records;  // The records of all messages, concatenated in the order of `queues`.
   std::uint32_t messages = 0;
   std::int64_t popped_ms = 0;
-  std::uint64_t term = 0;     // see PopQueues
-  std::int64_t left = 0;      // messages remaining in the queues that were read
-  bool is_cut_short = false;  // by a size limit, its filter's budget or a quota
-  bool is_cold = false;       // see PullResult::lagging
+  std::uint64_t term = 0;  // The value of PopQueues::term() when the batch was read.
+  std::int64_t left = 0;   // messages remaining in the queues that were read
+  // The read stopped at a size, filter or quota limit, or at data that must be fetched first.
+  bool is_cut_short = false;
+  // The read reached old messages, to which the quota for cold reads applies.
+  bool is_cold = false;
 };
 
 struct PopResponse {

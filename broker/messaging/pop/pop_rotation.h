@@ -9,14 +9,14 @@ namespace gantry::broker {
 
 struct PopRotation {
   std::uint32_t next = 0;  // the index of the queue at which the next pop begins
-  std::uint8_t pops = 0;   // modulo 100
+  std::uint8_t pops = 0;   // Counts the group's pops, modulo 100.
   // Within a queue, redeliveries come first. If they displace new messages during one round, new
   // messages come first during the next.
   bool prefers_new = false;
   bool has_displaced_new = false;
   std::uint8_t turns_until_read_ahead = 0;
 
-  // Spreads `percent` of the pops evenly.
+  // Returns true for `percent` out of every 100 pops, evenly spaced.
   bool is_among(std::uint32_t percent) const { return pops * percent % 100 < percent; }
   void count_pop() { pops = static_cast<std::uint8_t>((pops + 1) % 100); }
   void move_past(std::size_t served, bool displaced_new) {

@@ -23,7 +23,9 @@ constexpr std::size_t kUncommittedBytesPerSession = 4U << 20;
 // A pop is retried for at most this long after its deadline. Messages taken for a client that has
 // timed out would stay invisible to all others.
 constexpr std::int64_t kLookOnMs = 1000;
-constexpr std::int64_t kFetchOnMs = 10'000;  // as long as clients wait beyond their poll time
+// A pop may start fetches for this long after its deadline. Clients wait this much longer than
+// their poll time for a response.
+constexpr std::int64_t kFetchOnMs = 10'000;
 
 // POP uses the permission rules and filters of pulls.
 PullRequest as_pull(const PopRequest& request, std::string_view expression_type,
@@ -44,7 +46,7 @@ ReadQuota::Reader reader_of(const PopRequest& request) {
           hashed_key(request.session, request.client)};
 }
 
-// Such queues are in the batch only to advance the group's offset.
+// A queue without messages is in the batch only to advance the group's offset.
 void drop_queues_without_messages(PopBatch& batch) {
   std::erase_if(batch.queues, [](const PoppedQueue& queue) { return queue.messages.empty(); });
 }
@@ -130,8 +132,8 @@ void PopService::resume_from_backlog(HeldPop pop) {
   execute(std::move(pop));
 }
 
-// Uncommitted responses will need connection buffers too. They are limited to a quarter of those,
-// so that a slow disk does not make the broker close connections.
+// Responses that wait for their commit will need connection buffers. They may claim only a quarter
+// of the buffer budget, so that a slow disk does not make the broker close connections.
 bool PopService::has_capacity_for(std::size_t bytes) const {
   if (context_.buffers == nullptr) return true;
   return uncommitted_.bytes() < context_.buffers->bytes_max() / 4 &&
@@ -143,7 +145,7 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   const std::uint32_t wanted = pop.request.messages_max;
   pop.request.messages_max = std::min(wanted, static_cast<std::uint32_t>(allowance.messages));
   pop.request.bytes_max = allowance.bytes;
-  // Queues with recent messages do not wait for the quota of cold ones.
+  // While the quota for cold (old) messages is used up, queues with recent messages are still read.
   pop.request.skips_cold =
       allowance.cold_line && !quotas_.reads.is_due(*allowance.cold_line, reader_of(pop.request));
   PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
@@ -207,8 +209,8 @@ void PopService::execute(HeldPop pop) {
                          });
   }
   if (pop.request.only_asks) {
-    // A notification saves no progress, so a retry would stop at the same place. Report `more` as a
-    // success instead.
+    // A notification request does not advance the group's offset, so a read that stopped early
+    // would stop at the same place again. Tell the client instead that messages may exist.
     if (batch.messages == 0 && !found.more) return hold(std::move(pop), false);
     drop_queues_without_messages(batch);
     reader_.put_back(pop.request, batch);
@@ -222,7 +224,8 @@ void PopService::execute(HeldPop pop) {
   }
   reader_.advance(pop.request, found);
   if (batch.messages > 0) {
-    // A connection may take over this buffer, and only its size was admitted, not its capacity.
+    // A connection may take over this string, and the buffer budget was checked only for its size.
+    // Free the unused capacity.
     if (batch.records.size() >= kSharedBytesMin) batch.records.shrink_to_fit();
     uncommitted_.add(pop.request.session, batch.records.size());
     if (allowance) quota.charge(*allowance, batch.messages, batch.records, batch.is_cold);
@@ -248,7 +251,8 @@ std::vector<state::PopStep> PopService::begin_takes(std::vector<state::PopStep> 
   return steps;
 }
 
-// Commits the progress past filtered-out messages, and the steps in `gone`.
+// Commits the group's progress past filtered-out messages. Also commits `gone`, which acknowledges
+// messages that no longer exist.
 void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
                                std::move_only_function<void()> done) {
   std::vector<state::PopStep> steps = begin_takes(std::move(gone), batch);
@@ -266,7 +270,8 @@ void PopService::fetch(HeldPop pop, Missing missing) {
   }
   fetch_missing(context_, std::move(missing),
                 lifetime_.guard([this, pop = std::move(pop)](const Result<void>& fetched) mutable {
-                  // After a failure, an ordinary pop reads again and skips the failing queue.
+                  // After a failed fetch, a pop reads again and skips the failing queue. Only a pop
+                  // of lite topics gets the error.
                   if (fetched || pop.request.lite_consumer.empty()) return execute(std::move(pop));
                   respond(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
                 }));
@@ -291,7 +296,8 @@ void PopService::hold(HeldPop pop, bool more) {
   polls_.hold(std::move(pop));
 }
 
-// If too many pops are stalled, rejects this one and returns false.
+// Accounts for a pop that must wait for the disk or for buffer space. If too many pops wait
+// already, rejects the pop and returns false.
 bool PopService::may_stall(HeldPop& pop) {
   if (polls_.admit_stalled(pop)) return true;
   respond(pop, ResponseCode::kPollingFull,
@@ -334,7 +340,8 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     keep_taken(batch);
   }
   drop_queues_without_messages(batch);
-  // Retry in a later loop iteration, and only until the deadline, since it may fail again.
+  // If no message was leased, the pop is retried. That may fail again, so it happens in a later
+  // loop iteration and only until the deadline.
   if (batch.messages == 0) return hold(std::move(pop), true);
   for (const PoppedQueue& queue : batch.queues) {
     pop.request.in_order ? ages_.forget(queue.of)
@@ -413,7 +420,8 @@ void PopService::ack(std::vector<Acks> all, WhenDone done) {
            lifetime_.guard([this, queues = std::move(queues), done = when_applied(std::move(done))](
                                const Result<void>& applied) mutable {
              for (const state::QueueKey& of : queues) {
-               // Free the timer early: lite topics are many, and most are acknowledged at once.
+               // Free the queue's redelivery timer now instead of when it fires, because there may
+               // be very many lite topics.
                if (of.topic.starts_with(protocol::kLightPrefix)) redelivery_timers_.set(of);
                wake(of);
              }

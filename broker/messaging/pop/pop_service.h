@@ -64,7 +64,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   void change_invisible_time(const state::QueueKey& of, state::PopFinish::Delivery delivery,
                              std::int64_t invisible_ms, bool suspend, WhenChanged done);
 
-  // The same, but popped_ms is kept, so the consumer's receipt handle stays valid.
+  // Like change_invisible_time(), but keeps popped_ms, so that the receipt handle stays valid.
   void renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,
              std::int64_t invisible_ms, WhenDone done);
   // Dead-letters the record at `position`, then acknowledges the delivery.
@@ -76,7 +76,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
     kSuperseded,  // the message was delivered again since
     kFinished,
   };
-  // Considers only the committed state.
+  // Returns the status of the delivery in the committed state, ignoring changes in flight.
   Standing standing(const state::QueueKey& of, state::PopFinish::Delivery delivery) const;
 
   PopAges& ages() { return ages_; }
@@ -98,7 +98,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
                                  PopBatch& batch);
   void wait_for_quota(HeldPop pop, const ReadQuota::Line& line);
   bool has_capacity_for(std::size_t bytes) const;
-  // Adds a step for each queue of the batch.
+  // Marks the PopTake of each queue in `batch` as in flight, and returns `steps` with them added.
   std::vector<state::PopStep> begin_takes(std::vector<state::PopStep> steps, const PopBatch& batch);
   void note_progress(std::vector<state::PopStep> gone, PopBatch batch,
                      std::move_only_function<void()> done);
@@ -135,7 +135,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   LongPolls<HeldPop, HeldPops> polls_;
   BacklogScheduler<HeldPop> backlog_;
   UncommittedAnswers uncommitted_;
-  std::vector<HeldPop> soon_;  // retried when soon_timer_ fires
+  std::vector<HeldPop> soon_;  // The pops to retry when soon_timer_ fires.
   std::unique_ptr<runtime::Timer> soon_timer_;
   Lifetime lifetime_;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reports each queue in which a lease's invisible time has ended. Leader only, log shard only.
+// Reports each queue in which a popped message becomes visible again. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +31,9 @@ class RedeliveryTimers final : private Scheduler::Source {
 
   MessagingContext& context_;
   const OnDue on_due_;
-  std::set<std::pair<std::int64_t, state::QueueKey>> due_;  // one for each queue
-  state::QueueTree<std::int64_t> set_for_ms_;               // the same, by queue
+  // Holds one (time of the next redelivery in ms, queue) pair per queue.
+  std::set<std::pair<std::int64_t, state::QueueKey>> due_;
+  state::QueueTree<std::int64_t> set_for_ms_;  // Maps each queue to its time in due_.
 };
 
 }  // namespace gantry::broker

@@ -12,7 +12,7 @@
 namespace gantry::broker {
 
 std::int32_t retries_max_of(const protocol::SubscriptionGroupConfig& group);
-// Whether a message of this topic has used up its retries. Dead letters never have.
+// Whether a message has used up its retries. Always false if `topic` is a dead-letter topic.
 bool must_dead_letter(std::string_view topic, std::int32_t redeliveries, std::int32_t retries_max);
 
 // The delay before each redelivery; the last one repeats. Never empty.

@@ -39,7 +39,7 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
     if (queue == nullptr) return;
     const QueueOffset overdue =
         span == kAnySpan ? QueueOffset(0) : pops_.ages().overdue_before(of, now_us);
-    // No consumer reads a queue beyond read_queue_nums, so it would never redeliver.
+    // No consumer reads a queue beyond read_queue_nums, so its messages would never be redelivered.
     const auto* const topic = context_.storage.proposals().find_topic(of.topic);
     const bool is_lost_queue = span != kAnySpan && topic != nullptr && topic->read_queue_nums > 0 &&
                                of.queue_id >= topic->read_queue_nums;
@@ -47,7 +47,8 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
       const bool spans =
           window.next() - offset > span || (is_lost_queue && lease.visible_ms <= passed_ms);
       const bool is_with_first_consumer = lease.returns == 0 && lease.visible_ms > passed_ms;
-      if (offset < overdue && !spans && is_with_first_consumer) continue;  // still being processed
+      // Age alone does not move a message that its first consumer is still processing.
+      if (offset < overdue && !spans && is_with_first_consumer) continue;
       const bool far_behind = spans || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
       if (offset < bounds.local_min) {
@@ -124,7 +125,8 @@ void StaleLeaseMover::move_far_behind() {
            [this] { moving_ = false; });
 }
 
-// A rejection may be synchronous, so each search waits for the next loop iteration.
+// Moves batches of messages until `find` finds no more. A move may fail synchronously, so each
+// batch waits for the next loop iteration to avoid recursion.
 void StaleLeaseMover::move_all(std::function<bool(Round&)> find, Round round,
                                std::move_only_function<void()> done) {
   if (!context_.storage.leading() || !find(round)) return done();
@@ -156,7 +158,7 @@ void StaleLeaseMover::locate(Round round, WhenMoved done) {
   }));
 }
 
-// Relocates the round's leases one at a time, in order.
+// Relocates the messages in round.left one at a time, in order.
 void StaleLeaseMover::move(Round round, WhenMoved done) {
   std::erase_if(round.left,
                 [&](const StaleLease& l) { return round.stuck_groups.contains(l.of.group); });

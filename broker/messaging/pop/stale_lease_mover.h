@@ -40,7 +40,7 @@ class StaleLeaseMover final : public RetentionHold {
   struct StaleLease {
     state::QueueKey of;
     QueueOffset offset;
-    std::optional<LogPosition> position;  // nullopt: it has to be looked up
+    std::optional<LogPosition> position;  // nullopt until locate() has looked it up
     std::int32_t returns = 0;
   };
   // One attempt to move messages. After a failure a group is skipped, so that it blocks no others.
@@ -55,14 +55,16 @@ class StaleLeaseMover final : public RetentionHold {
   template <class Visit>
   void visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
                  Visit&& visit) const;
-  // Adds a batch of such leases to the round. Returns false if there are none.
+  // Adds a batch of the leases that visit_old() finds to round.left. Returns false if that is
+  // empty.
   bool find_old(LogPosition limit, std::int64_t span, Round& round) const;
   bool find_before(const std::string& topic, const state::TopicStart& start, Round& round) const;
   void move_all(std::function<bool(Round&)> find, Round round,
                 std::move_only_function<void()> done);
   void locate(Round round, WhenMoved done);
   void move(Round round, WhenMoved done);
-  const state::PopLease* lease_of(const StaleLease& stale) const;  // null if it has ended
+  // Returns null if the message no longer awaits an ack.
+  const state::PopLease* lease_of(const StaleLease& stale) const;
   void ack(const StaleLease& moved, Round round, WhenMoved done);
   void move_far_behind();
 

@@ -24,11 +24,12 @@ namespace gantry::broker {
 
 struct PullResponse {
   protocol::ResponseCode code;
-  PullResult result{};         // its records are gone when the callback returns
+  PullResult result{};         // result.records is valid only until the OnPulled callback returns.
   std::int64_t next_from = 0;  // the brokerId to pull from the next time
   std::int32_t group_sys_flag = 0, topic_sys_flag = 0;
   bool was_held = false;
-  const Error* failure = nullptr;  // the bucket's error, with kSystemBusy
+  // Set if the code is kSystemBusy because a read from the bucket failed.
+  const Error* failure = nullptr;
 };
 using OnPulled = std::move_only_function<void(const PullResponse&)>;
 
@@ -40,9 +41,11 @@ struct HeldPull {
   std::int64_t deadline_ms = 0;  // by the monotonic clock
   std::int64_t arrived_us = 0;   // reset on wakeup, so that latency excludes long polling
   bool was_held = false;
-  std::uint16_t futile_fetches = 0;        // in a row, without getting past `read_from`
-  QueueOffset read_from = request.offset;  // [request.offset, read_from) has no match
-  memory::Pool::Claim stall{};             // held while waiting for the disk or buffer space
+  std::uint16_t futile_fetches = 0;  // Counts consecutive fetches that did not advance `read_from`.
+  // The next read starts here. No message in [request.offset, read_from) matches the filter.
+  QueueOffset read_from = request.offset;
+  // Accounts for the request's memory while it waits for the disk or for buffer space.
+  memory::Pool::Claim stall{};
   QuotaTicket ticket{};
 
   // An estimate of the heap memory that `done` captures: the request and its arrival time.
@@ -60,8 +63,8 @@ class HeldPulls : public HeldRequests {
   using HeldRequests::HeldRequests;
 
   void hold(HeldPull pull);
-  // Takes out the pulls that this message wakes. Once the filter budget is spent, it takes out all
-  // pulls of the queue, and each applies its own filter when it reads.
+  // Moves the pulls that this message wakes to `out`. Once the budget for evaluating filters is
+  // spent, all pulls of the queue are moved, and each applies its own filter when it reads.
   void take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                      std::int64_t tags_code, std::string_view properties,
                      std::vector<HeldPull>& out);
@@ -79,7 +82,7 @@ class HeldPulls : public HeldRequests {
     std::vector<HeldPull> pulls;
   };
   struct Topic {
-    std::vector<Queue> queues;  // by id
+    std::vector<Queue> queues;  // indexed by queue id
   };
   template <class Pred>
   void take_if(Pred&& pred, std::vector<HeldPull>& out);

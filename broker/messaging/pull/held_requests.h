@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The accounting that the indexes of long polls have in common: memory, ended sessions, and the
-// budget for evaluating filters. Log shard only.
+// The base class of HeldPulls and HeldPops. It tracks the memory of long-polling requests, their
+// ended sessions, and the budget for evaluating filters. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -37,7 +37,7 @@ class HeldRequests {
     bytes_ -= bytes;
   }
   bool has_ended(SessionId session) const { return ended_.contains(session); }
-  // Call after a scan of all requests.
+  // Call after a full scan has removed the requests of all ended sessions.
   void forget_ended_sessions() { ended_.clear(); }
   FilterBudget& budget() { return budget_; }
 

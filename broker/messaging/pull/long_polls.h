@@ -43,7 +43,8 @@ class LongPolls {
     request.stall = nullptr;
     index_.hold(std::move(request));
   }
-  // Charges a request that waits for the disk or for buffer space. Returns false if over budget.
+  // Accounts for the memory of a request that waits for the disk or for buffer space. Returns false
+  // if the memory budget for such requests is used up.
   bool admit_stalled(Request& request) {
     if (!request.stall) request.stall = stalled_.claim(request.memory());
     return static_cast<bool>(request.stall);
@@ -58,7 +59,7 @@ class LongPolls {
     woken_.run_after_iteration();
     return woken_.added().size() > before;
   }
-  // The same, but the first of them resume at once.
+  // Like wake(), but starts resuming the requests at once instead of at the end of the iteration.
   void resume_now(auto&& take) {
     take(index_, woken_.added());
     woken_.run();

@@ -18,10 +18,15 @@ using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kBackpressurePeriod{5};
 constexpr std::size_t kSmallPullResponseBytes = 64 << 10;
-constexpr std::int64_t kBacklogMessages = 256;  // in one queue
-constexpr std::int64_t kQuotaWaitMinMs = 1000;  // also for a pull that does not want to wait
-constexpr int kFutileFetchesMax = 30;           // three seconds on a disk that fails
-constexpr int kFutileDownloadsMax = 300;  // the links of a lite topic may lead through 64 segments
+// A pull that is more than this many messages behind its queue's end is scheduled by backlog_.
+constexpr std::int64_t kBacklogMessages = 256;
+// A pull may wait at least this long for a quota, even if it did not ask for long polling.
+constexpr std::int64_t kQuotaWaitMinMs = 1000;
+// A pull fails after this many disk reads without progress: three seconds on a failing disk.
+constexpr int kFutileFetchesMax = 30;
+// The limit for downloads without progress is higher, because finding a message of a lite topic may
+// lead through 64 segments.
+constexpr int kFutileDownloadsMax = 300;
 
 ResponseCode response_code(PullStatus status, QueueOffset requested) {
   switch (status) {
@@ -81,7 +86,8 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   const auto allowed = rules_.may_pull(request);
   if (!allowed) return std::unexpected(allowed.error());
   if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
-    // Reject the pull if its offset cannot be stored, or the consumer would never notice.
+    // Reject the pull if its offset cannot be stored, or the consumer would silently lose its
+    // progress.
     const auto admitted =
         context_.storage.offsets().admit(request.group, request.topic, request.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
@@ -93,13 +99,15 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   // Free these strings: they may be large, and the filter no longer needs them.
   std::string().swap(request.subscription);
   std::string().swap(request.expression_type);
-  commit_offset(request);  // after a wait, it could overwrite a newer offset
+  // Commit the offset now. After the pull has waited, it could overwrite a newer offset.
+  commit_offset(request);
   HeldPull pull{.request = std::move(request),
                 .filter = std::move(*filter),
                 .done = std::move(done),
                 .congested = std::move(congested),
                 .arrived_us = context_.clock.steady_us()};
-  // No pull overtakes those of its session, or it could keep the connection congested for ever.
+  // A pull queues behind its session's pulls in backlog_. Otherwise new pulls could keep the
+  // connection congested, and the queued pulls would never run.
   if (backlog_.has(pull.request.session) || has_backlog(pull.request)) {
     backlog_.add(std::move(pull));
   } else {
@@ -257,7 +265,8 @@ void PullService::execute(HeldPull pull, Pass pass) {
   respond(pull, result, code);
 }
 
-// If too many pulls are stalled, rejects this one and returns false.
+// Accounts for a pull that must wait for the disk or for buffer space. If too many pulls wait
+// already, rejects the pull and returns false.
 bool PullService::may_stall(HeldPull& pull) {
   if (polls_.admit_stalled(pull)) return true;
   pull.done({.code = ResponseCode::kSystemBusy});
@@ -291,10 +300,10 @@ void PullService::on_session_ended(SessionId session) {
                 [&](const HeldPull& pull) { return pull.request.session == session; });
 }
 
-// Returns the brokerId for consumers of messages that are no longer in memory. The leader names the
-// live follower with the longest log, or else 0. A follower names itself unless it is draining,
-// since clients would dial its dead address until their next route update.
-// whichBrokerWhenConsumeSlowly is ignored, because no member may have that number.
+// Returns the brokerId from which to pull messages that are no longer in memory. The leader returns
+// the live follower with the longest log, or else 0. A follower returns its own id, but 0 while
+// draining, since clients would dial its dead address until their next route update.
+// whichBrokerWhenConsumeSlowly is ignored, because it might not be the id of any member.
 std::int64_t PullService::reader_of_old_messages(const replog::RaftStatus& status) {
   const auto number_of = [&](const raft::MemberId& id) -> std::int64_t {
     const raft::Member* member = status.membership().find(id);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits how often pending records are written again, so that many of them cannot keep the disk
-// busy for ever. Within one pass, each record moves at most once. Plain value.
+// Limits how often pending records, such as timers, are rewritten at the end of the log, so that
+// they cannot keep the disk busy for ever. A record moves at most once per pass. Plain value.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,8 @@ namespace gantry::broker {
 
 class RelocationBudget {
  public:
-  // The records before the result may move now. A new pass begins when as many new bytes have been
-  // written as the last one has moved, or after `period_us`.
+  // Returns the position below which records may be relocated now. That position advances to
+  // `log_end` after `period_us`, or once as many new bytes have been written as were relocated.
   LogPosition limit(LogPosition log_end, std::int64_t now_us, std::int64_t period_us) {
     if (log_end - pass_end_ >= 2 * moved_bytes_ || now_us - pass_began_us_ >= period_us) {
       pass_end_ = log_end;

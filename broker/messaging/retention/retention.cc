@@ -14,7 +14,8 @@ namespace {
 constexpr Logger kLog("retention");
 constexpr std::chrono::milliseconds kPeriod{10000}, kPeriodIfNearlyFull{200};
 constexpr std::int64_t kMsPerHour = 3600 * 1000;
-// max_message_size + kRecordOverheadBytes bounds a record, and so the unused end of a file.
+// max_message_size + kRecordOverheadBytes bounds the size of a record, and therefore also the
+// unused space at the end of a log file.
 constexpr std::int64_t kRecordOverheadBytes = 64 << 10;
 
 int local_hour(const Clock& clock) {
@@ -54,14 +55,16 @@ void Retention::run(bool at_any_hour) {
   const double used_percent = disk_ratio() * 100;
   refuse_messages_if_full(used_percent);
   if (running_) asked_ = asked_ || at_any_hour;
-  is_early_round_due_ = context_.storage.state().tier().is_enabled();  // also after a running one
+  // Request a search for offloaded files to delete. If a round is running, the search follows it.
+  is_early_round_due_ = context_.storage.state().tier().is_enabled();
   if (!context_.storage.leading()) return;
   Round round;
   round.reach = retention_reach(c, used_percent, local_hour(context_.clock), at_any_hour);
   round.reserved_ms = c.file_reserved_time_hours * kMsPerHour;
   is_disk_nearly_full_ = round.reach == Reach::kOldest || refuses_messages(c, used_percent);
   if (is_early_round_due_ && is_disk_nearly_full_) {
-    round.reach = Reach::kNothing;  // the early round frees all that can be freed
+    // Skip RocketMQ's rules: begin_early_round() deletes all the files that can be deleted.
+    round.reach = Reach::kNothing;
     repeat_timer_ = context_.loop.after(kPeriodIfNearlyFull, [this] { run(false); });
   }
   if (running_) return;
@@ -99,14 +102,16 @@ LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round&
   for (LogPosition next = file; complete(next);) {
     next += log.file_bytes();
     const auto first_ms = lookup.store_time_ms(next);
-    if (!first_ms && lookup.complete()) continue;  // it is corrupt, so a later file decides
+    // If this file's first record is corrupt, use the first record of a later file.
+    if (!first_ms && lookup.complete()) continue;
     if (!first_ms || !old(next, *first_ms, round)) break;
     file = next;
   }
   return file;
 }
 
-// The next file's first message may be days newer than this file's last, so check that one too.
+// `file` may have expired even though the next file begins with a recent message, because days may
+// lie between two messages. Check the age of the last message in `file` itself.
 void Retention::check_last_message(LogPosition file, const Round& round) {
   if (!complete(file)) return finish(file, round);
   const replog::Log& log = context_.storage.log();
@@ -118,7 +123,8 @@ void Retention::check_last_message(LogPosition file, const Round& round) {
   const std::int64_t tail =
       std::min(log.file_bytes(), 2 * (context_.config.max_message_size + kRecordOverheadBytes));
   log.fetch(next - tail, static_cast<std::size_t>(tail), lifetime_.guard([this, file, round] {
-    if (context_.storage.log().begin() > file) return finish(file, round);  // gone meanwhile
+    // The file may have been deleted during the fetch.
+    if (context_.storage.log().begin() > file) return finish(file, round);
     last_message_ = {file, scan_last_message_ms(file)};
     check_last_message(file, round);
   }));
@@ -153,10 +159,12 @@ void Retention::finish(LogPosition keep, const Round& round) {
   if (const state::TierTable& tier = context_.storage.state().tier(); tier.is_enabled()) {
     keep = std::min(keep, tier.offloaded_end() - tier.offloaded_end().v % log.file_bytes());
   } else if (round.is_early || !context_.config.tier_place.empty()) {
-    return end_round();  // with a tierPlace, the files wait until tiering is enabled
+    // If tierPlace is set, no file is deleted until tiered storage has been enabled.
+    return end_round();
   }
   if (keep <= log.begin()) return end_round();
-  if (round.is_early && keep <= trimmed_to_) return end_round();  // its files are being deleted
+  // An earlier trim may already be deleting these files.
+  if (round.is_early && keep <= trimmed_to_) return end_round();
   relocate_holds(0, keep, round);
 }
 
@@ -173,14 +181,16 @@ bool Retention::is_over_local_bytes(LogPosition begin) const {
   return bytes_max > 0 && context_.storage.log().end() - begin > bytes_max;
 }
 
-// One file at a time, because its pending records need space before it is deleted.
+// Trims one file at a time, because a file's pending records must first be rewritten, which takes
+// disk space.
 LogPosition Retention::end_of_forced_trim() const {
   const replog::Log& log = context_.storage.log();
   const LogPosition oldest = std::max(log.begin(), context_.storage.state().trim_position());
   return trimmed_to_ <= log.begin() && complete(oldest) ? oldest + log.file_bytes() : log.begin();
 }
 
-// Transactions and delay levels soon end by themselves, so they move only for lack of space.
+// Transactions and delay-level messages soon finish by themselves. Unlike timers, they are
+// relocated before fileReservedTime only if space is short.
 LogPosition Retention::relocation_limit(const RetentionHold& hold, LogPosition keep,
                                         const Round& round) {
   if (!round.is_early) return keep;
@@ -226,7 +236,8 @@ LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const 
     const std::int64_t files = (*oldest - log.begin()) / log.file_bytes();
     allowed = std::min(allowed, log.begin() + files * log.file_bytes());
   }
-  // A duplicate is compared with its original, and sends never wait for the bucket.
+  // Keep the files of the deduplication window local. A repeated send is compared with the original
+  // record, and sends must not wait for the bucket.
   const storage::DedupEntry* const original = context_.storage.dedup().window().oldest();
   if (original != nullptr && round.reach != Reach::kOldest) {
     allowed = std::min(allowed, original->position - original->position.v % log.file_bytes());

@@ -31,9 +31,11 @@ namespace gantry::broker {
 class Retention final : private LifecycleListener {
  public:
   struct Holds {
-    std::vector<RetentionHold*> waiting;  // their messages are never offloaded
-    RetentionHold* timers = nullptr;      // one of `waiting`
-    std::vector<RetentionHold*> leases;   // they can read offloaded messages
+    // These need pending messages, such as timers, which are never offloaded.
+    std::vector<RetentionHold*> waiting;
+    RetentionHold* timers = nullptr;  // Points to the element of `waiting` that holds the timers.
+    // These need unacknowledged POP messages, which can also be read from the bucket.
+    std::vector<RetentionHold*> leases;
   };
   Retention(MessagingContext& context, Tiering& tiering, Holds holds)
       : LifecycleListener(context.lifecycle, Stage::kBackground),
@@ -41,7 +43,8 @@ class Retention final : private LifecycleListener {
         tiering_(tiering),
         holds_(std::move(holds)) {}
 
-  // Starts a round. `at_any_hour` (request code 329) ignores deleteWhen.
+  // Starts a search for log files to delete. `at_any_hour` ignores deleteWhen, as the admin request
+  // DELETE_EXPIRED_COMMITLOG requires.
   void run(bool at_any_hour);
   // The used fraction of the log's disk, from 0 to 1, or -1 if unknown.
   double disk_ratio() const;
@@ -57,7 +60,8 @@ class Retention final : private LifecycleListener {
   struct Round {
     std::int64_t reserved_ms = 0;  // fileReservedTime, or tierLocalTime if is_early
     Reach reach = Reach::kNothing;
-    bool is_early = false;  // the rules for offloaded files apply
+    // If set, the round deletes offloaded files without waiting for fileReservedTime.
+    bool is_early = false;
   };
   void begin_round(const Round& round);
   void begin_early_round();
@@ -70,16 +74,16 @@ class Retention final : private LifecycleListener {
   // Whether the record at `position` is older than round.reserved_ms.
   bool old(LogPosition position, std::int64_t store_ms, const Round& round) const;
   void refuse_messages_if_full(double used_percent);
-  // Whether the file that begins there is complete and another with messages follows.
+  // Whether the log file that begins at `file` is full, and the next file has committed records.
   bool complete(LogPosition file) const;
-  // The first file whose successor begins with a message that is not old.
+  // Returns the first log file that the first message of a later file does not prove to be expired.
   LogPosition first_not_followed_by_old(LogLookup& lookup, const Round& round) const;
   void check_last_message(LogPosition file, const Round& round);
   std::optional<std::int64_t> scan_last_message_ms(LogPosition file) const;
   void finish(LogPosition keep, const Round& round);
-  // Lets each hold from index `first` on relocate its records below `keep`, then trims.
+  // Lets each RetentionHold from index `first` on relocate its records below `keep`, then trims.
   void relocate_holds(std::size_t first, LogPosition keep, const Round& round);
-  // Lowers `keep` to spare the files that a hold or deduplication still needs.
+  // Lowers the trim position `keep` to spare the files that a RetentionHold or deduplication needs.
   LogPosition spare_needed(LogPosition keep, const Round& round) const;
   void trim(LogPosition keep);
 
@@ -99,7 +103,7 @@ class Retention final : private LifecycleListener {
   RelocationBudget budget_;
   LogPosition trimmed_to_;  // the last trim that this process proposed and committed
   bool running_ = false;    // a round or its trim is in progress
-  bool asked_ = false;      // run(true) was called meanwhile, and is repeated afterwards
+  bool asked_ = false;  // run(true) was called during a round, and is repeated when the round ends.
   std::optional<LastMessage> last_message_;
   std::unique_ptr<runtime::Timer> timer_, repeat_timer_;
   Lifetime lifetime_;

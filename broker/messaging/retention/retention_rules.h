@@ -14,8 +14,8 @@ enum class Reach : std::uint8_t {
   kOldest,   // expired files, or else the oldest file whatever its age
 };
 
-// `used_percent` is the usage of the log's disk, negative if unknown. `hour` is local, 0 to 23.
-// `at_any_hour` (request code 329) ignores deleteWhen.
+// Returns which log files may be deleted now. `used_percent` is the usage of the log's disk,
+// negative if unknown. `hour` is local, 0 to 23. `at_any_hour` ignores deleteWhen.
 Reach retention_reach(const config::BrokerConfig& config, double used_percent, int hour,
                       bool at_any_hour);
 // Whether the disk is so full that messages are rejected.

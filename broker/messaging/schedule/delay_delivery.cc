@@ -19,7 +19,7 @@ DelayDelivery::DelayDelivery(MessagingContext& context, MessageAppender& appende
 }
 
 void DelayDelivery::add_levels_up_to(std::int32_t level) {
-  constexpr std::int32_t kLevelMax = 4095;  // a DelayStep has twelve bits for it
+  constexpr std::int32_t kLevelMax = 4095;  // A DelayStep stores the level in twelve bits.
   for (auto next = static_cast<std::int32_t>(levels_.size()) + 1;
        next <= std::min(level, kLevelMax); ++next) {
     levels_.push_back(std::make_unique<DelayLevel>(context_, appender_, timers_, scheduler_, next));

@@ -24,7 +24,7 @@ class DelayDelivery final : private storage::CommitObserver, public RetentionHol
     std::int32_t level = 0;
     QueueOffset next, max;
   };
-  std::vector<LevelStatus> status() const;  // levels that have a queue
+  std::vector<LevelStatus> status() const;  // Omits the levels that have never had a message.
 
   // RetentionHold: pending messages are relocated by converting them into timers.
   std::string_view needs() const override { return "delayed messages and retries"; }
@@ -42,7 +42,7 @@ class DelayDelivery final : private storage::CommitObserver, public RetentionHol
   MessageAppender& appender_;
   TimerDelivery& timers_;
   Scheduler& scheduler_;
-  std::vector<std::unique_ptr<DelayLevel>> levels_;  // level 1 is the first
+  std::vector<std::unique_ptr<DelayLevel>> levels_;  // Level n is at index n - 1.
 };
 
 }  // namespace gantry::broker

@@ -54,8 +54,9 @@ Scheduler::Source::Next DelayLevel::begin() {
   return kAtOnce;
 }
 
-// This happens if the log has lost its end, or if an earlier release imported such an offset. In
-// the second case, no message sent after the import has been delivered.
+// A level's offset can exceed the end of its queue if the log has lost its newest records, or if an
+// earlier release imported such an offset. In the second case, no message sent after the import has
+// been delivered, so delivery resumes at the first of those messages.
 void DelayLevel::correct_offset_beyond_end() {
   index::ConsumeQueue* const waiting = queue();
   const QueueOffset end = waiting == nullptr ? QueueOffset(0) : waiting->max();
@@ -89,12 +90,12 @@ void DelayLevel::propose_correction() {
 // A delivery's record advances the level's offset. A skipped message needs a command for that.
 void DelayLevel::save_progress() {
   if (!std::exchange(has_skipped_, false)) return;
-  // If this fails, the next delivery saves it, or the next leader skips them again.
+  // If this fails, the next delivery saves the offset, or the next leader skips the same messages.
   context_.storage.proposals().set_delay_offset({level_, next_}, [](const Result<void>&) {});
 }
 
 void DelayLevel::on_message(const protocol::RecordView& record, std::int64_t deliver_ms) {
-  // Only the head of the queue needs a timer; an armed one belongs to an earlier head.
+  // If a run is already scheduled, it is for an earlier message, which must be delivered first.
   if (!active() || armed() || fetching_) return;
   wake(due_in({record.position, record.store_timestamp_ms, deliver_ms}));
 }
@@ -111,7 +112,8 @@ milliseconds DelayLevel::due_in(const Stored& message) const {
 Scheduler::Source::Next DelayLevel::run() {
   if (correction_ == Correction::kNeeded) propose_correction();
   if (context_.storage.is_importing() || correction_ != Correction::kNone) return kRetryAfter;
-  next_ = std::max(next_, context_.storage.state().delays().next(level_));  // moved by an import
+  // An import may have advanced the committed offset.
+  next_ = std::max(next_, context_.storage.state().delays().next(level_));
   std::optional<Wait> wait;
   for (int i = 0; i < kDeliveriesPerRun && !wait; ++i) wait = deliver_head();
   save_progress();
@@ -228,7 +230,8 @@ void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> don
           const auto entry = waiting->at(at);
           if (!entry || entry->position >= limit) break;
           auto record = entry->blank() ? Result<std::string>() : lookup.record(entry->position);
-          if (lookup.complete() && is_transient_failure(record)) break;  // its file stays
+          // After a temporary read error, the message stays pending and keeps its log file.
+          if (lookup.complete() && is_transient_failure(record)) break;
           records.emplace_back(*entry, std::move(record).value_or(""));
           bytes += entry->blank() ? 0 : static_cast<std::size_t>(entry->size);
         }

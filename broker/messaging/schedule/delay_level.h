@@ -25,7 +25,7 @@ class DelayLevel final : private Scheduler::Source {
 
   std::int32_t level() const { return level_; }
   QueueOffset next() const { return next_; }
-  index::ConsumeQueue* queue() const;  // null: nobody has used the level
+  index::ConsumeQueue* queue() const;  // Returns null if the level has never been used.
 
   // The position of the first message that waits, if it is below `limit`.
   std::optional<LogPosition> needed_before(LogPosition limit) const;
@@ -66,7 +66,8 @@ class DelayLevel final : private Scheduler::Source {
   bool fetching_ = false;
   // Unless kNone, the committed offset is still beyond the end of the queue.
   enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
-  bool has_skipped_ = false;  // `next_` is ahead of the offset in the log
+  // Messages were skipped, and the new value of `next_` has not been proposed yet.
+  bool has_skipped_ = false;
   std::unique_ptr<runtime::Timer> relocate_timer_;
   Lifetime lifetime_;
 };

@@ -46,8 +46,8 @@ class TimerCensus {
   MessagingContext& context_;
   const TimerDelivery& timers_;
   protocol::TimerMetrics metrics_;
-  QueueOffset next_;           // the scan's watermark in the timer topic
-  LogPosition counted_below_;  // the same watermark as a log position
+  QueueOffset next_;           // The offset in the timer topic at which the scan continues.
+  LogPosition counted_below_;  // The scan has counted the timers below this log position.
   bool complete_ = false;
   std::vector<Done> waiting_;
   std::optional<Lifetime> tenure_;

@@ -27,9 +27,10 @@ using storage::TimerEntry;
 constexpr Logger kLog("schedule");
 constexpr int kTimersPerRun = 512;
 constexpr milliseconds kRetryTimersAfter{200};
-constexpr std::int64_t kWaitMaxMs = 1000;           // limits the lateness after a system suspend
-constexpr std::int32_t kTimerQueue = 0;             // the only one of the timer topic
-constexpr std::int64_t kPostponeMaxMs = 3'600'000;  // the clock may be corrected meanwhile
+constexpr std::int64_t kWaitMaxMs = 1000;  // limits the lateness after a system suspend
+constexpr std::int32_t kTimerQueue = 0;    // The timer topic has only this queue.
+// A timer is postponed by at most this much at a time, since the clock may be corrected meanwhile.
+constexpr std::int64_t kPostponeMaxMs = 3'600'000;
 constexpr std::size_t kMovesAtOnce = 64;
 constexpr std::size_t kHandedOverMax = 10'000;
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
@@ -122,7 +123,8 @@ bool TimerDelivery::waits(const TimerEntry& timer) const {
 
 Scheduler::Source::Next TimerDelivery::run() {
   if (context_.storage.is_importing()) return kRetryTimersAfter;
-  newest_ = std::max(newest_, context_.storage.state().timers().delivered());  // after an import
+  // An import may have advanced the committed watermark.
+  newest_ = std::max(newest_, context_.storage.state().timers().delivered());
   uncommitted_from_ms_ = kNever;
   uncommitted_.each([this](std::int64_t out_ms) {
     uncommitted_from_ms_ = std::min(uncommitted_from_ms_, out_ms);
@@ -223,7 +225,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
     kLog.error("the timer message at {} has no target topic and is skipped", timer.position.v);
   } else if (!recalled(target->topic, unique_key)) {
     const std::int64_t early_ms = too_early_ms(*stored);
-    // Two leaders' clocks may differ by this much, so wait instead of writing a record.
+    // Two leaders' clocks may differ slightly, so a timer that is only a little early waits here.
+    // Postponing it would cost a record.
     if (early_ms > 0 && early_ms <= kWaitMaxMs) return Wait{milliseconds(early_ms)};
     const auto done =
         early_ms > 0 ? postpone(*stored, timer, early_ms) : send_to_topic(*stored, *target, timer);
@@ -279,7 +282,8 @@ Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,
   return {};
 }
 
-// The wall clock was set back after the timer was stored. One record replaces it with a later one.
+// Replaces the timer with a later timer, in one record. This is needed if the wall clock was set
+// back after the timer was stored.
 Result<void> TimerDelivery::postpone(const protocol::RecordView& stored,
                                      const state::TimerKey& timer, std::int64_t by_ms) {
   const std::int64_t out_ms =
@@ -375,7 +379,8 @@ void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> 
         if (!lookup.complete()) return;
         std::size_t bytes = 0;
         for (std::size_t i = 0; i < next.size(); ++i) {
-          if (is_transient_failure(records[i])) return done();  // its file stays
+          // After a temporary read error, the timer stays pending and keeps its log file.
+          if (is_transient_failure(records[i])) return done();
           const std::string record = std::move(records[i]).value_or("");
           bytes += record.size();
           if (!active() || !write_again(next[i].timer, record)) return done();

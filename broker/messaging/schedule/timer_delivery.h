@@ -44,7 +44,7 @@ class TimerDelivery final : private LifecycleListener,
 
   // The TIMER_OUT_MS of a message that is due `wait_ms` from now.
   std::int64_t out_ms_in(std::int64_t wait_ms) const;
-  // The same, but not rounded up to timerPrecisionMs.
+  // Like out_ms_in(), but does not round up to timerPrecisionMs.
   std::int64_t exact_out_ms_in(std::int64_t wait_ms) const;
   // Whether a timer with this TIMER_OUT_MS would still be pending.
   bool can_recall(std::int64_t out_ms) const { return out_ms > newest_.out_ms; }
@@ -69,7 +69,6 @@ class TimerDelivery final : private LifecycleListener,
   protocol::TimerCheckpoint checkpoint() const;
   TimerCensus& census() { return census_; }
 
-  // For the census.
   bool delivers() const { return active(); }
   bool waits(const storage::TimerEntry& timer) const;
   // Returns up to `max` pending timers below `limit` in log order, or fewer if they are large.
@@ -78,14 +77,13 @@ class TimerDelivery final : private LifecycleListener,
   Result<std::vector<StoredTimer>> next_stored(QueueOffset& from, LogPosition limit,
                                                std::size_t max, std::int64_t entries_max) const;
 
-  // RetentionHold:
   std::string_view needs() const override { return "pending timer messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
 
  private:
-  // A broker without replicas leaves its timers as Apache RocketMQ expects them. Delivery has
-  // stopped by then.
+  // If the broker has no replicas, prepares the timer queue so that Apache RocketMQ can take over
+  // the store. Timer delivery has already stopped when this runs.
   void on_stopping() override;
   Next begin() override;
   Next run() override;
@@ -117,12 +115,13 @@ class TimerDelivery final : private LifecycleListener,
   MessagingContext& context_;
   MessageAppender& appender_;
   TimerWindow window_;
-  // The watermarks of delivery and relocation, including uncommitted records.
+  // `newest_` is the last delivered timer. Pending timers below `moved_below_` have been rewritten
+  // at the end of the log. Both include the effect of uncommitted records.
   state::TimerKey newest_;
   LogPosition moved_below_;
   replog::CommitQueue<std::int64_t> uncommitted_;  // TIMER_OUT_MS of the timers in flight
-  std::int64_t uncommitted_from_ms_ = 0;           // the earliest of them, when run() began
-  std::int64_t time_ms_ = 0;                       // the TIMER_OUT_MS being delivered
+  std::int64_t uncommitted_from_ms_ = 0;  // The earliest time in uncommitted_; run() recomputes it.
+  std::int64_t time_ms_ = 0;              // the TIMER_OUT_MS being delivered
   std::set<std::pair<std::string, std::string>> recalled_;  // (topic, key) recalled at time_ms_
   std::int64_t armed_for_ms_ = 0;  // the TIMER_OUT_MS that the next run() is scheduled for
   bool fetching_ = false, held_ = false;

@@ -17,7 +17,7 @@ namespace {
 namespace property = protocol::property;
 using protocol::ResponseCode;
 
-// handle.deliver_ms == TIMER_OUT_MS + 1
+// A recall handle stores the timer's TIMER_OUT_MS plus 1.
 std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
   return saturating_sub(handle.deliver_ms, 1);
 }

@@ -13,15 +13,15 @@
 
 namespace gantry::broker {
 
-// delivery time == TIMER_OUT_MS + kTimerOutBeforeMs
+// A timer's TIMER_OUT_MS property is this much earlier than its delivery time.
 inline constexpr std::int64_t kTimerOutBeforeMs = 1000;
 
 // The TIMER_OUT_MS of a message that is due at `deliver_ms`, which is rounded up to
 // timerPrecisionMs.
 std::int64_t timer_out_ms(const config::BrokerConfig& config, std::int64_t deliver_ms);
 
-// How long a timer with these stored properties still has to wait for its time of day. 0: that time
-// has come, or the timer has a delay instead.
+// Returns the time left until the wall clock reaches the TIMER_DELIVER_MS in `properties`. Returns
+// 0 if that time has come, or if the timer was sent with a relative delay.
 std::int64_t ms_until_time_of_day(std::string_view properties, const replog::StoreClock& clock);
 
 // The delay that the client asks for, or 0 if the message is already due. An absolute delivery time

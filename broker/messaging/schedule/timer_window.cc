@@ -33,7 +33,7 @@ void TimerWindow::pop() {
 }
 
 void TimerWindow::add(const TimerEntry& timer) {
-  if (timer.key.out_ms >= known_to_ms_) return;  // the index has it
+  if (timer.key.out_ms >= known_to_ms_) return;  // A later fill() loads this timer from the index.
   heap_.push_back(timer);
   std::ranges::push_heap(heap_, later);
 }
@@ -72,7 +72,8 @@ Result<bool> TimerWindow::fill(const state::TimerTable& progress) {
   return false;
 }
 
-// Drops the latest timers of the part. Timers with the same time are kept or dropped together.
+// Limits memory by leaving the latest timers in part_->found to a later fill(). Timers with the
+// same time stay together.
 void TimerWindow::shorten() {
   auto& found = part_->found;
   const auto middle = found.begin() + static_cast<std::ptrdiff_t>(entries_max_);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The timers that are due next, in memory, in the order in which they are delivered. The rest lies
-// in storage::TimerIndex, from where the window is filled a part at a time. Log shard only.
+// Holds the timers that are due next in memory, in delivery order. Later timers are loaded from
+// storage::TimerIndex, one time range (a "part") at a time. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -17,18 +17,19 @@ class TimerWindow {
   explicit TimerWindow(storage::TimerIndex& index, std::size_t entries_max = kEntriesMax)
       : index_(index), entries_max_(entries_max) {}
 
-  // Empties the window. The next fill() begins at `from_ms`.
+  // Discards the loaded timers. The next fill() begins at `from_ms`.
   void begin(std::int64_t from_ms);
 
-  // Returns null if the window is empty and needs fill().
+  // Returns the earliest loaded timer, or null if none is loaded and fill() is needed.
   const storage::TimerEntry* first() const { return heap_.empty() ? nullptr : &heap_.front(); }
   void pop();
-  // Adds a newly stored timer. One that lies beyond the window is left to a later fill().
+  // Adds a newly stored timer. If it is due after the loaded time range, a later fill() loads it.
   void add(const storage::TimerEntry& timer);
 
-  // The start time of the next part, or nullopt if no timers remain. Use when first() is null.
+  // Returns the start of the time range that fill() loads next, or nullopt if no timers remain. Use
+  // when first() is null.
   std::optional<std::int64_t> next_part_ms() const;
-  // Reads a piece of that part; false while there is more to read.
+  // Continues to load the next time range from the index. Returns true once the range is complete.
   Result<bool> fill(const state::TimerTable& progress);
 
  private:
@@ -39,7 +40,7 @@ class TimerWindow {
   const std::size_t entries_max_;
   std::vector<storage::TimerEntry> heap_;
   std::int64_t known_to_ms_ = 0;  // all earlier timers have been loaded into heap_
-  // The part that is being read.
+  // The time range that fill() is loading, and the timers found in it so far.
   struct Part {
     std::int64_t slot = 0;
     QueueOffset at;

@@ -10,7 +10,7 @@ class BucketSpace {
   bool is_full() const { return refusals_ >= 2; }
   // True from when the bucket fills up until all expired messages have been removed.
   bool is_reclaiming() const { return is_reclaiming_; }
-  // False after a rewrite has not fitted, until space has been freed.
+  // False after the full bucket has rejected a rewritten segment, until allow_rewrites() is called.
   bool may_rewrite() const { return may_rewrite_ || !is_full(); }
 
   void note_refusal() {

@@ -20,7 +20,7 @@ class Buckets {
           runtime::Loop& loop, storage::StoreView& storage);
   ~Buckets() { cancel_requests(); }
 
-  // Readers get shorter timeouts, because a client waits for them.
+  // With `is_for_readers`, requests get shorter timeouts, because a client is waiting for them.
   std::unique_ptr<bucket::Bucket> open(const std::string& place, const std::string& folder,
                                        bool is_for_readers);
   void cancel_requests() {

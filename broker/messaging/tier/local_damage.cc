@@ -9,7 +9,7 @@
 namespace gantry::broker {
 
 LogPosition upload_start(storage::StoreView& storage) {
-  // A trim may have been in flight when tiering was enabled.
+  // The log may begin after offloaded_end() if a trim was in flight when tiering was enabled.
   return std::max(storage.state().tier().offloaded_end(),
                   std::min(storage.state().trim_position(), storage.log().begin()));
 }

@@ -11,11 +11,13 @@ namespace gantry::broker {
 
 // Where the next upload starts. It lies before the local log if the oldest files are lost.
 LogPosition upload_start(storage::StoreView& storage);
-// Recreates such files, and starts their repair. Leader only; blocks.
+// Recreates log files that were lost before their upload, and starts their repair. Leader only;
+// blocks.
 Result<void> recreate_lost_files(storage::StoreView& storage);
 // Whether the next upload must wait for a repair, or for an operator to accept a loss.
 bool upload_awaits_repair(storage::StoreView& storage);
-// `seen_at`: the end of the log when the upload was planned.
+// Reports the corruption that an upload has found, so that it is repaired. `seen_at` is the end of
+// the log when the upload was planned.
 void report_damage(storage::StoreView& storage, const tier::FoundDamage& damage,
                    LogPosition seen_at);
 // Describes the known corruption for the operator. Empty if there is none.

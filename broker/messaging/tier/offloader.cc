@@ -109,7 +109,8 @@ bool Offloader::try_job(Job job, const std::function<bool()>& start) {
   return false;
 }
 
-// Uploads come before rewrites, except when only rewrites can make room for them.
+// Uploading log files has priority over rewriting segments, unless the bucket has filled up and
+// rewrites must free space first.
 bool Offloader::start_job() {
   if (try_job(kCatalog, [this] { return update_catalog(); })) return true;
   if (!catalog().is_enabled() || !with_.prefix.may_write()) return false;
@@ -142,7 +143,8 @@ bool Offloader::update_catalog() {
   return true;
 }
 
-// From now on, a queue begins at its topic's start, and no longer at its first local message.
+// With tiered storage, a queue's minimum offset comes from the replicated TopicStart instead of the
+// local files. The current minimum offsets are therefore proposed first.
 bool Offloader::enable() {
   storage::StoreView& storage = context_.storage;
   const state::StateMachine& state = storage.state();

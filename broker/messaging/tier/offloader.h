@@ -29,12 +29,13 @@ class Offloader {
     const PrefixKeeper& prefix;
     const RecoverySchedule& recovery;
     const StagedUpload& staged;
-    std::function<void()> on_uploaded;  // retention may now delete the local file
+    // Called after an upload commits, so that retention can delete the local log file.
+    std::function<void()> on_uploaded;
   };
   Offloader(MessagingContext& context, bucket::Bucket& bucket, Collaborators with)
       : context_(context), bucket_(bucket), with_(std::move(with)) {}
 
-  // `term_end` is requested when this member stops leading.
+  // The caller signals `term_end` when this member stops leading.
   void begin_term(std::stop_token term_end);
   // Starts the next job, if one is due and none is running.
   void step();
@@ -51,7 +52,7 @@ class Offloader {
 
  private:
   using Change = state::TierChange;
-  // Each kind backs off by itself, so that failing uploads do not stop deletions.
+  // Each kind of job has its own retry delay, so that failing uploads do not stop deletions.
   enum Job : std::uint8_t { kUpload, kCollect, kDelete, kReserve, kCatalog, kJobs };
   struct Failure {
     std::string error;
@@ -82,7 +83,8 @@ class Offloader {
   // Opens an upload, runs `write`, and commits `change` with the segment that it has written.
   void write_segment(Change change, Write write);
 
-  // Runs `work` on the worker if this set may write to the bucket, then `then` on the shard.
+  // Runs `work` on the worker thread if this broker set may write to the bucket. If `work`
+  // succeeds, passes its result to `then` on the log shard.
   template <class Work, class Then>
   void run(Work work, Then then);
   // Commits `change` and calls `then`. Finishes the job instead on failure, or if `then` is empty.
@@ -95,14 +97,15 @@ class Offloader {
   std::stop_token term_end_;
   bool is_busy_ = false, is_collection_due_ = false;
   bool has_erased_former_points_ = false;
-  Job job_ = kCatalog;  // the running or last one
+  Job job_ = kCatalog;  // The kind of job that is running, or that ran last.
   std::array<Failure, kJobs> failures_;
-  std::string damage_;  // the error of a corrupt segment that cannot be collected
+  std::string damage_;  // Describes a corrupt segment whose expired messages cannot be removed.
   BucketSpace space_;
   LogPosition last_replaced_at_;
   std::int64_t reserve_pieces_ = 0, next_reclaim_us_ = 0;
   CollectionPlan plan_;
-  std::optional<LogPosition> collecting_;  // the segment of the running job
+  // The start position of the segment that the running job examines or rewrites.
+  std::optional<LogPosition> collecting_;
   std::optional<LogPosition> missing_;
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;  // created on first use

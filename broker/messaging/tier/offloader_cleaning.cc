@@ -16,7 +16,8 @@ std::string reserve_folder(const std::string& lineage) { return lineage + "/rese
 
 }  // namespace
 
-// The former owners' recovery points and segments stay for tierDeleteAfter after the takeover.
+// When this broker set takes over another set's data in the bucket, as after a restore, the other
+// set's recovery points and segments are kept for tierDeleteAfter.
 bool Offloader::may_delete_inherited(const state::TierSettings& settings) const {
   const auto& since_ms = with_.prefix.rights().inherited_since_ms;
   return since_ms && with_.recovery.is_established() &&
@@ -45,8 +46,9 @@ bool Offloader::erase_former_points(const state::TierSettings& settings) {
   return true;
 }
 
-// The delay covers readers in flight, lagging followers, and late writes of a former leader. A full
-// bucket rejects new recovery points, so its garbage does not wait for one.
+// Unused segments are kept for tierDeleteAfter, to allow for reads in flight, lagging followers and
+// late writes of a former leader. They are also kept while a recovery point refers to them, unless
+// the bucket is full: no newer recovery point could then be written.
 bool Offloader::delete_garbage(const state::TierSettings& settings) {
   const std::int64_t freed_before_ms =
       context_.storage.store_time().passed_ms() - 1000 * settings.delete_after_s;
@@ -71,7 +73,8 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
           if (!owns && !garbage.upload.starts_with(own + '/')) continue;
           GANTRY_TRY(bucket_.remove_folder(garbage.upload + '/'));
           deleted.push_back(garbage.upload);
-          // Without the marker, a restore reports the segment as missing. Deletions must go on.
+          // If a recovery point refers to the segment, mark it as deleted on purpose, or a restore
+          // reports it as missing. Deletions go on even if the marker cannot be written.
           if (garbage.freed_at > marks_from && !tier::mark_erased(bucket_, own, garbage)) {
             marks_from = LogPosition(INT64_MAX);
           }
@@ -79,7 +82,7 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
         return deleted;
       },
       [this, first_freed_at = due.front().freed_at](std::vector<std::string> deleted) {
-        // Rewrites that did not fit are tried again when the space of earlier ones is free.
+        // Deleting replaced segments has freed space, so retry the rewrites that did not fit.
         if (first_freed_at <= last_replaced_at_)
           next_reclaim_us_ = failures_[kCollect].retry_us = 0;
         commit({Change::Kind::kForget, std::move(deleted)});
@@ -87,7 +90,8 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
   return true;
 }
 
-// Reserves space to rewrite one segment in a full bucket: reserve <= stored bytes / 4.
+// Writes filler objects, which are deleted when a full bucket needs room to rewrite a segment. They
+// take at most a quarter of the size of all segments.
 bool Offloader::fill_reserve() {
   const std::int64_t file_bytes = context_.storage.log().file_bytes();
   const std::int64_t piece_bytes = std::min<std::int64_t>(4 << 20, file_bytes);

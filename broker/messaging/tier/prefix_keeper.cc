@@ -13,7 +13,8 @@ constexpr std::int64_t kHeartbeatSecondsMax = 30, kHeartbeatRetryUs = 5'000'000;
 
 }  // namespace
 
-// A restore has an empty `given_up`, because the original broker set may still be running.
+// A recovery with an empty `given_up` is a restore. The original broker set may then still be
+// running, so its data in the bucket is claimed only if `takes_over` is set.
 tier::Claim claim_of(storage::StoreView& storage, bool takes_over) {
   const state::TierTable& catalog = storage.state().tier();
   tier::Claim claim{{catalog.id()}, !catalog.segments().empty()};
@@ -37,7 +38,8 @@ void PrefixKeeper::begin_term(std::stop_token term_end) {
   next_us_ = 0;
 }
 
-// Shorter than tierDeleteAfter, so that a second writer is noticed before anything is deleted.
+// The heartbeat period is shorter than tierDeleteAfter, so that a second broker set writing to the
+// same place is noticed before anything is deleted.
 std::int64_t PrefixKeeper::period_ms() const {
   const config::BrokerConfig& c = context_.config;
   std::int64_t seconds = std::min(kHeartbeatSecondsMax, c.tier_delete_after_s / 4);

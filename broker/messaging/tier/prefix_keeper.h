@@ -11,7 +11,8 @@
 
 namespace gantry::broker {
 
-// `takes_over`: tierTakeOver applies.
+// Describes which data in the bucket this broker set claims to own. With `takes_over` (the setting
+// tierTakeOver), that includes the data of the set from which it was restored.
 tier::Claim claim_of(storage::StoreView& storage, bool takes_over = false);
 
 class PrefixKeeper {
@@ -19,7 +20,7 @@ class PrefixKeeper {
   PrefixKeeper(MessagingContext& context, bucket::Bucket& bucket)
       : context_(context), bucket_(bucket) {}
 
-  // `term_end` is requested when this member stops leading.
+  // The caller signals `term_end` when this member stops leading.
   void begin_term(std::stop_token term_end);
   // Starts a heartbeat if one is due.
   void step(tier::Claim claim);
@@ -33,7 +34,7 @@ class PrefixKeeper {
   MessagingContext& context_;
   bucket::Bucket& bucket_;
   std::stop_token term_end_;
-  std::shared_ptr<tier::Heartbeat> heartbeat_;  // of this term
+  std::shared_ptr<tier::Heartbeat> heartbeat_;  // Each term gets a new object.
   bool is_busy_ = false, may_write_ = false;
   tier::DeletionRights rights_;
   std::int64_t next_us_ = 0;

@@ -10,9 +10,11 @@ namespace {
 
 constexpr Logger kLog("tier");
 constexpr std::int64_t kPruneOnlySeconds = 600;
-// A point keeps its log files open even if they are deleted, so it takes only a few at a time.
+// Writing a recovery point keeps log files open, which holds their disk space even if they are
+// deleted. It therefore reads at most this many files at a time.
 constexpr std::size_t kFilesPerPoint = 3;
-// With more files than that, a point waits this long for the Offloader to upload them.
+// A recovery point that needs more than kFilesPerPoint log files waits this long for the Offloader
+// to upload them.
 constexpr std::int64_t kBacklogWaitUs = 20'000'000;
 constexpr std::int64_t kOverdueIntervals = 5, kOverdueSecondsMin = 20;
 
@@ -65,7 +67,8 @@ LogPosition RecoverySchedule::dedup_begin() const {
   return oldest == nullptr ? context_.storage.log().committed() : oldest->position;
 }
 
-// While a member has an earlier release, a point has the whole local log, as that release expects.
+// Returns the range of the log that the next recovery point covers. While any member runs an
+// earlier release, this is the whole local log, as that release expects.
 RecoverySchedule::Writer::Range RecoverySchedule::range() {
   const state::StateMachine& state = context_.storage.state();
   const replog::Log& log = context_.storage.log();
@@ -114,8 +117,9 @@ void RecoverySchedule::advance() {
   if (context_.storage.state().applied() > wanted.end) return;
   const std::vector<LogPosition> files = writer_->files_to_read(wanted);
   if (files.size() <= kFilesPerPoint) return write(source_of(wanted, files));
-  // Pending records are extracted in log order. The log is copied from its end, towards the
-  // uploader.
+  // Too many files remain, so read one now. Offloaded files, from which only pending records are
+  // extracted, go oldest first. The other files go newest first, because the Offloader may upload
+  // the oldest ones meanwhile.
   const bool extracts = files.front() < wanted.begin;
   if (!extracts && context_.clock.steady_us() - due_since_us_.value_or(0) < kBacklogWaitUs) return;
   const std::size_t next = extracts ? 0 : files.size() - 2;
@@ -173,7 +177,7 @@ void RecoverySchedule::write(Writer::Source source) {
       written);
 }
 
-// Old points are deleted even after a failure, because the bucket may be full.
+// Old recovery points are deleted even after a failure, because the bucket may be full.
 void RecoverySchedule::fail(const Error& error) {
   if (const auto& damage = writer_->damage())
     context_.storage.log_repair().report_damage(damage->from, damage->to);

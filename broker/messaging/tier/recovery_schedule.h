@@ -13,19 +13,19 @@ namespace gantry::broker {
 
 class RecoverySchedule {
  public:
-  // `open` gives the folder of the lineage's recovery points.
+  // `open` returns the bucket folder for this broker set's recovery points.
   RecoverySchedule(MessagingContext& context, const SharedSettings& settings,
                    std::function<std::unique_ptr<bucket::Bucket>()> open)
       : context_(context), settings_(settings), open_(std::move(open)) {}
 
-  // `term_end` is requested when this member stops leading.
+  // The caller signals `term_end` when this member stops leading.
   void begin_term(std::stop_token term_end);
   // Starts writing a recovery point if one is due.
   void step();
 
-  // The log position of the oldest point's snapshot.
+  // The log position of the snapshot in the oldest recovery point.
   LogPosition oldest_end() const { return oldest_end_; }
-  // Whether this lineage has a recovery point, or recovery points are disabled.
+  // Whether this broker set has a recovery point of its own, or recovery points are disabled.
   bool is_established() const { return up_to_date_ms_ > 0 || interval_s() == 0; }
   void describe(protocol::TierStatus& status) const;
 
@@ -40,7 +40,8 @@ class RecoverySchedule {
   void write(Writer::Source source);
   void prune(std::string write_error);
   void fail(const Error& error);
-  // Runs `work(writer)` on the worker, then `then(result)` on the shard unless the term has ended.
+  // Runs `work(writer)` on the worker thread, then `then(result)` on the log shard unless the term
+  // has ended.
   template <class Work, class Then>
   void run(Work work, Then then);
 
@@ -48,7 +49,7 @@ class RecoverySchedule {
   const SharedSettings& settings_;
   const std::function<std::unique_ptr<bucket::Bucket>()> open_;
   std::stop_token term_end_;
-  std::shared_ptr<Writer> writer_;  // of this term
+  std::shared_ptr<Writer> writer_;  // Each term gets a new writer.
   storage::PendingBegin pending_begin_;
   bool is_busy_ = false;
   std::optional<std::int64_t> last_us_, due_since_us_;

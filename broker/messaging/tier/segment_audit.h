@@ -14,7 +14,7 @@ class SegmentAudit {
       : context_(context), bucket_(bucket) {}
 
   struct Found {
-    LogPosition complete_end;  // all segments before it are complete
+    LogPosition complete_end;  // The bucket has all segments before this position in full.
     bool is_missing = false;   // the segment at complete_end is known to be incomplete
   };
   // Checks the segments from the start of the local log to `end`. `done` runs asynchronously.

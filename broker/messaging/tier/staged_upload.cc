@@ -15,7 +15,8 @@ constexpr std::chrono::seconds kStagedRetry{5};
 
 Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, bucket::Bucket& bucket,
                          tier::Claim claim) {
-  claim.has_segments = false;  // the prefix may be a new one
+  // A restored broker set may use a new place in the bucket, which has no segments yet.
+  claim.has_segments = false;
   GANTRY_TRY(tier::claim_prefix(bucket, claim));
   const auto objects = staged.list(upload + '/');
   if (!objects) return std::unexpected(objects.error());
@@ -27,7 +28,7 @@ Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, buck
   return staged.remove_folder(upload + '/');
 }
 
-// Removes the folder if it is empty.
+// Lists the restored segments that await upload. Removes their local folder if it is empty.
 Result<std::deque<std::string>> list_staged(bucket::Bucket& staged) {
   const auto objects = staged.list("");
   if (!objects) return std::unexpected(objects.error());

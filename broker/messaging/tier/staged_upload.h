@@ -16,7 +16,8 @@ class StagedUpload {
   StagedUpload(io::FileSystem& files, const std::string& store, runtime::Loop& loop,
                storage::StoreView& storage, bucket::Bucket& bucket);
 
-  // A bucket that also has the staged objects. This object must outlive it.
+  // Wraps `bucket` so that reads also find the restored segments that are not yet uploaded. This
+  // object must outlive the result.
   std::unique_ptr<bucket::Bucket> overlay(std::unique_ptr<bucket::Bucket> bucket) const;
   void start() { step(); }
   void stop();
@@ -33,8 +34,10 @@ class StagedUpload {
   runtime::Loop& loop_;
   storage::StoreView& storage_;
   bucket::Bucket& bucket_;
-  std::unique_ptr<bucket::Bucket> staged_;  // null: the store has no such folder
-  Uploads uploads_;                         // empty: the folder is listed next
+  // The local folder of restored segments, or null if the store has none.
+  std::unique_ptr<bucket::Bucket> staged_;
+  // The names of the segments left to upload. If it is empty, step() lists the folder again.
+  Uploads uploads_;
   bool is_done_ = true;
   std::string error_;
   std::unique_ptr<runtime::Timer> retry_timer_;

@@ -16,7 +16,8 @@ constexpr std::chrono::milliseconds kTierStepPeriod{500};
 
 }  // namespace
 
-// libcurl resolves a name on a short-lived thread. A request that gets none is retried.
+// The count includes the short-lived threads on which libcurl resolves host names. A request that
+// cannot start such a thread is retried.
 int Tiering::threads() {
   const std::size_t cache_bytes = history_cache_bytes(runtime::process_limits().memory_bytes);
   constexpr std::size_t kWorkers = 5, kResolvers = 8;
@@ -67,8 +68,8 @@ void Tiering::step() {
   if (!context_.storage.state().tier().is_enabled()) return;
   const auto settings = settings_.effective();
   tier::Claim claim = claim_of(context_.storage, settings && !settings->spares_inherited);
-  if (!recovery_.is_established() || !buckets_.staged.is_done())
-    claim.replaced.clear();  // take over only once this set can be restored from the bucket
+  // Claim a former broker set's data only once this set can be restored from the bucket.
+  if (!recovery_.is_established() || !buckets_.staged.is_done()) claim.replaced.clear();
   if (!buckets_.staged.is_done()) claim.has_segments = false;
   prefix_.step(std::move(claim));
   if (prefix_.rights().own && buckets_.staged.is_done() && !offloader_.needs_all_space())

@@ -53,7 +53,7 @@ class Tiering final : private LifecycleListener {
   RecoverySchedule recovery_{context_, settings_, [this] { return open_recovery_folder(); }};
   Offloader offloader_;
   SegmentAudit audit_{context_, *buckets_.reads};
-  std::unique_ptr<runtime::Timer> timer_;  // while this member leads
+  std::unique_ptr<runtime::Timer> timer_;  // Calls step() while this member leads.
 };
 
 }  // namespace gantry::broker

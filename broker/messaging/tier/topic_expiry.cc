@@ -14,7 +14,7 @@ namespace {
 
 constexpr Logger kLog("retention");
 constexpr std::chrono::seconds kExpiryCheckPeriod{10};
-// A round over offloaded messages costs a request for each queue.
+// Expiry runs less often with tiered storage, where it costs a bucket request for each queue.
 constexpr std::chrono::microseconds kLocalExpiryPeriod = std::chrono::minutes(10),
                                     kOffloadedExpiryPeriod = std::chrono::hours(1);
 
@@ -23,12 +23,13 @@ std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
   if (found == topic.attributes.end()) return -1;
   std::string_view text = found->second;
   if (text.starts_with('+')) text.remove_prefix(1);
-  std::int64_t hours = INT64_MAX;  // stays if the text is no number
+  std::int64_t hours = INT64_MAX;  // An unparsable value keeps the messages for ever.
   std::from_chars(text.data(), text.data() + text.size(), hours);
   return hours;
 }
 
-// The messages of an old backup may be past their retention. The operator gets time to raise it.
+// The messages of an old backup may be past their retention time. Nothing expires for
+// tierDeleteAfter after a restore, so that the operator can raise the retention time.
 bool was_just_restored(MessagingContext& context, const SharedSettings& shared) {
   const state::StateMachine& state = context.storage.state();
   if (!state.tier().is_enabled() || context.storage.raft().membership().recoveries.empty())
@@ -113,7 +114,7 @@ void TopicExpiry::visit_next() {
     return visit_later();
   }
   look_up_messages(context_, lifetime_.guard([this, kept_ms](LogLookup& lookup) {
-    // The user may have raised the retention while a piece was fetched.
+    // The user may have raised the retention time while the lookup waited for data.
     const auto* const topic = context_.storage.proposals().find_topic(topic_);
     const bool is_void = lookup.failure() || !context_.storage.leading() || topic == nullptr ||
                          retention_ms(*topic) != kept_ms;

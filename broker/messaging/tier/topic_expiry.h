@@ -21,7 +21,7 @@ class TopicExpiry final : private LifecycleListener {
   TopicExpiry(MessagingContext& context, Tiering& tiering, StaleLeaseMover& stale_leases,
               LiteLeases& lite_leases);
 
-  // Begins a round over all topics, now or when the running one has ended.
+  // Starts expiring the messages of all topics. If a pass is already running, another follows it.
   void run();
 
  private:
@@ -40,7 +40,7 @@ class TopicExpiry final : private LifecycleListener {
   Tiering& tiering_;
   StaleLeaseMover& stale_leases_;
   LiteLeases& lite_leases_;
-  std::string topic_;  // the topic that the round has reached
+  std::string topic_;  // The topic whose messages are being expired.
   bool is_running_ = false, is_asked_ = false;
   std::int64_t next_round_us_ = 0;
   std::unique_ptr<runtime::Timer> timer_;

@@ -12,13 +12,15 @@ struct CheckLimits {
   std::int64_t timeout_ms = 0;   // transactionTimeOut
   std::int32_t checks_max = 0;   // transactionCheckMax
   std::int64_t reserved_ms = 0;  // fileReservedTime
-  bool asks_old_ones = false;    // check even beyond reserved_ms: an outage may be the cause
+  // If set, a transaction older than reserved_ms is checked instead of discarded, because an outage
+  // may have prevented earlier checks.
+  bool asks_old_ones = false;
 };
 
 enum class CheckVerdict : std::uint8_t {
-  kLeave,   // too young
-  kAsk,     // its producer is asked
-  kGiveUp,  // discard it: checks_max or reserved_ms is reached
+  kLeave,   // The transaction is too young to be checked.
+  kAsk,     // Ask a producer for the outcome.
+  kGiveUp,  // Discard the transaction: checks_max or reserved_ms is reached.
 };
 
 CheckVerdict check_verdict(const state::OpenTransaction& open, std::int64_t now_ms,

@@ -16,7 +16,8 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("transaction");
-constexpr std::size_t kSliceMax = 64;     // records in memory, and in one command
+// Limits the half messages that are in memory at once, and the checks counted in one command.
+constexpr std::size_t kSliceMax = 64;
 constexpr std::size_t kLooksMax = 10000;  // open transactions examined per run()
 constexpr std::int64_t kHourMs = 3600 * 1000;
 
@@ -39,7 +40,8 @@ Scheduler::Source::Next CheckService::end_round() {
 }
 
 Scheduler::Source::Next CheckService::run() {
-  // Commits are rejected in maintenance and on a full disk, so checks would be used up in vain.
+  // Producers cannot commit transactions in maintenance or on a full disk. Checks would then only
+  // count toward transactionCheckMax, so none are sent.
   if (context_.refuses_messages || !context_.storage.accepting() ||
       context_.storage.log().disk_full()) {
     return end_round();
@@ -104,7 +106,7 @@ void CheckService::relocate_from(LogPosition from, LogPosition limit,
   if (slice.empty()) {
     const replog::Log& log = context_.storage.log();
     if (!relocates || !context_.storage.leading() || log.committed() == log.end()) return done();
-    // The table has the new positions only after the commit.
+    // The transaction table shows the half messages' new positions only once their copies commit.
     return appender_.when_committed(
         log.end(), [done = std::move(done)](MessageAppender::Outcome) mutable { done(); });
   }
@@ -129,7 +131,8 @@ void CheckService::relocate_from(LogPosition from, LogPosition limit,
 void CheckService::act(const std::shared_ptr<Slice>& slice) {
   std::vector<LogPosition> asked;
   for (const Due& due : *slice) {
-    if (ender_.find(due.half) == nullptr) continue;  // has ended meanwhile
+    // The transaction may have ended while its half message was being read.
+    if (ender_.find(due.half) == nullptr) continue;
     if (ender_.awaits_retry(due.half)) continue;
     if (due.verdict == CheckVerdict::kAsk && !has_lost_its_topic(due.half)) {
       asked.push_back(due.half);
@@ -158,7 +161,8 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
     const state::OpenTransaction* open = ender_.find(due.half);
     const auto half = protocol::decode_record(due.bytes);
     if (due.verdict != CheckVerdict::kAsk || open == nullptr || !half) continue;
-    if (ender_.awaits_retry(due.half)) continue;  // retried while the check was being committed
+    // The producer may have resent the half message while the check count was being committed.
+    if (ender_.awaits_retry(due.half)) continue;
     const std::string_view group =
         protocol::find_property(half->properties, protocol::property::kProducerGroup).value_or("");
     const auto topic = protocol::find_property(half->properties, protocol::property::kRealTopic);

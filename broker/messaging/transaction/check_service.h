@@ -45,16 +45,17 @@ class CheckService final : private Scheduler::Source {
   };
   using Slice = std::vector<Due>;
 
-  // A round goes through the open transactions in slices, one per run.
+  // A round examines all open transactions. Each run() handles one batch (a Slice) of them.
   Next begin() override;
   Next run() override;
   Next end_round();
-  // Calls `then` when the records of the slice are in it. Large records shorten the slice.
+  // Reads each half message into Due::bytes, then calls `then`. Once kLookupBytesMax bytes have
+  // been read, the remaining entries are dropped from the slice.
   void read(Slice slice, std::move_only_function<void(const std::shared_ptr<Slice>&)> then);
   void relocate_from(LogPosition from, LogPosition limit, std::move_only_function<void()> done);
   void act(const std::shared_ptr<Slice>& slice);
   void ask(const std::shared_ptr<Slice>& slice, std::size_t first);
-  bool has_lost_its_topic(LogPosition half) const;  // `half` is open
+  bool has_lost_its_topic(LogPosition half) const;  // Requires an open transaction at `half`.
   void give_up(const protocol::RecordView& half);
   CheckLimits limits() const;
   ClientSession* producer(std::string_view group, std::string_view topic, std::size_t turn);
@@ -63,7 +64,7 @@ class CheckService final : private Scheduler::Source {
   MessageAppender& appender_;
   const ClientManager& clients_;
   TransactionEnder& ender_;
-  LogPosition next_;  // where the round continues; 0 between rounds
+  LogPosition next_;  // The next run() examines the half messages from this position on.
   std::unique_ptr<runtime::Timer> relocation_timer_;
   Lifetime lifetime_;
 };

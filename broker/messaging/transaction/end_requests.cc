@@ -21,7 +21,8 @@ constexpr Logger kLog("transaction");
 
 constexpr const char* kNotFound = "Find prepared transaction message failed";
 
-// RocketMQ ignores the id, so clients may send an offset message id or a placeholder.
+// Whether the request's message id clearly belongs to a message other than `half`. RocketMQ ignores
+// the id, so clients may send an offset message id or a placeholder instead of the unique key.
 bool names_another_message(const EndRequest& request, const protocol::RecordView& half) {
   const std::string_view id = request.message_id;
   const auto own =
@@ -105,7 +106,7 @@ Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView
   if (!has_moved && half.position != request.half) {
     return refuse(ResponseCode::kSystemError, Cause::kNoTransaction, "The commit log offset wrong");
   }
-  // After a fork, the position may have been that of a lost transaction.
+  // After a fork, the request may be for a lost half message whose position has been reused.
   if (!context_.storage.state().forks().forks().empty() && names_another_message(request, half)) {
     return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
                   fmt::format("{}: the message at this position has another id", kNotFound));

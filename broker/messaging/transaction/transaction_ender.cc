@@ -20,7 +20,7 @@ namespace {
 namespace property = protocol::property;
 constexpr std::int64_t kSecondMs = 1000;
 
-// TRANS_CHECK_MAX_TIME_TOPIC as Apache RocketMQ makes it.
+// Returns the configuration that Apache RocketMQ gives TRANS_CHECK_MAX_TIME_TOPIC.
 protocol::TopicConfig given_up_topic() {
   protocol::TopicConfig config;
   config.topic_name = state::kTransCheckMaxTimeTopic;
@@ -63,8 +63,8 @@ bool TransactionEnder::awaits_retry(LogPosition half) const {
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
   const auto retried = retried_ms_.find(open->first_position());
   if (retried != retried_ms_.end()) return now_ms - retried->second <= time_ms;
-  // Retries are not replicated. The previous leader may have acknowledged one just before this
-  // term, unless the message had left the deduplication window.
+  // Only the leader knows that a half message was resent. Assume that the previous leader
+  // acknowledged a resend just before this term, unless the deduplication window had passed.
   if (open->first_position() >= term_begin_ || now_ms - term_begin_ms_ > time_ms) return false;
   const auto* const topic = context_.storage.proposals().find_topic(open->topic);
   const std::int64_t age_ms =
@@ -171,7 +171,7 @@ void TransactionEnder::count(const Pending& pending) {
     return;
   }
   ++(pending.how == TransactionEnd::kCommit ? counts.committed : counts.rolled_back);
-  // Whole seconds, as RocketMQ counts them.
+  // The latency is rounded down to whole seconds, as in RocketMQ.
   const std::int64_t whole_seconds =
       std::max<std::int64_t>(0, context_.clock.wall_ms() - pending.born_ms) / kSecondMs;
   const auto seconds = static_cast<double>(whole_seconds);

@@ -25,7 +25,8 @@ class TransactionEnder final : private storage::CommitObserver {
   // Counters for one topic since the process started.
   struct TopicCounts {
     std::uint64_t committed = 0, rolled_back = 0, given_up = 0;
-    metrics::HistogramSnapshot latency;  // from born to committed or rolled back, in seconds
+    // The seconds from a half message's born time to its commit or rollback.
+    metrics::HistogramSnapshot latency;
   };
 
   TransactionEnder(MessagingContext& context, MessageAppender& appender);
@@ -36,15 +37,15 @@ class TransactionEnder final : private storage::CommitObserver {
   // `half` must be a copy of an open transaction's record, since an append may invalidate views of
   // the log. Fails like an append, or with kNotFound if the topic has been deleted.
   Result<Appended> end(const protocol::RecordView& half, TransactionEnd how);
-  // Writes the half message again, so that its log file can be deleted. It stays open.
+  // Rewrites the half message so that its old log file can be deleted. The transaction stays open.
   Result<Appended> relocate(const protocol::RecordView& half);
   // Call when leadership begins or ends, because uncommitted records may be truncated.
   void forget_pending();
 
   // A producer has sent the half message again, and begins its local transaction only now.
   void note_retry(LogPosition half);
-  // Whether the local transaction of a retry may still be within its time. A check could roll it
-  // back before the producer commits it.
+  // Whether the producer may have resent the half message so recently that its local transaction is
+  // still running. A check could then roll the transaction back before the producer commits it.
   bool awaits_retry(LogPosition half) const;
 
   const StringMap<TopicCounts>& counts() const { return counts_; }
@@ -69,8 +70,10 @@ class TransactionEnder final : private storage::CommitObserver {
   MessagingContext& context_;
   MessageAppender& appender_;
   replog::CommitQueue<Pending> pending_;
-  std::set<LogPosition> ending_;                    // the first positions of pending_
-  std::map<LogPosition, std::int64_t> retried_ms_;  // time of the last retry, by passed_ms()
+  // The original half message position of each transaction in pending_.
+  std::set<LogPosition> ending_;
+  // Maps a half message's position to the time (by passed_ms()) when its producer last resent it.
+  std::map<LogPosition, std::int64_t> retried_ms_;
   LogPosition term_begin_;
   std::int64_t term_begin_ms_ = 0;
   StringMap<TopicCounts> counts_;

@@ -33,7 +33,6 @@ class Transactions final : private LifecycleListener, public RetentionHold {
   void resume(LogPosition given_up, TopicCheck check, WhenDone done);
   void note_retry(LogPosition half) { ender_.note_retry(half); }
 
-  // RetentionHold:
   std::string_view needs() const override { return "open transactions"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override {
