@@ -75,7 +75,7 @@ void note(Seen& seen, std::string_view name, std::string_view value, std::size_t
 
 Seen copy_allowed(std::string_view text, std::string& out) {
   Seen seen;
-  // Neighbouring entries are copied together.
+  // A run of adjacent allowed properties, which is copied to `out` in one call.
   std::string_view kept;
   const auto copy_kept = [&] {
     if (!kept.empty()) out.append(kept).push_back('\x02');

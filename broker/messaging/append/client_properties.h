@@ -38,24 +38,26 @@ struct TimerProperties {
 };
 
 struct ClientProperties {
-  std::string_view uniq_key;  // into the written text
+  std::string_view uniq_key;  // points into the `out` of rewrite_properties()
   std::int32_t delay_level = 0;
   bool wait = true;          // WAIT is not "false"
   bool transaction = false;  // TRAN_MSG is "true"
-  TimerProperties timer;     // into the client's text
-  bool sharding = false;     // __SHARDINGKEY: ordered by key
+  TimerProperties timer;     // points into the client's property text
+  bool sharding = false;     // __SHARDINGKEY is set, so the message is ordered by key
   // _SYS_MSG_PRIORITY_. Unset if negative, or with a delay, timer, transaction or sharding key.
   std::optional<std::int32_t> priority{};
-  std::string_view lite{};  // __LITE_TOPIC, into the client's text
-  std::string_view
-      light_queues{};  // INNER_MULTI_DISPATCH, which is dropped; into the client's text
+  // The value of __LITE_TOPIC. It points into the client's property text.
+  std::string_view lite{};
+  // The value of INNER_MULTI_DISPATCH, which is not copied to the stored form. It points into the
+  // client's property text.
+  std::string_view light_queues{};
 };
 
 // Whether only the broker may set the property, so that a client's value is not stored.
 bool is_dropped_property(std::string_view name);
 
-// Clears `out` and writes the stored form of `text` to it. The views in the result point into
-// `out`, unless something else is said.
+// Clears `out` and writes the stored form of the client's properties `text` to it. In the result,
+// `uniq_key` points into `out`, and the other views point into `text`.
 ClientProperties rewrite_properties(std::string_view text, const BrokerProperties& broker,
                                     protocol::UniqueIdGenerator& ids, const Clock& clock,
                                     std::string& out);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where a message goes after it has waited. Its topic or group may have been changed or deleted
-// meanwhile. Leader only, and not while the store is being imported. Log shard only.
+// Finds the queue to which a delayed, timer or transactional message is finally delivered. Its
+// topic or group may have been changed or deleted since the send. Leader only, and not while the
+// store is being imported. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -11,10 +12,11 @@
 
 namespace gantry::broker {
 
-// `queue_id` if consumers still read that queue, and otherwise one that they read.
+// Returns `queue_id` if consumers still read that queue, and otherwise the id of a readable queue.
 std::int32_t readable_queue(const protocol::TopicConfig& topic, std::int32_t queue_id);
 
-// nullopt: the topic, or the group of a retry topic, has been deleted.
+// Returns `wanted` with a readable queue, or nullopt if the topic, or the group that owns a retry
+// topic, has been deleted.
 std::optional<storage::RealTarget> find_destination(const MessagingContext& context,
                                                     storage::RealTarget wanted);
 // Counts and logs a message for which there is no destination.

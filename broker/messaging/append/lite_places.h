@@ -13,7 +13,8 @@
 
 namespace gantry::broker {
 
-// The lite topic that a message to `topic` is for; empty: none.
+// Returns the lite topic that a message's `properties` name. The result is empty if they contain no
+// valid name, or if `topic` is not of type LITE.
 std::string_view lite_of(const MessagingContext& context, std::string_view topic,
                          std::string_view properties);
 
@@ -45,7 +46,8 @@ class LitePlaces final : private LifecycleListener, private storage::CommitObser
   void on_committed(LogPosition committed) override;
 
   MessagingContext& context_;
-  StringMap<Newest> newest_;  // only queues with records in flight
+  // Maps a queue name to its newest record, for the queues that have uncommitted records.
+  StringMap<Newest> newest_;
   replog::CommitQueue<InFlight> in_flight_;
 };
 

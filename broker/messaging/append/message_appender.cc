@@ -27,7 +27,8 @@ OutgoingMessage written_again(const protocol::RecordView& record) {
 
 void restore_further_queues(const MessagingContext& context, OutgoingMessage& message) {
   message.lite = lite_of(context, message.topic, message.properties);
-  // The queues were accepted with the message, so today's settings do not matter.
+  // The light message queues were checked when the message was sent, so they apply even if the
+  // broker's settings have changed since.
   if (!message.lite.empty() || !can_feed_light_queues(message.topic)) return;
   message.light_queues =
       protocol::find_property(message.properties, protocol::property::kLiteQueue).value_or("");
@@ -82,7 +83,8 @@ Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
   protocol::append_property(lite_properties_, protocol::property::kLiteOffset,
                             std::to_string(place.offset.v));
   const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
-  // The topic got lite topics meanwhile. A refusal would hold up all messages that wait behind it.
+  // A delayed message may lack room for the added properties if its topic became LITE after the
+  // send. Store it without its lite topic, because an error would block the deliveries after it.
   if (has_waited && !properties_fit(lite_properties_)) return append(message);
   message.properties = lite_properties_;
   if (!has_waited && place.previous != state::LiteMessage::kNoPrevious) {
@@ -96,7 +98,7 @@ Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
 Result<Appended> MessageAppender::append_light(OutgoingMessage message) {
   std::vector<protocol::LightQueueEntry> entries;
   for (const auto queue : protocol::light_queue_names(std::exchange(message.light_queues, {}))) {
-    // Apache RocketMQ may have stored the message before it waited.
+    // A delayed message that was imported from Apache RocketMQ may contain invalid queue names.
     if (!protocol::is_valid_light_queue_name(queue)) continue;
     const LitePlaces::Place place = places_.next(queue);
     entries.push_back({queue, place.offset, place.previous});
@@ -108,7 +110,9 @@ Result<Appended> MessageAppender::append_light(OutgoingMessage message) {
   lite_properties_ = others.text();
   protocol::append_light_queue_entries(lite_properties_, entries);
   const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
-  if (has_waited && !properties_fit(lite_properties_)) return append(message);  // as above
+  // If the added properties do not fit, deliver a delayed message only to its topic, because an
+  // error would block the deliveries after it.
+  if (has_waited && !properties_fit(lite_properties_)) return append(message);
   message.properties = lite_properties_;
   message.lite = {};
   auto appended = append(message);
@@ -159,9 +163,9 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
 
 Result<std::size_t> MessageAppender::check(const OutgoingMessage& message) {
   const replog::Log& log = context_.storage.log();
-  std::size_t added = 0;  // by append_light() or append_lite()
+  std::size_t added = 0;  // property bytes that append_light() or append_lite() will add
   if (!message.light_queues.empty() || !message.lite.empty()) {
-    constexpr std::size_t kNameBytes = 70;  // of the properties
+    constexpr std::size_t kNameBytes = 70;  // room for the names of the added properties
     constexpr std::int64_t kBatchBytesMax = 64 << 20;
     // Each queue has an offset and a position, and neither exceeds the end of the log.
     const std::size_t number_bytes =

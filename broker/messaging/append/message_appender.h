@@ -29,12 +29,14 @@ struct OutgoingMessage {
   std::int32_t reconsume_times = 0;
   storage::RecordStep step{};
   std::string_view body;
-  std::string_view properties;  // final; ends with 0x02 unless empty
+  std::string_view properties;  // in stored form; ends with 0x02 unless empty
   MessageType type = MessageType::kNormal;
-  std::string_view lite{};          // the lite topic that it is for; empty: none
-  std::string_view light_queues{};  // valid names with commas between them; they override `lite`
+  std::string_view lite{};  // the message's lite topic, or empty
+  // Validated names of light message queues, separated by commas. If set, `lite` is ignored.
+  std::string_view light_queues{};
   replog::AppendKind kind = replog::AppendKind::kMessage;
-  // The log's store time, if the caller has read it and nobody else has appended since.
+  // The record's store timestamp; by default it is read from the log. A caller may pass a value
+  // that it read earlier, provided that nobody else has appended since.
   std::optional<std::int64_t> store_ms{};
 };
 
@@ -42,11 +44,12 @@ struct OutgoingMessage {
 // points into `record`, which must be a copy outside the log.
 OutgoingMessage written_again(const protocol::RecordView& record);
 
-// Sets the lite topic and the light message queues of a message that has waited, from its
-// properties.
+// Sets `message.lite` and `message.light_queues` from the properties of a delayed, timer or
+// transactional message that is now being delivered.
 void restore_further_queues(const MessagingContext& context, OutgoingMessage& message);
 
-bool properties_fit(std::string_view properties);  // into a record
+// Whether the properties, plus the checksum property, are within a record's size limit.
+bool properties_fit(std::string_view properties);
 
 struct Appended {
   LogPosition position;
@@ -75,7 +78,8 @@ class MessageAppender final : private LifecycleListener, private storage::Commit
   Result<void> ensure_capacity(std::size_t largest, std::size_t total) {
     return log_.ensure_capacity(largest, total, replog::AppendKind::kMessage);
   }
-  // `end` must not be below that of the call before. If it is committed, `done` runs at once.
+  // Runs `done` when the log is committed up to `end`, which may be at once. `end` must not
+  // decrease from one call to the next.
   void when_committed(LogPosition end, OnCommit done);
   std::size_t waiting() const { return waiters_.size(); }
 

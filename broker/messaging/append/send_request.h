@@ -16,16 +16,16 @@ namespace gantry::broker {
 struct SendRequest {
   std::string_view producer_group;
   std::string_view topic;
-  std::string_view default_topic;  // a new topic is made like this one
+  std::string_view default_topic;  // the template if `topic` has to be created
   std::int32_t default_topic_queue_nums = 0;
-  std::int32_t queue_id = 0;  // negative: any
+  std::int32_t queue_id = 0;  // if negative, the broker chooses a queue
   std::int32_t sys_flag = 0;
   std::int64_t born_timestamp_ms = 0;
   std::int32_t flag = 0;
   std::string_view properties;
   std::int32_t reconsume_times = 0;
   bool unit_mode = false;
-  std::optional<std::int32_t> max_reconsume_times;  // absent: the group's
+  std::optional<std::int32_t> max_reconsume_times;  // defaults to the group's retryMaxTimes
   bool batch = false;                               // the body is several messages
 
   // An earlier message of the same request was stored, so no quota refuses this one.
@@ -33,14 +33,16 @@ struct SendRequest {
 
   std::string_view body;
   protocol::RecordHost born_host;
-  TopicCheck check{};       // for the light message queues that it names; empty: all are allowed
-  std::string_view user{};  // whose quotas apply; empty if none do
+  // Authorizes the light message queues that the message names. If empty, all queues are allowed.
+  TopicCheck check{};
+  std::string_view user{};  // the user whose quotas apply, or empty
 };
 
 struct SendRefusal : Refusal {
-  SendRefusal(Refusal refusal) : Refusal(std::move(refusal)) {}  // NOLINT: converts
+  SendRefusal(Refusal refusal) : Refusal(std::move(refusal)) {}  // NOLINT: implicit by design
 
-  // Instead of refusing, a caller that can keep the request fetches this and sends again.
+  // The part of the log that deduplication needs and that is not in memory. A caller that can keep
+  // the request fetches that part and repeats the send, instead of refusing it.
   std::optional<replog::Log::Missing> missing;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where a message is stored, which is not always where it was sent: delayed messages and those of
-// open transactions wait elsewhere, and their properties say where they go then.
+// The topic and queue in which a message is stored. Delayed, timer and half messages are stored in
+// a system topic first, and their properties name the real topic and queue.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ struct Target {
   std::string_view topic;
   std::int32_t queue_id = 0;
   MessageType type = MessageType::kNormal;
-  std::optional<std::int64_t> store_ms{};  // shared by the messages of a batch
+  std::optional<std::int64_t> store_ms{};  // the store timestamp for all messages of a batch
 };
 
 // Redirects a message to the schedule topic, until the delay of `level` has passed.

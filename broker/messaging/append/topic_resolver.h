@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The topic a message goes to: checked, and created where RocketMQ creates it (from a template on
-// the first send, retry and dead-letter topics on demand). Log shard only.
+// Finds and checks the topic of a message. Like RocketMQ, it creates a missing topic from a
+// template on the first send, and retry and dead-letter topics on demand. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,9 @@ class TopicResolver {
   TopicResolver(MessagingContext& context, CreationQuota& creations, For whom = For::kClient)
       : context_(context), creations_(creations), whom_(whom) {}
 
-  // A resolver that creates nothing. It returns drafts of the missing topics, or the refusal that
-  // creating all of them would meet. The drafts last as long as the resolver.
+  // Returns a resolver for dry runs, which creates nothing. For a missing topic it returns a draft
+  // configuration, valid for the resolver's lifetime. It fails if that topic and the earlier drafts
+  // could not all be created.
   TopicResolver preview() const {
     TopicResolver resolver(context_, creations_, whom_);
     resolver.is_preview_ = true;
@@ -33,9 +34,9 @@ class TopicResolver {
   }
   bool has_drafts() const { return !drafts_.empty(); }
 
-  // The checks of every send: name, forbidden targets, existence or creation.
+  // Returns the topic of `send`, creating it if allowed. Refuses invalid and reserved names.
   Resolved for_send(const SendRequest& send);
-  // %RETRY%group and %DLQ%group, created when missing.
+  // Returns the topic %RETRY%group, creating it if it is missing.
   Resolved retry_topic(std::string_view group, std::int32_t queue_nums, bool unit_mode = false);
   // The topic from which the group's POP consumers get retries of `topic`, created if missing.
   Resolved pop_retry_topic(std::string_view group, std::string_view topic);

@@ -15,7 +15,7 @@ Queues part_of(Sharing how, const Queues& queues, std::size_t clients, std::size
     for (std::size_t i = index; i < queues.size(); i += clients) part.push_back(queues[i]);
     return part;
   }
-  // The first clients get one more if the queues cannot be divided evenly.
+  // The first clients get one extra queue each if the queues cannot be divided evenly.
   const std::size_t each = queues.size() / clients;
   const std::size_t more = queues.size() % clients;
   const std::size_t begin = index * each + std::min(index, more);

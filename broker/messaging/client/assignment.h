@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which consumer of a group gets which queues of a topic, for consumers that leave that to the
-// broker. Pure functions.
+// Assigns a topic's queues to the consumers of a group, for broker-side rebalancing. Pure
+// functions.
 #pragma once
 
 #include <optional>
@@ -12,19 +12,20 @@
 
 namespace gantry::broker {
 
-enum class Sharing : std::uint8_t { kNeighbours, kInTurns };  // "AVG", "AVG_BY_CIRCLE"
+// RocketMQ's allocation strategies AVG (contiguous ranges) and AVG_BY_CIRCLE (round-robin).
+enum class Sharing : std::uint8_t { kNeighbours, kInTurns };
 std::optional<Sharing> sharing_of(std::string_view strategy);
 
-// Gives each queue to one client, and returns those of `client`, or none if it is not in `clients`.
-// Both vectors must be sorted.
+// Assigns each queue to one client and returns the queues of `client`. The result is empty if
+// `client` is not in `clients`. Both vectors must be sorted.
 std::vector<protocol::MessageQueue> share_queues(Sharing how,
                                                  const std::vector<protocol::MessageQueue>& queues,
                                                  const std::vector<std::string>& clients,
                                                  std::string_view client);
 
-// The same for consumers that take messages by POP. Each takes them from its own queues and from
-// those of `others` more clients. If `others` is below 1, or covers all clients, it takes them from
-// any queue: of each broker, a queue with id -1 stands for all.
+// Like share_queues(), but for POP consumers: `client` gets its own queues and the queues of the
+// next `others` clients. If `others` is below 1 or covers all clients, the result has one entry per
+// broker, with queue id -1, which means any queue.
 std::vector<protocol::MessageQueue> share_for_pop(Sharing how,
                                                   const std::vector<protocol::MessageQueue>& queues,
                                                   const std::vector<std::string>& clients,

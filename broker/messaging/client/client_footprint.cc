@@ -11,7 +11,8 @@
 namespace gantry::broker {
 namespace {
 
-// `online` is null if the group is offline.
+// Returns the bytes that registering `client` in `group` adds. `online` is the group's current
+// entry, or null if the group is offline.
 template <class Group>
 std::size_t growth_by_member(const Group* online, std::string_view group,
                              const ClientChannel& client) {
@@ -55,7 +56,9 @@ std::size_t growth_by(const ClientManager& known, const ClientChannel& client,
   for (const protocol::ConsumerData& consumer : heartbeat.consumers) {
     const ConsumerGroup* const online = known.consumers(consumer.group_name);
     bytes += growth_by_member(online, consumer.group_name, client);
-    std::set<std::string_view> topics;  // a repeated one counts as new, which is faster
+    // A topic that is listed twice counts as a new subscription the second time, which is faster
+    // than computing the exact growth.
+    std::set<std::string_view> topics;
     for (const protocol::SubscriptionData& subscription : consumer.subscriptions) {
       const bool is_repeated = !topics.insert(subscription.topic).second;
       const auto* const old =

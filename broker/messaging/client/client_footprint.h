@@ -10,11 +10,12 @@
 
 namespace gantry::broker {
 
-// A client as a member of one group.
+// Returns the bytes that a client's membership in one group uses.
 std::size_t footprint(std::string_view group, const ClientChannel& client);
-// A producer's entry in the index by client id, which remains after it leaves its groups.
+// Returns the bytes of a producer's entry in the index by client id. The entry remains after the
+// producer leaves its groups.
 std::size_t footprint_of_id(std::string_view client_id);
-// A queued heartbeat.
+// Returns the bytes that a heartbeat uses while it waits to be processed.
 std::size_t footprint(const protocol::HeartbeatData& heartbeat);
 // An upper bound of the bytes that processing the heartbeat adds.
 std::size_t growth_by(const ClientManager& known, const ClientChannel& client,

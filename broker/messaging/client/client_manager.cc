@@ -22,12 +22,14 @@ using protocol::ResponseCode;
 constexpr Logger kLog("clients");
 constexpr std::chrono::milliseconds kExpiryPeriod{10000};
 constexpr std::chrono::milliseconds kReplicatorPeriod{500};
-// Together, half of the shortest election timeout, so that a late check still precedes the
-// election.
+// Consumers are told to rebalance once the leader has been silent for kSilentLeaderTicks Raft
+// ticks. That time plus the check period is half of the shortest election timeout, so even a late
+// check precedes the election.
 constexpr std::chrono::milliseconds kSilenceCheckPeriod{100};
 constexpr int kSilentLeaderTicks = 4;
-// Also the wait after a start: until each client's next heartbeat, at most 30 s later, the list of
-// a group's members is incomplete, and a rebalance with it would drop queues.
+// The minimum time between two rebalances that a silent leader triggers, and from the broker's
+// start to the first such rebalance. After a start, a group's list of consumers is incomplete until
+// each has sent a heartbeat (up to 30 s), and a rebalance with that list would drop queues.
 constexpr std::int64_t kWakeIntervalUs = 35'000'000;
 // Heartbeat work is measured in subscriptions. A group costs more, because the broker may have to
 // create it and its retry topic.
@@ -38,8 +40,8 @@ std::size_t work_of(const protocol::ConsumerData& data) {
   return kWorkPerGroup + data.subscriptions.size();
 }
 
-// Each entry costs as much as all subscriptions of its group, so only the last one of a group
-// stays.
+// If a heartbeat lists a group several times, keeps only the last entry, because processing each
+// entry takes a pass over all of the group's subscriptions.
 void drop_repeated_groups(std::vector<protocol::ConsumerData>& consumers) {
   std::map<std::string, std::size_t> left;
   for (const protocol::ConsumerData& data : consumers) ++left[data.group_name];
@@ -120,8 +122,9 @@ void ClientManager::on_leading(Term /*term*/) {
   for (const auto& [name, group] : consumers_) replicator().note(name, group, Heard::kPart);
 }
 
-// A consumer whose long poll went to a lost host notices that only when a synchronous request times
-// out, and a rebalance sends one. That takes three seconds, so this does not wait for the election.
+// Tells consumers to rebalance when the leader has gone silent. A consumer that long-polls a dead
+// host notices the failure only when a synchronous request times out, and a rebalance sends such a
+// request. The timeout takes three seconds, so consumers are told before the election.
 void ClientManager::wake_consumers_of_silent_leader() {
   const std::int64_t now_us = context_.clock.steady_us();
   if (consumers_.empty() || now_us < may_wake_us_ ||
@@ -209,7 +212,7 @@ Result<void> ClientManager::admit(Heartbeat& heartbeat) {
   GANTRY_TRY(memory_budget_.admit(bytes_, heartbeat.growth));
   std::size_t work = 0;
   for (const protocol::ConsumerData& data : heartbeat.data.consumers) work += work_of(data);
-  if (work < kWorkPerIteration) return {};  // it does not wait
+  if (work < kWorkPerIteration) return {};  // a small heartbeat is never queued
   heartbeat.bytes = footprint(heartbeat.data);
   return waiting_budget_.admit(waiting_bytes_, heartbeat.bytes);
 }
@@ -274,7 +277,7 @@ void ClientManager::take_producers(const Heartbeat& heartbeat) {
     put_channel(group, producers_[group].channels, channel);
     producer_groups_of_[channel.id].insert(group);
   }
-  forget_client_id(channel.id);  // the connection may have had another one
+  forget_client_id(channel.id);  // the connection may have used another client id before
   producer_clients_[channel.client_id] = channel;
   client_id_of_[channel.id] = channel.client_id;
   bytes_ += footprint_of_id(channel.client_id);

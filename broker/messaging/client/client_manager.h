@@ -36,9 +36,10 @@ struct ClientChannel {
   std::int32_t version = 0;
   std::string address;  // "ip:port"
   std::string_view protocol = "remoting";
-  TopicCheck may{};  // needed because any client can join a producer group
+  // Checks the client's topic permissions, because any client can join any producer group.
+  TopicCheck may{};
   std::int64_t last_heartbeat_ms = 0;
-  std::size_t topics_hash = 0;  // of a consumer's subscribed topics; 0: not known
+  std::size_t topics_hash = 0;  // a hash of a consumer's subscribed topics, or 0 if unknown
 };
 
 struct Subscription {
@@ -62,7 +63,7 @@ struct ConsumerGroup {
     return it == subscriptions.end() ? nullptr : &it->second.data;
   }
   const ClientChannel* channel_of(std::string_view client_id) const;
-  std::vector<std::string> client_ids() const;  // each once, sorted
+  std::vector<std::string> client_ids() const;  // sorted, without duplicates
 };
 
 struct ProducerGroup {
@@ -87,7 +88,8 @@ class ClientManager final : private LifecycleListener {
                   const std::string& consumer_group);
   void on_session_ended(SessionId session) override;
 
-  // Null: no such group is online. Valid until the next heartbeat or close.
+  // Returns null if the group is offline. The pointer is valid until the next heartbeat or
+  // disconnect.
   const ConsumerGroup* consumers(std::string_view group) const;
   const ProducerGroup* producers(std::string_view group) const;
   // The producer with this client id; null: none is connected.
@@ -100,7 +102,8 @@ class ClientManager final : private LifecycleListener {
   const std::map<std::string, ProducerGroup, std::less<>>& all_producers() const {
     return producers_;
   }
-  // Call after deleting the group's offsets. If it is online, it restarts with new messages.
+  // Call after deleting the group's offsets. An online group with CONSUME_FROM_LAST_OFFSET then
+  // starts at the messages that are stored from now on.
   void begin_anew(std::string_view group);
   // Groups with a live subscription of `topic`, sorted.
   std::vector<std::string> groups_subscribing(std::string_view topic) const;
@@ -118,8 +121,8 @@ class ClientManager final : private LifecycleListener {
     protocol::HeartbeatData data;
     std::size_t next = 0;  // index into data.consumers
     bool subscription_changed = false;
-    std::size_t growth = 0;  // table memory that is reserved while it is queued
-    std::size_t bytes = 0;   // its own memory
+    std::size_t growth = 0;  // bytes reserved in bytes_ while the heartbeat is queued
+    std::size_t bytes = 0;   // the memory of `data`, counted in waiting_bytes_
   };
   Result<void> admit(Heartbeat& heartbeat);
   void keep_alive(const Heartbeat& refused);
@@ -159,13 +162,15 @@ class ClientManager final : private LifecycleListener {
   std::map<std::string, ProducerGroup, std::less<>> producers_;
   std::unordered_map<SessionId, std::set<std::string>> consumer_groups_of_;
   std::unordered_map<SessionId, std::set<std::string>> producer_groups_of_;
-  StringMap<ClientChannel> producer_clients_;  // by client id, the newest connection of each
+  StringMap<ClientChannel> producer_clients_;  // maps a client id to its newest connection
   std::unordered_map<SessionId, std::string> client_id_of_;
   std::unique_ptr<SubscriptionReplicator> replicator_;
-  std::deque<Heartbeat> long_heartbeats_;  // the first one is in progress
+  // Heartbeats that are too large for one loop iteration. The front entry is being processed.
+  std::deque<Heartbeat> long_heartbeats_;
   memory::MemoryBudget memory_budget_, waiting_budget_;
-  std::size_t bytes_ = 0;          // table memory, including reservations of long_heartbeats_
-  std::size_t waiting_bytes_ = 0;  // of long_heartbeats_
+  // The memory of the client tables, including the growth reserved for long_heartbeats_.
+  std::size_t bytes_ = 0;
+  std::size_t waiting_bytes_ = 0;  // the memory that long_heartbeats_ itself uses
   std::set<std::string> groups_to_notify_;
   std::unique_ptr<runtime::Timer> expiry_timer_, replicator_timer_, silence_timer_,
       heartbeat_timer_, notify_timer_;

@@ -36,7 +36,7 @@ class ClientSession {
   // Tells the client to rebalance, because a member has joined or left the group.
   virtual void tell_members_changed(std::string_view group) = 0;
   virtual void tell_offsets_reset(const OffsetReset& reset) = 0;
-  // Another client of the group consumes that lite topic from now on.
+  // Tells the client that another client of the group has taken over the lite topic `lite`.
   virtual void tell_lite_taken(const std::string& group, const std::string& client_id,
                                const std::string& lite) = 0;
   // Asks the producer for the outcome of a transaction. It responds with an EndRequest.
@@ -49,7 +49,8 @@ class ClientSession {
   using WhenReported = std::move_only_function<void(Result<protocol::ConsumerRunningInfo>)>;
   virtual void ask_report(const std::string& group, const std::string& client_id,
                           WhenReported done) = 0;
-  // Forwards an admin tool's request (code 307 or 309). `done` gets the response for the tool.
+  // Forwards an admin tool's GET_CONSUMER_RUNNING_INFO or CONSUME_MESSAGE_DIRECTLY request to the
+  // client. `done` gets the response for the tool.
   using WhenAnswered = std::move_only_function<void(Result<protocol::Command>)>;
   virtual void ask_for_tool(protocol::Command question, WhenAnswered done) = 0;
 };

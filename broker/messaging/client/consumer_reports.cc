@@ -56,7 +56,7 @@ void ConsumerReports::ask(const Question& question) {
       }));
 }
 
-// A client that is too old to answer has no report.
+// Errors are ignored, because old client versions cannot answer the request.
 void ConsumerReports::take(const Key& key, Result<protocol::ConsumerRunningInfo> report) {
   if (report) {
     Topics topics = own_topics(*std::move(report));
@@ -71,10 +71,10 @@ void ConsumerReports::take(const Key& key, Result<protocol::ConsumerRunningInfo>
   go_on();
 }
 
-// A consumer may read a topic from several brokers. Only the first by name reports the topic, so
-// that a sum over the cluster counts it once.
+// A consumer may read a topic from several brokers. Only the broker whose name sorts first reports
+// the topic, so that a sum over the cluster counts it once.
 ConsumerReports::Topics ConsumerReports::own_topics(protocol::ConsumerRunningInfo info) const {
-  std::map<std::string, std::string> first;  // by topic
+  std::map<std::string, std::string> first;  // maps a topic to its smallest broker name
   for (const auto& [queue, held] : info.queues) {
     const auto [at, is_new] = first.try_emplace(queue.topic, queue.broker_name);
     if (!is_new) at->second = std::min(at->second, queue.broker_name);

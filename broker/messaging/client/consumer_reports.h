@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Collects the rates, times and failures that only consumers know (code 307), for metrics.
-// refresh() returns at once and queries all online consumers, a few at a time. Their reports are
-// kept until the next round is complete. Log shard only.
+// Collects the rates, latencies and failures that only consumers know, for metrics. refresh()
+// returns at once and starts a round, which sends GET_CONSUMER_RUNNING_INFO to all online
+// consumers, a few at a time. Reports are kept until the next round is complete. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -62,7 +62,7 @@ class ConsumerReports {
 
   MessagingContext& context_;
   const ClientManager& clients_;
-  memory::MemoryBudget memory_budget_;  // for each round
+  memory::MemoryBudget memory_budget_;  // limits the answers of one round
   std::optional<Round> round_;
   std::map<Key, Topics> reports_;
   std::optional<std::int64_t> begun_us_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Subscription groups as requests see them: found, or created on first use when
-// autoCreateSubscriptionGroup allows it. Log shard only.
+// Looks up the subscription group of a request, and creates it on first use if
+// autoCreateSubscriptionGroup allows that. Log shard only.
 #pragma once
 
 #include <span>
@@ -23,12 +23,14 @@ class GroupResolver {
   // invalid name). The pointer is valid until the next change of the state.
   const protocol::SubscriptionGroupConfig* find_or_create(std::string_view group,
                                                           std::string_view user);
-  // The same result, but nothing is created. A request uses this until it has passed all its
-  // checks. The pointer is also invalid after the next call.
+  // Returns what find_or_create() would return, but creates nothing. Use it until a request has
+  // passed all checks. The pointer is valid until the next call or the next change of the state.
   const protocol::SubscriptionGroupConfig* preview(std::string_view group, std::string_view user);
-  // Creates all of these groups, which have been previewed and do not exist, or none of them.
+  // Creates all groups in `names`, or fails and creates no group. The groups must not exist yet,
+  // and preview() must have accepted them.
   Verdict create(std::span<const std::string> names, std::string_view user);
-  // The refusal for a null result above: `remark`, plus the exceeded budget or quota, if any.
+  // Builds the refusal for a null result of find_or_create() or preview(). Its text is `remark`,
+  // plus the exceeded memory budget or quota, if any.
   Refusal not_found(std::string_view group, std::string_view user, std::string remark);
 
  private:

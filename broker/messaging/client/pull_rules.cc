@@ -30,10 +30,11 @@ std::expected<MessageFilter, PullRefusal> filter_of(const MessagingContext& cont
   return MessageFilter(*std::move(expression));
 }
 
-// Uses the subscription of the group's online clients, or else the replicated one, because the
-// clients may be about to reconnect. A filter older than the client's subscription would skip
-// messages. A pull with a newer version, or none (Go), is therefore unfiltered, and the client
-// filters by tag as usual. RocketMQ rejects a newer version until the next heartbeat, up to 30 s.
+// Builds the filter from the subscription of the group's online clients, or else from the
+// replicated subscription, because the clients may be about to reconnect. An outdated filter would
+// skip messages. So if the pull's subscription version is newer, or missing as with Go clients, the
+// broker does not filter, and the client filters by tag as usual. RocketMQ instead rejects a newer
+// version until the next heartbeat, for up to 30 s.
 std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& context,
                                                        const ConsumerGroup* group,
                                                        const PullRequest& pull) {
@@ -68,7 +69,7 @@ std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& c
   const bool is_the_clients =
       by_online || (pull.sub_version > 0 && at_least_as_new(data.sub_version, pull.sub_version));
   if (is_the_clients) return filter_of(context, data);
-  // Clients check tags, but no expressions.
+  // Clients filter by tag themselves, but not by SQL, so only a pull by tag may go unfiltered.
   const bool by_tag = data.is_tag_type() && (pull.expression_type.empty() ||
                                              pull.expression_type == protocol::kExpressionTypeTag);
   if (by_tag) return MessageFilter();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a client may pull, by RocketMQ's checks in RocketMQ's order, and which messages it wants.
-// Log shard only.
+// Decides whether a client may pull, with RocketMQ's checks in RocketMQ's order, and builds the
+// pull's message filter. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +39,8 @@ std::expected<filter::SqlExpression, Refusal> parse_sql(const MessagingContext& 
 // A group may read every topic for which it has no read ban.
 bool may_read(const MessagingContext& context, std::string_view group, std::string_view topic);
 struct PullPermit {
-  bool is_new_group = false;  // the caller creates it once nothing else can refuse the request
+  // The group does not exist yet. The caller creates it once the request has passed all checks.
+  bool is_new_group = false;
 };
 
 class PullRules {

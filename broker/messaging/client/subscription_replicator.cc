@@ -14,7 +14,8 @@ namespace {
 using state::GroupSubscriptions;
 constexpr Logger kLog("clients");
 
-// Timestamps in the same unit differ by far less than this factor, others by 1000 or more.
+// Subscription versions are timestamps. Two versions in the same time unit differ by far less than
+// this factor, and versions in different units by a factor of about 1000 or more.
 constexpr std::int64_t kOneUnit = 100;
 
 bool same_but_for_version(const protocol::SubscriptionData& a,

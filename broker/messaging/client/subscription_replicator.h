@@ -20,20 +20,20 @@ namespace gantry::broker {
 
 struct ConsumerGroup;
 
-// How much of a group's subscriptions the member's own table holds.
+// Says whether this broker's ClientManager knows all of a group's subscriptions.
 enum class Heard : std::uint8_t {
-  kPart,  // there may be more: other clients have not been heard of yet
-  kAll,   // a heartbeat with all topics has just replaced them
+  kPart,  // some may be missing, because not every client has sent its subscriptions yet
+  kAll,   // a heartbeat that lists all topics has just replaced the subscriptions
 };
 
-// Whether a subscription of version `known` is at least as new as one of version `asked`. A version
-// is a client's clock, in ms or ns by its language; those of different units never compare.
+// Whether subscription version `known` is at least as new as version `asked`. A version is a
+// client's timestamp, in ms or ns depending on its language. Returns false if the units differ.
 bool at_least_as_new(std::int64_t known, std::int64_t asked);
 
-// Where a group without offsets starts in a topic, according to what is replicated (`known`) and to
-// the heartbeats at this member (`online`). Either may be null. Heartbeats decide whether there is
-// such a position. The replicated one is preferred, because it may be from before a restart or from
-// another leader.
+// Returns the log position from which a group without offsets consumes `topic`. `known` is the
+// group's replicated entry, and `online` comes from heartbeats to this broker; either may be null.
+// Heartbeats decide whether the group has a start position. If both have a position, the replicated
+// position wins, because it may date from before a restart or failover.
 std::optional<LogPosition> start_of(std::string_view topic, const state::GroupSubscriptions* known,
                                     const ConsumerGroup* online);
 
@@ -49,7 +49,7 @@ class SubscriptionReplicator {
   void note(const std::string& name, const ConsumerGroup& online, Heard heard);
   // Writes changes that have waited for their interval or for the feature level. Call it
   // periodically. A group that has gone offline keeps its replicated entry.
-  template <class Find>  // name -> const ConsumerGroup*
+  template <class Find>  // `find` maps a group name to its ConsumerGroup*, or null if offline
   void write_due(Find&& find) {
     if (!may_write()) return;
     for (auto it = groups_.begin(); it != groups_.end();) {
@@ -68,9 +68,9 @@ class SubscriptionReplicator {
 
  private:
   struct Pace {
-    std::int64_t written_ms = 0;  // 0: not yet
+    std::int64_t written_ms = 0;  // the wall time of the group's last write, or 0
     bool waits = false;
-    Heard heard = Heard::kPart;  // the maximum since the last write
+    Heard heard = Heard::kPart;  // kAll if any change since the last write was noted with kAll
   };
 
   bool may_write() const;

@@ -11,7 +11,8 @@
 namespace gantry::broker {
 namespace {
 
-constexpr std::size_t kRequestedFilterBytes = 768;  // with the names
+// The estimated memory of an entry in requested_, including the group and topic names.
+constexpr std::size_t kRequestedFilterBytes = 768;
 
 }  // namespace
 
@@ -42,7 +43,8 @@ void GroupFilters::remember(const PullRequest& request) {
 }
 
 FilterText GroupFilters::find(std::string_view group, std::string_view topic) const {
-  if (protocol::is_retry_topic(topic)) return {};  // these messages have matched before
+  // A retry topic needs no filter, because its messages matched when they were first delivered.
+  if (protocol::is_retry_topic(topic)) return {};
   const ConsumerGroup* const online = clients_.consumers(group);
   const auto* const replicated = context_.storage.state().subscriptions().find(group);
   const auto* data = online == nullptr ? nullptr : online->subscription(topic);
@@ -51,7 +53,8 @@ FilterText GroupFilters::find(std::string_view group, std::string_view topic) co
     const auto topics = requested_.find(group);
     if (topics != requested_.end() && topics->second.contains(topic)) {
       const FilterText& requested = topics->second.find(topic)->second;
-      // If they differ, it is unknown which of the two consumers comes back.
+      // If the replicated filter and the filter of the last request differ, it is unknown which of
+      // them the group will use next, so every message counts.
       return data == nullptr || data->sub_string == requested.expression ? requested : FilterText();
     }
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The filter with which a consumer group reads a topic. It comes from the group's subscription or,
-// for consumers that send no heartbeats, from their latest request. Log shard only.
+// Finds the filter with which a consumer group reads a topic. It comes from the group's
+// subscription or, for consumers that send no heartbeats, from their latest request. Log shard
+// only.
 #pragma once
 
 #include <cstddef>
@@ -34,24 +35,26 @@ class GroupFilters final : private LifecycleListener {
         clients_(clients),
         bytes_max_(bytes_max) {}
 
-  // For each accepted pull and pop.
+  // Remembers the request's filter. Call it for each accepted pull and POP request.
   void note(const PullRequest& request) {
     if (!requested_.empty() || request.has(PullRequest::kFlagSubscription)) remember(request);
   }
-  // An unknown filter matches everything.
+  // Returns an empty filter, which matches everything, if the group's filter is unknown.
   FilterText find(std::string_view group, std::string_view topic) const;
   // Drops the filters of deleted groups and topics.
   void forget_deleted();
 
  private:
-  void on_following() override;  // requests go to the leader, so the filters would become stale
+  // Forgets all filters. Requests now go to another leader, so the filters would become stale.
+  void on_following() override;
   void remember(const PullRequest& request);
 
   const MessagingContext& context_;
   const ClientManager& clients_;
   const std::size_t bytes_max_;
   std::size_t bytes_ = 0;
-  StringMap<StringMap<FilterText>> requested_;  // by group and topic
+  // Maps a group and a topic to the filter of the latest pull or POP request.
+  StringMap<StringMap<FilterText>> requested_;
 };
 
 }  // namespace gantry::broker

@@ -18,8 +18,10 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kResumeDelay{25};
-constexpr std::size_t kDeferredMax = 64;  // further requests get estimates
-// A count of lite topics that takes several slices is reused for a while.
+// At most this many requests wait for a background count. Further requests get estimates.
+constexpr std::size_t kDeferredMax = 64;
+// If counting a group's lag in lite topics takes several loop iterations, the result is reused for
+// kLiteReuseFactor times as long as the count took, and for at least kLiteReuseMinUs.
 constexpr std::int64_t kLiteReuseMinUs = 1'000'000, kLiteReuseFactor = 10;
 
 std::string_view bound_topic_of(const MessagingContext& context, std::string_view group) {
@@ -27,7 +29,8 @@ std::string_view bound_topic_of(const MessagingContext& context, std::string_vie
   return config == nullptr ? std::string_view() : lite_topic_of(*config);
 }
 
-// Null if a tool or a pulling consumer has moved the group since its last pop.
+// Returns the group's POP state for the queue. Returns null if the group has not popped, or if a
+// tool or a pull consumer has changed the group's offset since the last pop.
 const state::PopWindow* window_of(const MessagingContext& context, const state::QueueKey& of) {
   const auto& [group, topic, id] = of;
   const state::PopWindow* const window = context.storage.state().pops().find(group, topic, id);
@@ -36,7 +39,8 @@ const state::PopWindow* window_of(const MessagingContext& context, const state::
   return is_current ? window : nullptr;
 }
 
-// If the clients disagree, the group's subscriptions are only those of the latest heartbeat.
+// Whether all clients of the group subscribe to the same topics. If they do not,
+// `group.subscriptions` reflects only the latest heartbeat.
 bool agree_on_topics(const ConsumerGroup& group) {
   return std::ranges::all_of(group.channels, [&](const auto& entry) {
     return entry.second.topics_hash == group.channels.begin()->second.topics_hash;
@@ -87,7 +91,7 @@ std::vector<std::string> LagService::topics_of(const std::string& group) const {
     if (has_stored_messages(context_, topic)) topics.insert(std::move(topic));
   };
   const auto add = [&](std::string_view topic) {
-    // The lag in lite topics counts for their parent.
+    // Lite topics are not listed, because their lag is reported under their parent topic.
     const auto queue = resolve_queue(context_, topic);
     if (!queue || queue->kind == QueueKind::kLiteTopic || has_left(group, topic)) return;
     topics.emplace(topic);
@@ -105,7 +109,7 @@ std::vector<std::string> LagService::topics_of(const std::string& group) const {
   return {topics.begin(), topics.end()};
 }
 
-// Without an offset, this is where the broker would let the group start.
+// Returns the group's stored offset or, failing that, the offset at which the group would start.
 QueueOffset LagService::first_unconsumed(const state::QueueKey& of,
                                          const QueueBounds& queue) const {
   const auto& [group, topic, id] = of;
@@ -116,7 +120,8 @@ QueueOffset LagService::first_unconsumed(const state::QueueKey& of,
   return std::clamp(offset.value_or(queue.min), queue.min, queue.max);
 }
 
-// `scan`: null if every message counts.
+// Computes the lag in [from, end). `scan` holds the filter's matches; if null, every message
+// counts.
 QueueLag LagService::lag_from(const state::QueueKey& of, QueueOffset from, QueueOffset end,
                               const MatchCounter::Scan* scan) const {
   const auto count_from = [&](QueueOffset offset) {
@@ -174,7 +179,7 @@ std::vector<QueueLag> LagService::lag(LogLookup& lookup, const std::string& grou
     QueueLag& lag = queues[static_cast<std::size_t>(of.queue_id)];
     lag = lag_from(of, from, queue->max, nullptr);
     if (from == queue->max || matches_everything(filter.expression)) continue;
-    // Leases are counted without a scan.
+    // Popped messages that await an ack are known to match, so the filter scan starts after them.
     const state::PopWindow* const window = window_of(context_, of);
     const QueueOffset start =
         window == nullptr ? from : std::clamp(window->next(), from, queue->max);

@@ -39,19 +39,19 @@ class LagService {
 
   // Whether the group's consumers store their own offsets, by their latest heartbeat.
   bool broadcasts(std::string_view group) const;
-  // Whether the group is online and does not subscribe to the topic. Its retry topics always count.
+  // Whether the group is online but does not subscribe to the topic. Always false for retry topics.
   bool has_left(std::string_view group, std::string_view topic) const;
   // The existing topics in which the group can have lag, sorted.
   std::vector<std::string> topics_of(const std::string& group) const;
 
-  // By queue id; empty if there is no such topic. The lag in lite topics is in queue 0. Means
-  // nothing until `lookup` is complete.
+  // Returns the lag indexed by queue id, or an empty vector if the topic does not exist. The lag in
+  // lite topics is reported in queue 0. The result is valid only once `lookup` is complete.
   std::vector<QueueLag> lag(LogLookup& lookup, const std::string& group, const std::string& topic);
   // Like lag(), but counts every stored message after the group's offsets.
   std::vector<QueueLag> unfiltered_lag(const std::string& group, const std::string& topic) const;
 
   GroupFilters& filters() { return filters_; }
-  // Frees the memory of unused counts. Call it now and then.
+  // Frees the cached filters and lag counts that are no longer used. Call it periodically.
   void expire();
 
  private:

@@ -14,16 +14,18 @@
 namespace gantry::broker {
 namespace {
 
-constexpr std::chrono::milliseconds kSlicePause{4};  // a slice takes about 1 ms
+// Background scans run in slices of about 1 ms, with this pause between slices.
+constexpr std::chrono::milliseconds kSlicePause{4};
 constexpr std::int64_t kInlineBudgetPeriodUs = 10'000;
 constexpr std::int64_t kShortScanUs = 500'000;
 constexpr std::int64_t kScanExpiryUs = 600'000'000;
-constexpr std::size_t kScanBytes = 512;  // with names and map nodes
-// A backlog of this length is examined again rather than interpolated.
+constexpr std::size_t kScanBytes = 512;  // the estimated memory of a Scan, with names and map nodes
+// A backlog of at most this many messages is rescanned for an exact count instead of estimated.
 constexpr std::int64_t kShortBacklog = 8192;
-// Beyond so many matches, an estimate is better than reading a backlog from the disk or the bucket.
+// Once a scan has found this many matches, it estimates the rest of a long backlog instead of
+// reading it from the disk or the bucket.
 constexpr std::int64_t kSampleMatches = 256;
-constexpr int kScanFetchesMax = 30;  // without progress
+constexpr int kScanFetchesMax = 30;  // a scan stops after this many fetches without progress
 constexpr std::size_t kStepNs = 2000, kFetchNs = 250'000;
 
 std::shared_ptr<const MessageFilter> compile_filter(const MessagingContext& context,
@@ -125,7 +127,8 @@ MatchCounter::Step MatchCounter::advance(Scan& scan, FilterBudget& budget) {
     bytes_ += scan.matches.memory() - memory;
     if (scan.end > before) scan.futile_fetches = 0;
     if (missing) return {is_worth_fetching(scan, *missing), std::move(missing)};
-    if (scan.end == before) break;  // it is unreadable, which pulls report
+    // The next message is unreadable. Reporting that error is left to pulls.
+    if (scan.end == before) break;
   }
   return {};
 }
@@ -176,7 +179,8 @@ void MatchCounter::fetch(const std::shared_ptr<Scan>& scan, Missing missing) {
                   const auto alive = weak.lock();
                   if (alive == nullptr) return;
                   if (!fetched) return alive->running_since_us.reset();
-                  waiting_.push_front(alive);  // before the data leaves the cache
+                  // Resume this scan first, before the fetched data is evicted from the cache.
+                  waiting_.push_front(alive);
                   schedule_slice();
                 }));
 }
@@ -201,7 +205,8 @@ void MatchCounter::run_slice() {
     Step step = advance(*scan, budget);
     if (!step.has_more) {
       scan->running_since_us.reset();
-    } else if (step.missing && scan->end == before) {  // after progress, other scans come first
+    } else if (step.missing && scan->end == before) {
+      // Fetch only for a scan that is stuck. A scan that made progress queues behind the others.
       budget.spend_ns(kFetchNs);
       fetch(scan, *std::move(step.missing));
     } else {

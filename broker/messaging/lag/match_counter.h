@@ -30,10 +30,11 @@ class MatchCounter final : private state::StateMachine::Listener {
     std::shared_ptr<const MessageFilter> filter;
     QueueOffset begin, end, goal;
     MatchSpans matches{};
-    std::optional<std::int64_t> running_since_us{};  // in the background
+    std::optional<std::int64_t> running_since_us{};  // set while the scan runs in the background
     int futile_fetches = 0;
 
-    // Up to `goal`. Unexamined messages are extrapolated, and count as at least one.
+    // Counts the matches in [offset, goal). Matches in the unexamined part are extrapolated, and
+    // that estimate is at least 1.
     MatchSpans::Count count_from(QueueOffset offset) const;
   };
 
@@ -44,7 +45,7 @@ class MatchCounter final : private state::StateMachine::Listener {
   // if the filter is invalid or the memory budget is exhausted.
   const Scan* scan(const state::QueueKey& of, const FilterText& filter, QueueOffset from,
                    QueueOffset to);
-  // Whether it is running in the background, and has not been for long.
+  // Whether `scan` is running in the background and began recently enough to be worth waiting for.
   bool may_finish_soon(const Scan& scan) const;
   // Drops the scans that nobody has asked for lately.
   void expire();
@@ -52,7 +53,7 @@ class MatchCounter final : private state::StateMachine::Listener {
  private:
   struct TopicScans {
     FilterText text;
-    std::shared_ptr<const MessageFilter> filter{};  // null: it is invalid
+    std::shared_ptr<const MessageFilter> filter{};  // null if `text` is not a valid filter
     std::map<std::int32_t, std::shared_ptr<Scan>> queues{};
     std::int64_t asked_us = 0;
   };
@@ -78,7 +79,7 @@ class MatchCounter final : private state::StateMachine::Listener {
   MessagingContext& context_;
   QueueReader reader_;
   const std::size_t bytes_max_;
-  std::size_t bytes_ = 0;                                            // only expire() lowers it
+  std::size_t bytes_ = 0;  // the memory of scans_; only expire() lowers this count
   std::map<std::pair<std::string, std::string>, TopicScans> scans_;  // by topic and group
   std::deque<std::weak_ptr<Scan>> waiting_;
   std::unique_ptr<runtime::Timer> slice_timer_;

@@ -15,7 +15,8 @@ void MatchSpans::add(QueueOffset offset) {
   ++spans_.back().matches;
 }
 
-// Afterwards any two neighbours have more than `matches_max`, so about half of the spans remain.
+// Merges adjacent spans until any two neighbours together have more than `matches_max` matches.
+// About half of the spans remain.
 void MatchSpans::merge_neighbours() {
   const std::int64_t matches_max = 4 * count_from(spans_.front().begin).messages / kSpansMax;
   auto last = spans_.begin();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The offsets in one queue that match a filter, in bounded memory. With many matches, neighbouring
-// spans are merged, and a count that starts inside a merged span is interpolated. A count is 0 only
-// if no match remains.
+// Stores the offsets in one queue that match a filter, as a bounded number of ranges (spans). With
+// many matches, neighbouring spans are merged, and a count that starts inside a merged span is
+// interpolated. A count is 0 only if no match remains.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +17,11 @@ class MatchSpans {
  public:
   struct Count {
     std::int64_t messages = 0;
-    std::optional<QueueOffset> first{};  // no match is before it
+    std::optional<QueueOffset> first{};  // a lower bound for the offset of the first match
     bool is_estimate = false;
   };
 
-  void add(QueueOffset offset);  // in ascending order
+  void add(QueueOffset offset);  // offsets must be added in ascending order
   void drop_before(QueueOffset offset);
   Count count_from(QueueOffset offset) const;
   std::size_t memory() const { return spans_.capacity() * sizeof(Span); }

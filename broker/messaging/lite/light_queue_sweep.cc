@@ -9,7 +9,8 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::chrono::seconds kLightSweepPeriod{1};
-// A step takes some milliseconds. Looking at a queue costs 1.
+// The work limit of one step() call, which amounts to a few milliseconds. Visiting a queue costs 1,
+// and reading a message costs kSweepReadCost.
 constexpr int kSweepBudget = 20'000, kSweepReadCost = 100;
 
 }  // namespace
@@ -31,7 +32,8 @@ void LightQueueSweep::step() {
   }
 }
 
-// Selects the next queue to read. Returns false at the end of the pass or of the budget.
+// Selects the next queue to read. Returns false if all queues have been visited or `budget` is
+// spent.
 bool LightQueueSweep::begin_next(int& budget) {
   const state::StateMachine& state = context_.storage.state();
   if (const auto* const queues = state.lites().of(state::LiteTable::kLightQueues)) {
@@ -57,7 +59,8 @@ bool LightQueueSweep::begin_next(int& budget) {
   return false;
 }
 
-// False: the queue is done.
+// Reads one message of queue_, and deletes the queue if no retained message is left. Returns false
+// if the queue needs no further reads.
 bool LightQueueSweep::read_on(Reading& reading) {
   const PullResult read = reader_.read(queue_, reading.offset, 1, 1);
   if (read.missing) {
@@ -76,7 +79,7 @@ bool LightQueueSweep::read_on(Reading& reading) {
   if (read.max != reading.end) return false;
   reading.offset = std::exchange(reading.is_at_newest, false) ? read.min : read.next_begin;
   if (reading.offset < reading.end) return true;
-  // A corrupt record reads like an expired one.
+  // A corrupt record looks like an expired record, so keep the queue while the log is damaged.
   if (context_.storage.log_repair().is_damaged(context_.storage.log().begin(), reading.last + 1))
     return false;
   context_.storage.proposals().delete_lites(state::LiteTable::kLightQueues, {&queue_, 1},

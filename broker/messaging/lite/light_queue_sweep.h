@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes light message queues that have no retained message, among those whose topics the state
-// does not know (state/source_topics.h). It reads a queue until it finds a retained message, and
-// again only when that message has expired. Without tiered storage, trimming the log removes them
-// soon enough. Leader only, log shard only.
+// Removes light message queues whose messages have all expired. It handles only the queues for
+// which the replicated state does not record the topics of their messages (state/source_topics.h).
+// It reads a queue until it finds a retained message, and again only when that message has expired.
+// It runs only with tiered storage; otherwise trimming the log removes such queues soon enough.
+// Leader only, log shard only.
 #pragma once
 
 #include <memory>
@@ -23,13 +24,13 @@ class LightQueueSweep {
 
  private:
   struct Retained {
-    const std::string* topic = nullptr;  // in topics_
+    const std::string* topic = nullptr;  // points into topics_
     LogPosition position;
   };
   // The messages of queue_ from `offset` to `end` are still to be read.
   struct Reading {
     QueueOffset offset, end;
-    LogPosition last;  // of the queue's newest message when the reading began
+    LogPosition last;  // the position of the queue's newest message when the reading began
     bool is_at_newest = true;
   };
 
@@ -42,7 +43,8 @@ class LightQueueSweep {
   std::string queue_;
   std::optional<Reading> reading_;
   bool is_fetching_ = false;
-  // By the hash of the queue's name, for this pass and the last. A collision only delays a removal.
+  // Map the hash of a queue's name to a retained message of that queue, for the current and the
+  // previous pass over all queues. A hash collision only delays a removal.
   std::unordered_map<std::size_t, Retained> retained_, retained_before_;
   std::set<std::string> topics_;
   std::unique_ptr<runtime::Timer> timer_;

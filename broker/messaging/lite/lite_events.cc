@@ -10,7 +10,7 @@
 namespace gantry::broker {
 namespace {
 
-constexpr int kComparedAtOnce = 5000;  // some milliseconds
+constexpr int kComparedAtOnce = 5000;  // lite topics per scan batch, which takes a few milliseconds
 constexpr int kDeliveriesBeforeRescan = 64;
 
 using Subscriber = state::LiteSubscriptions::Subscriber;
@@ -84,7 +84,8 @@ void LiteEvents::count_delivery(const LiteConsumer& consumer) {
 
 void LiteEvents::note(const LiteConsumer& consumer, std::string_view queue) {
   const auto found = consumers_.find(consumer);
-  if (found == consumers_.end()) return;  // its first take() scans all subscriptions
+  // A consumer that has not popped yet needs no entry: its first take() scans all subscriptions.
+  if (found == consumers_.end()) return;
   Queues& queues = found->second;
   if (queues.names.emplace(queue).second) queues.order.emplace_back(queue);
 }
@@ -125,7 +126,8 @@ void LiteEvents::put_back(const LiteConsumer& consumer, std::string queue) {
   if (queues.names.insert(queue).second) queues.order.push_front(std::move(queue));
 }
 
-// Waiting queues keep their order, or frequent subscription changes would favour the first names.
+// Queues that are already candidates keep their order. Otherwise frequent subscription changes
+// would favour the lite topics whose names sort first.
 void LiteEvents::look_everywhere(const LiteConsumer& consumer) {
   const auto found = consumers_.find(consumer);
   const auto* const client =

@@ -24,12 +24,13 @@ struct LiteConsumer {
   std::string group, name;
   auto operator<=>(const LiteConsumer&) const = default;
 };
-// The name of all clients of a wildcard group, and the lite topic that they subscribe to.
+// A wildcard group consumes all lite topics of a topic. This value serves both as the LiteConsumer
+// name that its clients share and as the lite topic name in their subscriptions.
 inline constexpr std::string_view kEveryLite = "*";
 
 class LiteEvents final : private LifecycleListener, private storage::CommitObserver {
  public:
-  // Wakes one of the consumer's held pops. Returns false if there is none.
+  // Wakes one of the consumer's long-polling POP requests. Returns false if no request is waiting.
   using Wake = std::function<bool(const LiteConsumer&)>;
 
   LiteEvents(MessagingContext& context, Wake wake);
@@ -41,7 +42,8 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   // in all groups if that is empty.
   void add(std::string_view queue, std::string_view only_group);
 
-  // Removes and returns up to `max` of the consumer's candidates.
+  // Removes and returns up to `max` candidates: lite topics that may have messages for the
+  // consumer.
   std::vector<std::string> take(const LiteConsumer& consumer, std::size_t max);
   // Whether take() may return further candidates.
   bool has_more(const LiteConsumer& consumer) const;
@@ -53,7 +55,8 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   // Records that messages were withheld for lack of capacity. The consumer's subscriptions are
   // rescanned once it has no candidates left.
   void left_out(const LiteConsumer& consumer) { consumers_[consumer].has_left_out = true; }
-  // A consumer that never runs out of candidates gets that rescan after some deliveries.
+  // Counts a delivery. After left_out(), enough deliveries trigger a rescan of the subscriptions,
+  // even if the consumer never runs out of candidates.
   void count_delivery(const LiteConsumer& consumer);
 
   // Rescans all of the consumer's subscriptions, after they or an offset have changed.
@@ -71,8 +74,8 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
     std::string looked_up_to;  // the last lite topic that was scanned
     bool looked_everywhere = false;
     bool has_left_out = false;
-    int deliveries = 0;               // since has_left_out was set
-    std::uint64_t last_delivery = 0;  // see deliveries_
+    int deliveries = 0;               // the number of deliveries since has_left_out was set
+    std::uint64_t last_delivery = 0;  // the value of deliveries_ at this consumer's last delivery
 
     void restart_scan() {
       looked_up_to.clear();
@@ -89,8 +92,8 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
 
   MessagingContext& context_;
   const Wake wake_;
-  std::map<LiteConsumer, Queues> consumers_;  // only consumers that have popped
-  std::uint64_t deliveries_ = 0;              // to all consumers
+  std::map<LiteConsumer, Queues> consumers_;  // the candidates of each consumer that has popped
+  std::uint64_t deliveries_ = 0;              // counts the deliveries to all consumers
 };
 
 }  // namespace gantry::broker

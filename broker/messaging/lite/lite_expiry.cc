@@ -11,7 +11,7 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::chrono::seconds kLiteExpiryPeriod{1};
-constexpr int kLitesPerLook = 20'000;  // some milliseconds
+constexpr int kLitesPerLook = 20'000;  // checking this many lite topics takes a few milliseconds
 constexpr std::size_t kExpiredPerLook = 1000;
 constexpr std::int64_t kMsPerMinute = 60'000;
 
@@ -20,7 +20,8 @@ constexpr std::int64_t kMsPerMinute = 60'000;
 LiteExpiry::LiteExpiry(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kLiteExpiryPeriod, [this] { look_on(); })) {}
 
-// A message that arrives meanwhile keeps its lite topic alive, as its position is >= `before`.
+// Checks the next batch of lite topics and proposes to delete the idle ones. A lite topic that gets
+// a message before the deletion is applied survives, as the message's position is >= `before`.
 void LiteExpiry::look_on() {
   if (!context_.storage.leading()) return;
   const auto& topics = context_.storage.state().lites().all();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Admin queries about lite topics (codes 200074 to 200078). Log shard only.
+// Answers admin queries about lite topics, their parent topics, groups and clients. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,8 @@ namespace gantry::broker {
 // Finds `topic`, which must have the type LITE.
 std::expected<const protocol::TopicConfig*, Refusal> find_lite_parent(
     const MessagingContext& context, std::string_view topic);
-// A group that consumes lite topics of `topic`, or of any if that is empty.
+// Finds `group`, which must consume the lite topics of `topic`, or of any topic if `topic` is
+// empty.
 std::expected<const protocol::SubscriptionGroupConfig*, Refusal> find_lite_group(
     const MessagingContext& context, std::string_view group, std::string_view topic);
 
@@ -33,7 +34,7 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
 // How many messages of a lite topic the group has not acknowledged.
 std::int64_t lite_lag(const MessagingContext& context, std::string_view group,
                       protocol::LiteName name, const state::LiteTopic& lite);
-// The group's progress in one lite topic. LiteLags sums over all of them.
+// Returns the group's progress in one lite topic. LiteLags computes the sum over all lite topics.
 std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingContext& context,
                                                                 std::string_view group,
                                                                 std::string_view lite);

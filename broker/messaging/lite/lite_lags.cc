@@ -68,7 +68,8 @@ bool LiteLags::count_part(Count& count) const {
 
 void LiteLags::go_on_later() {
   context_.loop.post(lifetime_.guard([this] {
-    // The count stays queued while it runs, so a count that `done` starts posts no second task.
+    // The entry stays in counts_ while it is processed. If its `done` callback calls count(), that
+    // call therefore sees a non-empty queue and does not post a second task.
     if (!count_part(counts_.front())) counts_.push_back(std::move(counts_.front()));
     counts_.pop_front();
     if (!counts_.empty()) go_on_later();

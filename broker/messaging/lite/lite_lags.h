@@ -22,13 +22,13 @@ class LiteLags {
   using WhenCounted =
       std::move_only_function<void(std::expected<protocol::LiteGroupInfo, Refusal>)>;
 
-  static constexpr int kLitesPerPart = 2000;  // less than a millisecond
+  static constexpr int kLitesPerPart = 2000;  // counting this many takes less than a millisecond
   static constexpr std::size_t kCountsMax = 16;
 
   explicit LiteLags(MessagingContext& context) : context_(context) {}
 
-  // The result names the `listed_max` lite topics that are furthest behind. `done` runs at once if
-  // one part is enough.
+  // Computes the group's lag, and lists the `listed_max` lite topics with the largest lag. `done`
+  // runs at once if there are at most kLitesPerPart lite topics.
   void count(std::string_view group, std::size_t listed_max, WhenCounted done);
 
  private:

@@ -37,7 +37,7 @@ std::optional<QueueOffset> begin_at(const MessagingContext& context, std::string
     case protocol::LiteOffsetType::kTail:
       return std::max(begin, end - value);
     case protocol::LiteOffsetType::kTimestamp:
-      break;  // plan() has rejected it
+      break;  // plan() has already rejected this offset type
   }
   return std::nullopt;
 }
@@ -57,7 +57,8 @@ std::size_t subscriptions_touched(const MessagingContext& context,
   return count;
 }
 
-// A short entry can touch many subscriptions, and a request can repeat it.
+// Limits the work and memory that a request causes. Its size in bytes is no bound, because a short
+// entry can affect many subscriptions and can be repeated.
 Verdict check_size(const MessagingContext& context,
                    const std::vector<protocol::LiteSubscription>& wanted) {
   constexpr std::size_t kEntriesMax = 1000, kNameBytesMax = 512;
@@ -337,7 +338,9 @@ void LiteSubscribing::forget_silent() {
     alive_.erase({change.group, change.client});
     events_.forget({change.group, change.client});
   }
-  constexpr std::size_t kPerCommand = 50;  // they fit with the longest names and any maxMessageSize
+  // This many changes fit into one command, even with the longest names and the smallest
+  // maxMessageSize.
+  constexpr std::size_t kPerCommand = 50;
   for (std::span rest(silent); !rest.empty();) {
     const std::size_t count = std::min(rest.size(), kPerCommand);
     context_.storage.proposals().change_lite_subscriptions(rest.first(count), {});

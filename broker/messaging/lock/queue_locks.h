@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Queue locks of orderly consumers (codes 41 and 42). A (group, queue) belongs to one client for a
-// lease that each lock request renews. This is the leader's view: the committed LockTable at the
-// start of its term, plus its decisions since. Leases use the leader's monotonic clock, and restart
-// with each term, because their age at the previous leader is unknown. Log shard only.
+// Holds the queue locks of orderly consumers (LOCK_BATCH_MQ and UNLOCK_BATCH_MQ). A (group, queue)
+// belongs to one client for a lease that each lock request renews. This is the leader's view: the
+// committed LockTable at the start of its term, plus its decisions since. Leases use the leader's
+// monotonic clock, and restart with each term, because their age at the previous leader is unknown.
+// Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -24,15 +25,17 @@ class QueueLocks {
 
   explicit QueueLocks(std::int64_t lease_ms) : lease_ms_(lease_ms) {}
 
-  // Replaces all locks at the start of a term. `now_ms` is monotonic here and below.
+  // Replaces all locks at the start of a term. In all methods, `now_ms` is monotonic time.
   void load(const state::LockTable& committed, std::int64_t now_ms);
 
   // The timestamp to replicate with the next lock(). It increases strictly, whatever clocks do.
   std::int64_t next_stamp(std::int64_t store_time_ms);
-  // In the committed table, locks with an earlier stamp are void.
+  // Returns a timestamp such that all locks in the committed LockTable with an earlier timestamp
+  // have expired.
   std::int64_t void_before(std::int64_t now_ms);
 
-  // The queues of `wanted` that `client` holds now.
+  // Acquires or renews the locks that it can, and returns the queues of `wanted` that `client` now
+  // holds.
   std::vector<protocol::MessageQueue> lock(std::string_view group, std::string_view client,
                                            const std::vector<protocol::MessageQueue>& wanted,
                                            std::int64_t now_ms);
@@ -45,7 +48,7 @@ class QueueLocks {
   struct Owner {
     std::string client;
     std::int64_t renewed_ms = 0;
-    std::int64_t stamp_ms = 0;  // in the committed table
+    std::int64_t stamp_ms = 0;  // the lock's timestamp in the replicated LockTable
   };
   using Queues = std::map<state::LockedQueue, Owner>;
   bool expired(const Owner& owner, std::int64_t now_ms) const {

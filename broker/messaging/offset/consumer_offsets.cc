@@ -30,8 +30,8 @@ tier::Found<std::optional<QueueOffset>> ConsumerOffsets::begin_of_new_group(
   const QueueBounds bounds = queue_bounds(context_, topic, queue_id).value_or(QueueBounds());
   const auto* const known = context_.storage.proposals().find_subscriptions(group);
   const ConsumerGroup* const online = clients_.consumers(group);
-  // The group is older than the recreated topic, so none of its messages precedes the group.
-  // Without messages and consumers it has no offset there, as in RocketMQ.
+  // If the topic was deleted and recreated while the group existed, all its messages are new to the
+  // group. If there are neither messages nor consumers, the group has no offset, as in RocketMQ.
   if (context_.storage.state().forks().deleted_under(group, topic) != nullptr &&
       (bounds.max.v > 0 || known != nullptr || online != nullptr)) {
     return bounds.min;
@@ -65,7 +65,8 @@ bool first_message_in_memory(MessagingContext& context, std::string_view topic,
                              std::int32_t queue_id) {
   const auto bounds = queue_bounds(context, topic, queue_id);
   if (!bounds) return false;
-  // The position of its first message is not known. Reading it all loses nothing.
+  // The log position of a light message queue's first message is unknown. Treat the message as
+  // recent, because starting at the beginning skips nothing.
   if (is_light_queue(context, topic))
     return bounds->min <= context.storage.state().lites().first_light_offset();
   if (bounds->local_min.v > 0) return false;
@@ -91,7 +92,7 @@ std::expected<QueueOffset, Refusal> ConsumerOffsets::find(LogLookup& lookup,
   if (!may_begin)
     return refuse(ResponseCode::kQueryNotFound, Cause::kNoOffset,
                   "Not found, do not set to zero, maybe this group boot first");
-  // A group should not begin where its progress cannot be kept.
+  // Refuse a new group if the offset table has no room for the offset that it will commit.
   if (const auto admitted = context_.storage.offsets().admit(group, topic, queue_id); !admitted) {
     return std::unexpected(refusal_of(admitted.error()));
   }

@@ -44,8 +44,8 @@ class ConsumerOffsets {
   tier::Found<std::optional<QueueOffset>> begin_of_new_group(std::string_view group,
                                                              std::string_view topic,
                                                              std::int32_t queue_id) const;
-  // `one_way`: the consumer would not hear of a refusal. `is_reset`: a tool has just chosen the
-  // offset, so it is not stale.
+  // Stores the group's offset. `one_way` means that the request gets no response. `is_reset` means
+  // that an admin tool has just chosen the offset, so it is not checked for staleness.
   std::expected<Committed, Refusal> commit(const GroupQueue& queue, QueueOffset offset,
                                            std::string_view user, bool one_way,
                                            SessionId session = 0, bool is_reset = false);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pull consumers keep their offsets in memory. When a topic is deleted and created again under
-// them, those offsets would skip the new topic's first messages. Every member remembers which
-// groups were online at the deletion, and the leader sends them to the start. Log shard only.
+// Pull consumers keep their offsets in memory. If a topic is deleted and recreated while they run,
+// those offsets would skip the new topic's first messages. Every member remembers which groups were
+// online at the deletion, and the leader redirects their pulls to the start of the queue. Log shard
+// only.
 #pragma once
 
 #include <cstdint>
@@ -30,19 +31,22 @@ class RecreatedTopics final : private state::StateMachine::Listener {
   bool is_stale(const GroupQueue& queue, QueueOffset offset) {
     return !groups_.empty() && check(queue, offset);
   }
-  // A consumer has asked where to begin, so it has no offset of its own.
+  // Records that a consumer starts afresh in the queue, so it holds no offset of the deleted topic.
   void note_restarted(const GroupQueue& queue);
 
  private:
-  using Key = std::pair<std::string, std::string>;   // topic and group
-  static constexpr std::size_t kGroupsMax = 10'000;  // the oldest are forgotten
+  using Key = std::pair<std::string, std::string>;  // topic and group
+  // Beyond this, the oldest entries of groups_ are dropped.
+  static constexpr std::size_t kGroupsMax = 10'000;
 
   void on_topics_changed(std::span<const std::string> names) override;
   bool check(const GroupQueue& queue, QueueOffset offset);
 
   MessagingContext& context_;
   const ClientManager& clients_;
-  std::map<Key, std::set<std::int32_t>> groups_;  // with the queues in which they have restarted
+  // Maps a deleted topic and a group that subscribed to it to the ids of the queues in which the
+  // group has since started afresh.
+  std::map<Key, std::set<std::int32_t>> groups_;
   std::deque<Key> oldest_first_;
 };
 

@@ -12,17 +12,19 @@ namespace {
 
 constexpr Logger kLog("offsets");
 constexpr std::size_t kServedQueuesMax = 100'000;
-// The other consumers of a group reconnect within this time of its first one.
+// All consumers of a group are assumed to reconnect within this time after the first has done so.
 constexpr std::int64_t kReconnectUs = 90'000'000;
 
 GroupQueue pulled_queue(const PullRequest& pull) { return {pull.group, pull.topic, pull.queue_id}; }
 
-// A push consumer sends no commit with its pulls to a follower.
+// Whether the consumer stores its offsets on the broker. The pull's commit flag alone does not
+// tell, because a push consumer omits the flag when it pulls from a follower.
 bool commits_offsets(const state::StateMachine& state, const PullRequest& pull) {
   const state::GroupSubscriptions* const known = state.subscriptions().find(pull.group);
   if (known == nullptr) {
+    // deleted_under() finds a group that had stored offsets when the topic was deleted.
     return pull.has(PullRequest::kFlagCommitOffset) ||
-           state.forks().deleted_under(pull.group, pull.topic) != nullptr;  // it had offsets
+           state.forks().deleted_under(pull.group, pull.topic) != nullptr;
   }
   return known->message_model == protocol::MessageModel::kClustering &&
          (known->consume_type == protocol::ConsumeType::kPassively ||
@@ -31,7 +33,8 @@ bool commits_offsets(const state::StateMachine& state, const PullRequest& pull) 
 
 }  // namespace
 
-// A later fork or deletion changes all keys, so that earlier entries do not count.
+// Returns the key in served_ for a group and queue. A new fork or a recreation of the topic changes
+// the key, which invalidates the earlier entries.
 std::uint64_t StaleOffsets::key_of(const GroupQueue& queue) const {
   const state::StateMachine& state = context_.storage.state();
   const auto& forks = state.forks().forks();
@@ -55,11 +58,12 @@ StaleOffsets::Served& StaleOffsets::served(std::uint64_t key) {
   return entry->second;
 }
 
-// The queue's end at the first fork that a group at `from` has not passed.
+// Finds the first fork that a group at offset `from` has not consumed past, and returns the queue's
+// end offset at that fork.
 std::optional<QueueOffset> StaleOffsets::next_fork(const GroupQueue& queue,
                                                    QueueOffset from) const {
   const state::StateMachine& state = context_.storage.state();
-  // A group that starts at the oldest retained message has not passed anything.
+  // A group at the oldest retained message is treated as not having consumed past any fork.
   const QueueBounds bounds =
       queue_bounds(context_, queue.topic, queue.queue_id).value_or(QueueBounds());
   if (from <= bounds.min) from = QueueOffset(0);
@@ -127,7 +131,8 @@ std::optional<QueueOffset> StaleOffsets::redirect(const PullRequest& pull) {
   const auto guard = guard_of(queue, pull.session);
   if (!guard || guard->may_seek || is_valid(*guard, pull.offset)) return std::nullopt;
   if (guard->stored || commits_offsets(context_.storage.state(), pull)) return guard->restart;
-  // For a consumer that may keep its own offsets, only one beyond the end is certainly stale.
+  // This consumer may store its offsets itself, so its offset is certainly stale only if it is
+  // beyond the end of the queue.
   if (pull.offset <= guard->queue_end || !context_.storage.leading()) return std::nullopt;
   return guard->restart;
 }
@@ -138,7 +143,8 @@ bool StaleOffsets::admit(const GroupQueue& queue, QueueOffset offset, SessionId 
   const auto guard = guard_of(queue, session);
   if (!guard || is_valid(*guard, offset) || (of_any_session && offset <= guard->served_to))
     return true;
-  // The group's offset was lost too. With one, its consumer's next pull is redirected.
+  // If the group's stored offset was lost too, store the restart offset, so that redirect()
+  // corrects the consumer's next pull.
   if (!guard->stored)
     context_.storage.offsets().commit(queue.group, queue.topic, queue.queue_id, guard->restart);
   static RateLimit limit(10'000);

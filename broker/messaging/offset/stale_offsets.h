@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pull consumers keep their offsets in memory. When a queue gives out offsets a second time, after
 // a fork or in a recreated topic, a consumer's stale offset would skip new messages (ADR 0045).
-// Until a group's stored offset has passed the fork, only offsets that it was served count. Log
-// shard only.
+// Until a group's stored offset has passed the fork, an offset beyond the fork is accepted only if
+// this broker has given it to the consumer. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -23,26 +23,32 @@ class StaleOffsets {
 
   // The offset at which the consumer must continue, or nullopt if its own is acceptable.
   std::optional<QueueOffset> redirect(const PullRequest& pull);
-  // False: the commit is stale, and must be ignored. Leader only.
+  // Returns false if the offset that the pull commits is stale and must be ignored. Leader only.
   bool admit_commit(const PullRequest& pull) {
     return admit({pull.group, pull.topic, pull.queue_id}, pull.commit_offset, pull.session, false);
   }
-  // A separate commit may come over another connection than the pulls.
+  // Checks a commit that is not part of a pull. It may arrive on another connection than the pulls,
+  // so offsets that were served to any session of the group are accepted.
   bool admit_commit(const GroupQueue& queue, QueueOffset offset, SessionId session) {
     return admit(queue, offset, session, true);
   }
-  // Only this member knows what it has served, so the consumer must not be sent to another one.
-  // That still holds after the group has passed the fork, because followers learn of it later.
+  // Whether the group's offsets in this queue are checked for staleness. If so, the consumer must
+  // not be sent to another member, because only this member knows which offsets it has served. That
+  // holds even after the group has passed the fork, because followers learn of the progress later.
   bool is_guarded(const GroupQueue& queue) {
     return has_forks() && (served_.contains(key_of(queue)) || find_guard(queue, 0));
   }
 
   void note_served(const PullRequest& pull, QueueOffset next);
-  // A consumer of a group without an offset was told where to begin; nullopt: it chooses.
+  // Records the start offset that a group without a stored offset was given. nullopt means that the
+  // consumer chooses the offset itself.
   void note_begins(const GroupQueue& queue, std::optional<QueueOffset> offset);
   enum class Told : std::uint8_t {
-    kTarget,    // of a search by time or a reset: the client may move any group there
-    kQueueEnd,  // clients also poll that, so only a group without an offset may move there
+    // The client got the offset from a search by time or a reset, and may use it for any group.
+    kTarget,
+    // The client asked for the queue's end. Clients also poll that offset without seeking to it, so
+    // it is valid only for a group without a stored offset.
+    kQueueEnd,
   };
   void note_told(SessionId session, std::string_view topic, std::int32_t queue_id,
                  QueueOffset offset, Told what);
@@ -51,18 +57,19 @@ class StaleOffsets {
   // The offsets that were served to a group, or to one of its sessions.
   struct Served {
     QueueOffset end{};
-    QueueOffset begins_at{};  // valid for every session of the group
+    QueueOffset begins_at{};  // the start offset from note_begins(), valid for all sessions
     std::int64_t since_us = 0;
   };
   struct Guard {
     GroupQueue queue;
     SessionId session = 0;
     std::optional<QueueOffset> stored{};
-    QueueOffset restart{};    // for a consumer with a stale offset
-    QueueOffset valid_to{};   // for this session
-    QueueOffset served_to{};  // to any session
+    QueueOffset restart{};    // where a consumer with a stale offset must continue
+    QueueOffset valid_to{};   // the highest offset that is accepted from this session
+    QueueOffset served_to{};  // the highest offset served to any session of the group
     QueueOffset queue_end{};
-    bool may_seek = false;  // this session has taken the group past the fork
+    // The session has consumed past the fork, so it may pull at any offset.
+    bool may_seek = false;
   };
 
   bool has_forks() const {
@@ -82,7 +89,9 @@ class StaleOffsets {
 
   MessagingContext& context_;
   RecreatedTopics recreated_;
-  // By a hash, because there may be a queue per device. Forgetting an entry costs only duplicates.
+  // Records the offsets given to groups and sessions. Keys are hashes (key_of(), told_key()) to
+  // save memory, as there may be a queue per device. Evicting an entry causes only duplicate
+  // deliveries.
   std::unordered_map<std::uint64_t, Served> served_;
   std::deque<std::uint64_t> oldest_first_;
 };

@@ -76,7 +76,8 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
 
 std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
   const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
-  // A POP retry topic, to which the mirror sends. POP dead-letters when it delivers.
+  // A mirror that copies another cluster also sends to POP retry topics. Such a message is not
+  // dead-lettered here, because POP checks the retry limit on delivery.
   const state::Proposals& tables = context_.storage.proposals();
   if (tables.find_group(group) == nullptr && send.max_reconsume_times == INT32_MAX &&
       retry_topic_has_group(tables, send.topic)) {

@@ -20,7 +20,8 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kWindowExpiryPeriod{1000};
-// A send is refused if its original cannot be read for this long. Later ones try anew.
+// A possible duplicate is refused if the stored original cannot be read within kOriginalFetchUs.
+// After kOriginalRetryUs, a new send tries to fetch the original again.
 constexpr std::int64_t kOriginalFetchUs = 2'000'000, kOriginalRetryUs = 4'000'000;
 
 std::uint64_t digest_of_text(std::string_view text) { return std::hash<std::string_view>{}(text); }
@@ -43,7 +44,8 @@ bool keeps_property(const protocol::RecordView& record, std::string_view name) {
          (name != protocol::property::kDelay || record.topic != state::kTransHalfTopic);
 }
 
-// The equal digests rule out that the record has further properties of the client.
+// Whether `record` is a stored copy of `message`. Properties are compared in one direction only: if
+// the record had additional client properties, the digests would differ.
 bool is_same_message(const protocol::RecordView& record, const protocol::BatchItem& message,
                      const MessageDigest& digest) {
   using Entry = std::pair<std::string_view, std::string_view>;
@@ -73,10 +75,12 @@ bool is_same_message(const protocol::RecordView& record, const protocol::BatchIt
 std::optional<MessageDigest> MessageDigest::of(const protocol::TopicConfig& topic,
                                                const protocol::BatchItem& message) {
   namespace property = protocol::property;
-  std::uint64_t properties = 0;  // a sum, because Go writes them in any order
+  // The hashes of the properties are summed, because the Go client writes properties in any order.
+  std::uint64_t properties = 0;
   std::uint64_t ignored_properties = 0;
   std::string_view ignored;
-  if (topic.attributes.size() > 1) {  // one of them is dedup
+  // `dedup` is always set here, so `dedup.ignore` can exist only if there is a second attribute.
+  if (topic.attributes.size() > 1) {
     const auto found = topic.attributes.find(protocol::kDedupIgnoreAttribute);
     if (found != topic.attributes.end()) ignored = found->second;
   }
@@ -93,7 +97,8 @@ std::optional<MessageDigest> MessageDigest::of(const protocol::TopicConfig& topi
         if (name == protocol::kResentMark) is_resent = true;
       });
   const std::uint64_t of_topic = digest_of_text(topic.topic_name);
-  // Two local transactions must not share a half message: one could roll back the other's.
+  // A transactional message ignores the idempotency key. Otherwise two local transactions could
+  // share a half message, and one could roll back the message that the other commits.
   if (!key.empty() && !is_transactional && !is_resent) {
     return MessageDigest{digest_with(digest_with(of_topic, 1), digest_of_text(key)), key};
   }
@@ -164,7 +169,8 @@ Deduplicator::Original Deduplicator::find(std::string_view topic,
   return std::nullopt;
 }
 
-// A record that is corrupt or gone is no original, because no consumer will get it.
+// Returns nullopt for a corrupt or deleted record. No consumer will receive that record, so the
+// repeated send must be stored.
 Deduplicator::Original Deduplicator::read(LogPosition position) {
   const replog::Log& log = context_.storage.log();
   std::optional<replog::Log::Missing> missing;
@@ -190,7 +196,8 @@ bool Deduplicator::still_counts(std::string_view topic,
   storage::StoreView& storage = context_.storage;
   const std::int64_t age_ms =
       storage.store_time().now_ms(original.position) - original.store_timestamp_ms;
-  // A purge spares the messages that still wait in a system topic.
+  // Purging a topic does not remove its delayed, timer and half messages, which wait in system
+  // topics, so they still count as originals.
   const state::TopicTable& topics = storage.state().topics();
   const LogPosition kept_from = original.topic == topic
                                     ? topics.retained_from(topic)
@@ -202,7 +209,8 @@ bool Deduplicator::still_counts(std::string_view topic,
   if (original.topic != state::kTransHalfTopic || original.position >= storage.log().committed()) {
     return true;
   }
-  // The response to a check could roll it back before this producer commits it.
+  // Reuse a half message only if no transaction check has been sent for it. The response to a check
+  // could roll the message back before this producer commits it.
   const state::OpenTransaction* const open = transactions_.ender().find(original.position);
   return open != nullptr && open->checks == 0;
 }
@@ -212,7 +220,8 @@ void Deduplicator::add(const MessageDigest& digest, const Appended& appended) {
       storage::DedupEntry::of(digest.value, appended.position, appended.store_ms));
 }
 
-// A follower's own clock must not shorten the window that it will need as the leader.
+// A follower uses the store time of the last record, not its own clock, which could expire
+// deduplication entries that it will need when it becomes the leader.
 std::int64_t Deduplicator::store_time_ms() const {
   const replog::Log& log = context_.storage.log();
   return context_.storage.leading() ? log.store_time_ms() : log.last_store_time_ms();

@@ -17,15 +17,15 @@
 
 namespace gantry::broker {
 
-// Equal for all attempts to send a message. Distinct messages may have equal ones too.
+// A hash that is equal for all attempts to send a message. Distinct messages may collide.
 struct MessageDigest {
   std::uint64_t value = 0;
   std::string_view idempotency_key;  // if set, it alone identifies the message
-  // Includes the ignored properties. Earlier releases stored this one.
+  // The digest with the ignored properties included. Earlier releases stored it instead of `value`.
   std::uint64_t of_everything = value;
-  std::string_view ignored{};  // the topic's dedup.ignore
+  std::string_view ignored{};  // the property names in the topic's dedup.ignore attribute
 
-  // nullopt: the client has given the message no id.
+  // Returns nullopt if the client has given the message no id.
   static std::optional<MessageDigest> of(const protocol::TopicConfig& topic,
                                          const protocol::BatchItem& message);
   void append_to(std::string& properties) const;
@@ -37,18 +37,19 @@ class Deduplicator {
 
   // Speeds up find() if other work comes between the two calls.
   void prefetch(const MessageDigest& digest) const;
-  // Leader only. The original may not be committed yet. It is valid until the next call into the
-  // log. nullopt: the message is new.
+  // find() returns the stored record that `message` repeats, or nullopt if the message is new. The
+  // record may be uncommitted, and the view is valid until the next call into the log. Leader only.
   using Original = std::expected<std::optional<protocol::RecordView>, SendRefusal>;
   Original find(std::string_view topic, const protocol::BatchItem& message,
                 const MessageDigest& digest);
-  // False: find() will say that the message is new.
+  // Whether a stored record may have this digest. If not, find() will report the message as new.
   bool has_candidates(const MessageDigest& digest);
-  // A retry is acknowledged with the result of `original`.
+  // Call when a repeated send is acknowledged with the result of `original`.
   void note_duplicate(const protocol::RecordView& original);
   void add(const MessageDigest& digest, const Appended& appended);
 
-  // Less than dedupWindow while the window is full.
+  // How far back duplicates are recognized. This is less than dedupWindow while the index of
+  // digests is full.
   std::int64_t real_window_ms() const;
   std::uint64_t duplicates() const { return duplicates_; }
 
@@ -61,7 +62,8 @@ class Deduplicator {
   MessagingContext& context_;
   Transactions& transactions_;
   std::vector<LogPosition> candidates_;
-  std::map<LogPosition, std::int64_t> missing_since_us_;  // of records that are being fetched
+  // Maps the position of a record that is being fetched to the time of the first failed read.
+  std::map<LogPosition, std::int64_t> missing_since_us_;
   std::uint64_t duplicates_ = 0;
   std::unique_ptr<runtime::Timer> timer_;
 };

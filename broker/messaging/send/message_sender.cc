@@ -28,8 +28,8 @@ void edit(std::string& properties, const auto& change) {
   properties = edited.text();
 }
 
-// The broker adds properties when it delivers a timer, or a message to its lite topic. If they did
-// not fit, the message would block all pending messages after it.
+// Checks that there is room for the properties that the broker adds when it later delivers the
+// message. If they did not fit, the message would block all pending messages after it.
 Verdict check_spare_bytes(std::string_view properties, std::size_t name_bytes) {
   constexpr std::size_t kAddedBytes = 256;
   constexpr std::size_t kRoom = protocol::kPropertiesBytesMax - kAddedBytes;
@@ -98,7 +98,7 @@ std::expected<Sent, SendRefusal> MessageSender::send(const SendRequest& send) {
       !state::is_forbidden_send_target(send.topic)) {
     return send_to(send, *known);
   }
-  // This send may create topics and a group.
+  // This send may create topics and a group. Do a dry run first, so that a refusal creates nothing.
   GANTRY_TRY(check({&send, 1}));
   const auto topic = topics_.for_send(send);
   if (!topic) return std::unexpected(topic.error());
@@ -191,7 +191,8 @@ std::expected<Sent, SendRefusal> MessageSender::send_message(
   GANTRY_TRY(classify(send, topic, properties, placement));
   const std::int32_t queue_id = placement.target.queue_id;
   if (digest || placement.delivery != Delivery::kImmediate) {
-    properties.uniq_key = uniq_key_.assign(properties.uniq_key);  // properties_ is about to change
+    // Copy the key, because it points into properties_, which is about to change.
+    properties.uniq_key = uniq_key_.assign(properties.uniq_key);
     if (digest) digest->append_to(properties_);
     GANTRY_TRY(redirect(properties, placement));
   }
@@ -223,7 +224,7 @@ Verdict MessageSender::redirect(const ClientProperties& properties, Placement& p
       edit(properties_, [](auto& p) { p.set(protocol::property::kDelay, "-1"); });
       return {};
     case Delivery::kHalf:
-      // A delay level has no effect, as in RocketMQ's clients.
+      // A transactional message ignores its delay level, as in RocketMQ's clients.
       if (properties.delay_level > 0)
         edit(properties_, [](auto& p) { p.erase(protocol::property::kDelay); });
       if (!protocol::find_property(properties_, protocol::property::kTransactionId)) {
@@ -243,7 +244,8 @@ Verdict MessageSender::redirect(const ClientProperties& properties, Placement& p
   // A pending message joins its lite topic or light message queues only when it is delivered.
   std::size_t link_bytes = std::exchange(placement.lite, {}).size();
   if (const std::string queues = std::exchange(placement.light_queues, {}); !queues.empty()) {
-    constexpr std::size_t kLightQueueBytes = 40;  // an offset and a position
+    // Delivery adds an offset and a log position to the properties for each queue.
+    constexpr std::size_t kLightQueueBytes = 40;
     protocol::append_property(properties_, protocol::property::kLiteQueue, queues);
     link_bytes = kLightQueueBytes * protocol::light_queue_names(queues).size();
   }
@@ -280,7 +282,8 @@ Result<Appended> MessageSender::append(const SendRequest& send, const protocol::
 
 bool MessageSender::may_fail_midway(const SendRequest& send, const protocol::TopicConfig& topic,
                                     std::span<const protocol::BatchItem> items) {
-  constexpr std::size_t kAddedBytesMax = 512;  // a record's header, topic, id, digest and checksum
+  // An upper bound of what storing adds to a message: header, topic, id, digest and checksum.
+  constexpr std::size_t kAddedBytesMax = 512;
   digests_.clear();
   if (topic.deduplicates()) {
     for (const protocol::BatchItem& item : items) {

@@ -32,15 +32,16 @@ namespace gantry::broker {
 // The result for the producer, to be sent after the commit. Views are valid until the next send.
 struct Sent {
   LogPosition end;
-  std::int32_t queue_id = 0;         // the real queue, even for a pending message
-  QueueOffset queue_offset;          // for a batch, that of the first message
-  std::string_view message_ids;      // separated by commas
-  std::string_view uniq_key;         // empty for a batch
+  std::int32_t queue_id = 0;     // for a delayed or half message, the queue of its final delivery
+  QueueOffset queue_offset;      // for a batch, that of the first message
+  std::string_view message_ids;  // separated by commas
+  std::string_view uniq_key;     // empty for a batch
   std::string_view recall_handle{};  // set only for a timer message
   bool wait = true;                  // the response waits for the commit
-  bool is_duplicate = false;  // the rest describes the original; `end` may be committed already
+  // If set, the other fields describe the original message, and `end` may be committed already.
+  bool is_duplicate = false;
   std::int64_t messages = 1;
-  std::int64_t due_us = 0;  // a quota delays the response until then; by the monotonic clock
+  std::int64_t due_us = 0;  // the monotonic time until which a quota delays the response
 };
 
 class MessageSender {
@@ -51,15 +52,15 @@ class MessageSender {
 
   // A refused send stores and creates nothing.
   std::expected<Sent, SendRefusal> send(const SendRequest& send);
-  // The refusal that one of these sends would meet if all were made now. Changes nothing.
+  // Does a dry run of all `sends` together and returns the first refusal, if any. Changes nothing.
   std::expected<void, SendRefusal> check(std::span<const SendRequest> sends);
   const Deduplicator& deduplicator() const { return deduplicator_; }
 
  private:
-  // check() runs the code of a send with this in place of the log and the topic table.
+  // While check() runs, sends record their effects here instead of in the log and the topic table.
   struct DryRun {
     TopicResolver topics;
-    std::size_t largest = 0, total = 0;  // bytes of records
+    std::size_t largest = 0, total = 0;  // the bytes of the largest record and of all records
   };
   enum class Delivery : std::uint8_t { kImmediate, kDelayed, kTimer, kHalf, kDead };
   // How and where one message is stored.
@@ -73,7 +74,8 @@ class MessageSender {
 
   std::expected<Sent, SendRefusal> send_to(const SendRequest& send,
                                            const protocol::TopicConfig& config);
-  // A cheap test that spares most batches their dry run. Fills digests_.
+  // Whether a batch might be refused after some of its messages are stored. Only such a batch needs
+  // a dry run with check(). Also fills digests_.
   bool may_fail_midway(const SendRequest& send, const protocol::TopicConfig& topic,
                        std::span<const protocol::BatchItem> items);
   Verdict check_accepting() const;
@@ -105,7 +107,7 @@ class MessageSender {
   Verdict admit_half() const;
   // The time at which a timer message is due, or 0 to deliver it at once.
   std::expected<std::int64_t, Refusal> timer_out_ms(const TimerProperties& timer) const;
-  // The checked list of the light message queues that the message goes to; empty: none.
+  // Validates the message's light message queues, and returns their names separated by commas.
   std::expected<std::string, Refusal> light_queues_of(const SendRequest& send,
                                                       const ClientProperties& properties);
   // Checks the lite topic's name, the feature level and the memory budget.
@@ -127,8 +129,10 @@ class MessageSender {
   BrokerProperties broker_properties_;
   // Scratch buffers for one send.
   std::string properties_, message_ids_, uniq_key_, dlq_topic_, recall_handle_;
-  std::vector<std::optional<MessageDigest>> digests_;  // of a batch; empty without deduplication
-  std::vector<SendQuota::Payers> light_payers_;  // one for each message and light message queue
+  // The digest of each message in the current batch; empty if the topic does not deduplicate.
+  std::vector<std::optional<MessageDigest>> digests_;
+  // The quotas to charge for the current send, one entry per message and light message queue.
+  std::vector<SendQuota::Payers> light_payers_;
   std::optional<DryRun> dry_run_;
   std::uint32_t next_random_queue_ = 0;
 };

@@ -76,7 +76,7 @@ void ReplyService::send(const SendRequest& reply, std::move_only_function<void(R
     sent.queue_id = stored->queue_id;
     sent.queue_offset = stored->queue_offset;
   }
-  // Storing a reply has charged it already.
+  // If the reply was stored, MessageSender has already charged it to the send quota.
   const std::int64_t due_us =
       stored ? stored->due_us
              : quota.charge(payers, reply.born_host, 1,

@@ -31,8 +31,9 @@ class ReplyService {
                MessageSender& sender)
       : context_(context), quotas_(quotas), clients_(clients), sender_(sender) {}
 
-  // `done` runs once, when the client has answered or cannot, and the sender's quota allows it. A
-  // reply that a quota refuses is neither stored nor delivered.
+  // `done` runs once, after the receiving client has accepted the reply or delivery has failed, and
+  // after any delay from the sender's quota. A reply that a quota refuses is neither stored nor
+  // delivered.
   void send(const SendRequest& reply, std::move_only_function<void(ReplySent)> done);
 
  private:

@@ -22,18 +22,20 @@ namespace gantry::broker {
 
 struct SendBackRequest {
   std::string group;
-  LogPosition position;          // of the message
+  LogPosition position;          // the log position of the failed message
   std::int32_t delay_level = 0;  // 0: chosen by the retry count; negative: dead-letter
-  std::optional<std::int32_t> max_reconsume_times{};  // absent: the group's
+  std::optional<std::int32_t> max_reconsume_times{};  // defaults to the group's retryMaxTimes
   bool unit_mode = false;
   // The topic from which the message was popped, if any. It selects the POP retry topic.
   std::string popped_topic{};
   TopicCheck check{};
-  std::function<bool(const protocol::RecordView&)> may_read{};  // empty: every message
-  bool relocates = false;     // its log file is to be deleted, so it is also stored on a full disk
-  std::int32_t returns = 0;   // POP redeliveries, which the record does not count
-  std::string light_queue{};  // through which it was delivered; empty: through its own topic
-  std::string user{};         // whose quotas apply; empty if none do
+  // Decides whether the user may read the record. If empty, every record is allowed.
+  std::function<bool(const protocol::RecordView&)> may_read{};
+  // The message's log file is about to be deleted, so the copy is stored even if the disk is full.
+  bool relocates = false;
+  std::int32_t returns = 0;   // POP redeliveries that the record's reconsume_times omits
+  std::string light_queue{};  // the light message queue that delivered the message, or empty
+  std::string user{};         // the user whose quotas apply, or empty
 };
 
 class RetryService {
@@ -50,7 +52,7 @@ class RetryService {
   void take(SendBackRequest message, WhenDone done);
   // Dead-letters the message, regardless of the group's retry settings.
   void dead_letter(std::string group, LogPosition position, TopicCheck check, WhenDone done);
-  // The same for a message whose log file is to be deleted.
+  // Dead-letters a message whose log file is about to be deleted, even if the disk is full.
   void dead_letter_old(std::string group, LogPosition position, WhenDone done) {
     read_and_store(
         {.group = std::move(group), .position = position, .delay_level = -1, .relocates = true}, {},
@@ -61,11 +63,12 @@ class RetryService {
   struct Rules {
     std::int32_t deliveries_max = 0;
     std::string topic;        // the retry topic
-    std::int32_t queues = 0;  // its queue count
-    bool creates = false;     // the group or that topic does not exist yet
+    std::int32_t queues = 0;  // the number of retry queues to use
+    bool creates = false;     // the group or its retry topic does not exist yet
   };
   std::expected<Rules, Refusal> rules_for(const SendBackRequest& message, TopicResolver& topics);
-  // Creates the group and the topics, unless something would refuse `again`.
+  // Creates the missing group, retry topic and dead-letter topic. Creates nothing if a topic or the
+  // append of the message `again` would be refused.
   Verdict create_for(const SendBackRequest& message, const Rules& rules, bool is_dead,
                      const OutgoingMessage& again);
   void read_and_store(SendBackRequest message, Rules rules, WhenDone done);
