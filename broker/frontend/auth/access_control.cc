@@ -43,7 +43,8 @@ bool is_by(const AccessControl::Claim& claim, const access::Credentials& credent
           std::ranges::any_of(credentials.also_accepted, claim.is_signed_with));
 }
 
-// The client of a forwarded request is named by the member that has admitted it.
+// For a forwarded request, the client's user and address come from header fields that the
+// forwarding member has added.
 AccessControl::Client requesting_client(const Exchange& exchange) {
   const protocol::ExtFields& fields = exchange.request().ext;
   AccessControl::Client client{
@@ -196,7 +197,8 @@ bool AccessControl::remembers(const Session& session, const access::Wanted& want
   });
 }
 
-// Clients may have kept an access key from earlier, which was ignored while access control was off.
+// An unknown user counts as anonymous too, because a client may still send an old access key that
+// was ignored while access control was off.
 bool AccessControl::is_anonymous(std::string_view user) const {
   if (!context_.config.anonymous_allowed) return false;
   return user.empty() ||

@@ -34,9 +34,9 @@ class AccessControl final : private LifecycleListener {
         context_(context),
         first_user_(std::move(first_user)) {}
 
-  // Returns false if it has rejected the request and sent the response.
+  // Returns false if the request is rejected. The error response has then been sent.
   bool admit(const RequestTraits& traits, Exchange& exchange);
-  // check() admits the calls of other protocols, and authenticates every one of them.
+  // The identity that a gRPC or other non-remoting call claims. check() verifies it on every call.
   struct Claim {
     std::string_view user;
     const std::string& address;
@@ -58,9 +58,11 @@ class AccessControl final : private LifecycleListener {
     return !context_.storage.state().quotas().all(protocol::QuotaKind::kUser).empty();
   }
   std::string_view quota_user(std::string_view claimed) const;
-  // Checks topics that become known only after admission. The result may outlive the request.
+  // Returns a permission check for topics that the handler finds only after admit(). The check may
+  // outlive the request.
   TopicCheck topic_check(const Exchange& exchange) const;
-  // Checks the messages that a request reads from `source`, or by position if that is empty.
+  // Returns a permission check for the messages that a request reads from the topic `source`.
+  // `source` is empty if the request reads by log position.
   MessageCheck message_check(const Exchange& exchange, std::string_view source,
                              access::Actions actions = access::kSub) const {
     if (!checks_messages_of(source)) return {};
@@ -94,7 +96,7 @@ class AccessControl final : private LifecycleListener {
     };
     std::string user;
     bool is_super = false;
-    bool is_member = false;  // of this broker set
+    bool is_member = false;  // the peer is a member of this broker set
     std::int64_t proved_until_us = 0;
     std::uint64_t users_version = 0;  // the user table's version at authentication
     std::vector<Allowed> allowed{};   // caches the latest granted permissions
@@ -108,7 +110,8 @@ class AccessControl final : private LifecycleListener {
   std::expected<void, std::string> authorize(Session& session, const Needs& needs,
                                              const std::string& address);
   bool remembers(const Session& session, const access::Wanted& wanted) const;
-  bool is_anonymous(std::string_view user) const;  // and therefore served unchecked
+  // Requests of anonymous users are served without permission checks.
+  bool is_anonymous(std::string_view user) const;
   bool is_super(std::string_view user) const;
   void note_change(const RequestTraits& traits, const Exchange& exchange, std::string_view user);
   bool refuse(Exchange& exchange, Cause cause, std::string why);

@@ -46,7 +46,8 @@ bool TopicRights::allow_every_topic() const {
     return access::decide(user_.rules, {access::Kind::kTopic, name, actions_}, address_) ==
            access::Decision::kAllowed;
   };
-  // No rule contains a star, so prefix + '*' stands for the names that no closer rule covers.
+  // To test a prefix rule, use the made-up topic name prefix + '*'. No rule's name contains '*', so
+  // no more specific rule can match that topic.
   return is_allowed({}) && std::ranges::all_of(user_.rules, [&](const access::Rule& rule) {
            const auto& [kind, match, name] = rule.resource;
            return kind != access::Kind::kTopic ||
@@ -82,8 +83,10 @@ bool TopicRights::allow(const protocol::RecordView& record, std::string_view sou
   if (first_topic && deny_by_name(*first_topic)) return false;
   const auto origin = protocol::find_property(record.properties, protocol::property::kRetryTopic);
   if (!origin) return true;
-  if (is_staging_topic(*origin)) return allow_every_topic();  // the copy has lost its REAL_TOPIC
-  // A rule for this very group or queue grants its messages. A wildcard does not.
+  // This copy of a staged message has lost its REAL_TOPIC, so it may belong to any topic.
+  if (is_staging_topic(*origin)) return allow_every_topic();
+  // Without a right to the original topic, the user needs a rule that covers the group or queue by
+  // name or prefix. A rule that matches everything is not enough.
   return allow(*origin) ||
          (has_named_rule(source.empty() ? topic : source, true) && !deny_by_name(*origin));
 }

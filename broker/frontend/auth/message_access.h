@@ -13,7 +13,7 @@
 
 namespace gantry::broker {
 
-// Whether the user of a request may read a message. Empty: every message is allowed.
+// Returns whether the user of a request may read a message. A null function allows every message.
 using MessageCheck = std::function<bool(const protocol::RecordView&)>;
 
 bool holds_messages_of_other_topics(std::string_view topic);
@@ -30,7 +30,7 @@ class TopicRights {
   bool allow(const protocol::RecordView& record, std::string_view source) const;
 
  private:
-  // Whether a rule with this decision covers the topic by name or prefix.
+  // Returns whether an allow rule (a deny rule if !allows) covers the topic by name or prefix.
   bool has_named_rule(std::string_view topic, bool allows) const;
   bool deny_by_name(std::string_view topic) const;
 
@@ -39,7 +39,7 @@ class TopicRights {
   access::Actions actions_;
 };
 
-// `records` are concatenated, and `check` is not empty.
+// `records` holds encoded messages back to back. `check` must not be null.
 std::string readable_records(std::string_view records, const MessageCheck& check);
 Verdict check_records(std::string_view records, const MessageCheck& check);
 

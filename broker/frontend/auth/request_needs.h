@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The permissions that a request needs. Each row of the request table names one of these pure
-// functions (RequestTraits::needs), which must read resource names from the same fields as the
-// handler. The views are valid as long as the request and the Needs.
+// Pure functions that list the permissions that a request needs. Each row of the request table
+// names one function (RequestTraits::needs), which must read resource names from the same fields as
+// the handler. The listed names are string views into the request or the Needs object.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace gantry::broker {
 
 class Needs {
  public:
-  // All of them must be allowed.
+  // The user must have every permission in this list.
   const std::vector<access::Wanted>& all() const { return wanted_; }
   bool only_super() const { return only_super_; }
   // The request needs a super user while authorization is off, because no rule can grant it then.
@@ -27,8 +27,8 @@ class Needs {
   // The request returns messages whose topics cannot be checked.
   bool reads_any_topic() const { return reads_any_topic_; }
 
-  // A retry topic stands for its group, and a lite topic for its parent topic. An empty name needs
-  // no permission, because the handler rejects the request.
+  // A retry topic is checked as its consumer group, and a lite topic as its parent topic. An empty
+  // name needs no permission, because the handler rejects the request.
   void topic(std::string_view name, access::Actions actions);
   void group(std::string_view name, access::Actions actions);
   void every_topic(access::Actions actions) { add(access::Kind::kTopic, {}, actions); }
@@ -44,7 +44,7 @@ class Needs {
     kept_.clear();
     only_super_ = is_privileged_ = reads_any_topic_ = false;
   }
-  // Owns a name that is not in the header, so that its view stays valid.
+  // Stores `name` and returns a view of it that stays valid until the next begin().
   std::string_view keep(std::string name) { return kept_.emplace_back(std::move(name)); }
 
  private:
@@ -60,7 +60,7 @@ using NeedsOf = void (*)(const protocol::CommandView& request, Needs& out);
 
 namespace needs {
 
-// --- by what the header says ---------------------------------------------------------------------
+// --- Permissions for resources that the request header names -------------------------------------
 
 // The name of a header field.
 template <std::size_t N>
@@ -70,7 +70,7 @@ struct Field {
   char value[N];
 };
 
-// Splits a list as the handlers do: trims blanks and drops empty names.
+// Splits a list as the handlers do: trims whitespace and drops empty names.
 std::vector<std::string_view> names_in(std::string_view text, char separator);
 
 template <Field Name, access::Actions Wanted>
@@ -81,7 +81,7 @@ template <Field Name, access::Actions Wanted>
 void group(const protocol::CommandView& request, Needs& out) {
   out.group(request.ext.get(Name.view()), Wanted);
 }
-// Several names in one field.
+// Requires the permission on every topic that the header field lists.
 template <Field Name, char Separator, access::Actions Wanted>
 void each_topic(const protocol::CommandView& request, Needs& out) {
   for (const std::string_view name : names_in(request.ext.get(Name.view()), Separator)) {
@@ -122,30 +122,30 @@ inline void only_super_users(const protocol::CommandView& /*request*/, Needs& ou
 }
 inline void nothing(const protocol::CommandView& /*request*/, Needs& /*needs*/) {}
 
-// A consumer reads or acks messages of a topic.
+// The permissions that a consumer needs to read or ack the messages of a topic.
 inline constexpr NeedsOf consumes =
     all_of<topic<"topic", access::kSub>, group<"consumerGroup", access::kSub>>;
-// Only a group's consumers send to its retry topic.
+// Sending to a retry topic needs the Sub permission instead of Pub, because only consumers do it.
 template <Field Name>
 void sends(const protocol::CommandView& request, Needs& out) {
   const std::string_view name = request.ext.get(Name.view());
   out.topic(name, protocol::is_retry_topic(name) ? access::kSub : access::kPub);
 }
 
-// --- by what the body says -----------------------------------------------------------------------
+// --- Permissions for resources that the request body names ---------------------------------------
 
-void heartbeat(const protocol::CommandView& request, Needs& out);           // 34
-void check_subscription(const protocol::CommandView& request, Needs& out);  // 46
-void lock_queues(const protocol::CommandView& request, Needs& out);         // 41, 42
-void acknowledge_batch(const protocol::CommandView& request, Needs& out);   // 200151
-void subscribe_lites(const protocol::CommandView& request, Needs& out);     // 200071
-void ask_assignment(const protocol::CommandView& request, Needs& out);      // 400
-void set_request_mode(const protocol::CommandView& request, Needs& out);    // 401
-void create_topics(const protocol::CommandView& request, Needs& out);       // 18
-void delete_topics(const protocol::CommandView& request, Needs& out);       // 5002
-void delete_groups(const protocol::CommandView& request, Needs& out);       // 5003
-void create_group(const protocol::CommandView& request, Needs& out);        // 200
-void create_groups(const protocol::CommandView& request, Needs& out);       // 225
+void heartbeat(const protocol::CommandView& request, Needs& out);
+void check_subscription(const protocol::CommandView& request, Needs& out);
+void lock_queues(const protocol::CommandView& request, Needs& out);
+void acknowledge_batch(const protocol::CommandView& request, Needs& out);
+void subscribe_lites(const protocol::CommandView& request, Needs& out);
+void ask_assignment(const protocol::CommandView& request, Needs& out);
+void set_request_mode(const protocol::CommandView& request, Needs& out);
+void create_topics(const protocol::CommandView& request, Needs& out);
+void delete_topics(const protocol::CommandView& request, Needs& out);
+void delete_groups(const protocol::CommandView& request, Needs& out);
+void create_group(const protocol::CommandView& request, Needs& out);
+void create_groups(const protocol::CommandView& request, Needs& out);
 
 }  // namespace needs
 }  // namespace gantry::broker

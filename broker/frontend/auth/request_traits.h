@@ -10,11 +10,11 @@ namespace gantry::broker {
 // Which members of a broker set may serve a request.
 enum class Decides : std::uint8_t {
   kAnyMember,
-  // It changes state or must see every earlier change: sends, commits, locks, administration.
+  // The request changes state or must see every earlier change, as sends, offset commits, locks and
+  // administration do.
   kLeader,
-  // A read that prefers the leader. A follower may lack an offset or have an older one, and without
-  // an offset a consumer starts at the end of its queue. If there is no leader, any member
-  // responds.
+  // The leader serves the read, or any member if there is no leader. A follower's consumer offsets
+  // may be stale or missing, and a consumer that gets no offset skips to the end of its queue.
   kLeaderIfThereIsOne,
 };
 
@@ -24,7 +24,7 @@ struct RequestTraits {
   bool carries_messages = false;  // maxMessageSize limits the body
   // Clients send or consume with this request, so its authentication is cached.
   bool frequent = false;
-  // Tools repeat it at every member, so followers always forward it.
+  // Admin tools send this request to every member, so followers always forward it to the leader.
   bool is_administration = false;
   NeedsOf needs = needs::only_super_users;
 };

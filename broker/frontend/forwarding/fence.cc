@@ -54,13 +54,15 @@ bool FencingTokens::learn_from(std::string_view set, const protocol::Command& re
   if (!text) return false;
   const Token expected = parse_token(*text);
   terms_.insert_or_assign(std::string(set), expected.term);
-  // The wall clock may have been set back since the previous start.
+  // The leader may know a higher epoch from before this broker restarted: the first epoch comes
+  // from the wall clock, which may have been set back.
   if (expected.epoch > epoch_) epoch_ = expected.epoch + 1;
   return true;
 }
 
 std::expected<void, protocol::Command> Fence::admit(std::string_view text, Term term) {
-  if (text.empty()) return {};  // not forwarded, or by an earlier release
+  // A request has no token if it was not forwarded, or if an older release forwarded it.
+  if (text.empty()) return {};
   if (std::exchange(term_, term) != term) epochs_.clear();
   const Token token = parse_token(text);
   std::int64_t highest = token.epoch;

@@ -14,30 +14,34 @@
 
 namespace gantry::broker {
 
-// The header field with the token: "TERM EPOCH FORWARDER".
+// The header field that holds the fencing token, "TERM EPOCH FORWARDER". EPOCH is not a log epoch,
+// but a counter that the forwarder increments whenever it abandons a request.
 inline constexpr std::string_view kFencingToken = "gantryFence";
 
-// The forwarder's side.
+// Issues the fencing tokens that a broker attaches to the requests it forwards.
 class FencingTokens {
  public:
-  // `forwarder` stays the same across restarts, and the first epoch follows from `now_ms`.
+  // `forwarder` identifies this broker, also across restarts. The first epoch derives from
+  // `now_ms`.
   FencingTokens(std::string forwarder, std::int64_t now_ms);
 
   // The latest known term of `set`. For this broker's own set, `known` is Raft's term.
   Term term_of(std::string_view set, Term known) const;
   std::string token(Term term) const;
-  // A request may still be in flight, although nobody waits for it. Later ones fence it off.
+  // Call this after giving up on a forwarded request that may still be in flight. Once the leader
+  // has seen a token with the new epoch, it rejects the abandoned request.
   void abandon() { ++epoch_; }
-  // True: the leader has rejected the token. The request may be repeated with a new one.
+  // Returns true if `response` says that the leader has rejected the token. The request may then be
+  // repeated with a new token.
   bool learn_from(std::string_view set, const protocol::Command& response);
 
  private:
   const std::string forwarder_;
   std::int64_t epoch_;
-  StringMap<Term> terms_;  // by broker set
+  StringMap<Term> terms_;  // broker set name -> its latest known term
 };
 
-// The leader's side.
+// Checks the fencing tokens of forwarded requests at the leader.
 class Fence {
  public:
   // Fails with the response to send if the token `text` is outdated in `term`.
@@ -45,7 +49,7 @@ class Fence {
 
  private:
   Term term_;
-  StringMap<std::int64_t> epochs_;  // the highest of each forwarder in term_
+  StringMap<std::int64_t> epochs_;  // forwarder -> the highest epoch seen from it during term_
 };
 
 }  // namespace gantry::broker

@@ -5,7 +5,7 @@
 
 namespace gantry::broker {
 
-// The born host of a forwarded request, "ip:port".
+// The "ip:port" of the client that originally sent a forwarded request.
 inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
 // The number of times that the request has been forwarded; see LeaderRoute::kHopsMax.
 inline constexpr std::string_view kForwardHops = "gantryForwardHops";

@@ -16,7 +16,8 @@
 
 namespace gantry::broker {
 
-// A timeout closes a connection that all clients share, so no client may make it shorter.
+// A timeout closes the connection to the leader, which carries the requests of all clients. A
+// client must therefore not be able to shorten this timeout.
 inline constexpr std::chrono::milliseconds kForwardTimeout{3000};
 inline constexpr std::string_view kAfterStallRemark =
     "service not available now: this broker was stalled, and does not forward requests that may be "
@@ -27,13 +28,14 @@ class LeaderRoute {
   // Leadership may move while a request is in flight. The limit prevents forwarding loops.
   static constexpr std::int32_t kHopsMax = 3;
 
+  // The stall detector uses system_clock(), because the timers of the loop follow that clock.
   LeaderRoute(runtime::Loop& loop, std::function<std::string()> address)
-      : address_(std::move(address)), stalls_(loop, system_clock()) {}  // timers follow this clock
+      : address_(std::move(address)), stalls_(loop, system_clock()) {}
 
   // The remoting address of this broker set's leader; empty if it is not known.
   std::string address() const { return address_(); }
-  // A write that has waited in its socket may have been sent again, and newer ones after it. It
-  // must be rejected, not forwarded.
+  // Returns true shortly after the event loop has stalled. Writes must then be rejected, not
+  // forwarded: their client may already have retried elsewhere and sent newer writes.
   bool is_after_stall() const { return stalls_.is_after_stall(); }
 
  private:

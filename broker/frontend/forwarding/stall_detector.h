@@ -15,8 +15,10 @@ namespace gantry::broker {
 
 class StallDetector {
  public:
-  static constexpr std::int64_t kStallUs = 1'000'000;  // no election is quicker
-  // Time to accept the connections that have waited, and to read what they have sent.
+  // A pause longer than this counts as a stall. No election can finish during a shorter pause.
+  static constexpr std::int64_t kStallUs = 1'000'000;
+  // is_after_stall() stays true for this long, which is enough to accept the connections that
+  // waited during the stall and to read their requests.
   static constexpr std::int64_t kAfterStallUs = 2'000'000;
 
   StallDetector(runtime::Loop& loop, const Clock& clock)

@@ -16,8 +16,8 @@ namespace {
 
 using Standing = PopService::Standing;
 
-// With any other code, Java clients would repeat the call for ever. Programs match the words
-// before the colon, which are Apache's.
+// With any code but INVALID_RECEIPT_HANDLE, Java clients would retry forever. The text before the
+// colon is the same as Apache RocketMQ's, because applications match on it.
 Problem malformed(std::string_view receipt) {
   return {wire::INVALID_RECEIPT_HANDLE,
           fmt::format(
@@ -32,13 +32,13 @@ Problem outdated() {
 
 Problem expired() { return {wire::INVALID_RECEIPT_HANDLE, "receipt handle is expired"}; }
 
-// Leader only.
+// Call this only on the leader.
 bool has_expired(const Service& service, const Receipt& receipt) {
   return receipt.expires_ms != 0 &&
          receipt.expires_ms <= service.context.storage.store_time().passed_ms();
 }
 
-// A delivery as the leader of its set sees it.
+// A delivered message's receipt and queue, and whether the leader still considers it held.
 struct Held {
   Receipt receipt;
   state::QueueKey of;
@@ -59,8 +59,8 @@ std::optional<Held> find(Service& service, const CallPtr& call, const Request& r
   return Held{*receipt, of, service.context.messaging.pops.standing(of, receipt->delivery)};
 }
 
-// Node's push consumers take the seconds of a retry policy for milliseconds, and would use up all
-// attempts of a message at once. They get the delay of their group.
+// Node.js push consumers misread the seconds of a retry policy as milliseconds, and would use up
+// all attempts of a message at once. For them, the group's retry delay replaces `asked_ms`.
 std::int64_t meant_ms(const Service& service, const Call& call, const Held& held,
                       std::int64_t asked_ms) {
   const auto session = service.clients.find(call.caller.key());
@@ -75,7 +75,8 @@ std::int64_t meant_ms(const Service& service, const Call& call, const Held& held
   return check_invisible(delay_ms, 0) ? delay_ms : asked_ms;
 }
 
-// Responds when all are visible again. If leadership moves first, the next leader gets the call.
+// Responds once all the messages are visible again. If leadership moves first, the next leader gets
+// the call.
 void make_visible(Service& service, const CallPtr& call, const std::vector<Held>& all) {
   const auto pending = std::make_shared<std::size_t>(all.size());
   for (const Held& held : all) {
@@ -105,7 +106,8 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
   const std::string &group = request.group().name(), &topic = request.topic().name();
   std::string its_set;
   wire::AckResponse response;
-  std::vector<std::pair<int, Receipt>> receipts;  // by the index of the result
+  // The int is the index of the receipt's entry in response.results().
+  std::vector<std::pair<int, Receipt>> receipts;
   for (const wire::Ack& ack : request.acks()) {
     wire::AckResult& result = *response.add_results();
     result.set_message_id(ack.message_id());
@@ -131,8 +133,8 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
       set(status, expired());
       continue;
     }
-    // Until it expires, a handle that has been replaced is accepted without effect, as by Apache's
-    // proxy.
+    // As in Apache's proxy, an ack with a superseded receipt succeeds without effect until that
+    // receipt expires.
     set_ok(status);
     all.push_back({receipt.queue(group, topic), {receipt.delivery}});
     if (receipt.expires_ms == 0) to_verify.emplace_back(index, all.back());
@@ -176,7 +178,7 @@ void on_change_invisible_time(Service& service, const CallPtr& call,
 }
 
 void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterRequest& request) {
-  if (request.receipt().empty()) {  // as C++ clients send it
+  if (request.receipt().empty()) {  // C++ clients omit the receipt
     request.set_receipt(
         service.leases.receipt_of(*call, request.group().name(), request.message_id()));
     call->request = request.SerializeAsString();
@@ -195,11 +197,12 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
   const std::string &group = request.group().name(), &topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, call->chosen_set)) return;
   PopService& pops = service.context.messaging.pops;
-  // If a renewal fails, the next one comes in time.
+  // A failed renewal is ignored, because the next renewal comes before the invisible time ends.
   const auto ignore = [](const auto&) {};
   wire::KeepResponse response;
   set_ok(*response.mutable_status());
-  // Behind a proxy a client's calls reach any broker, but all announce it to the leader.
+  // The leader decides whether the client is alive. Behind a proxy, the client's calls may reach
+  // any broker, but every broker reports the client to the leader.
   constexpr std::int64_t kSilentMaxMs = 86'400'000;
   const std::int64_t heard_us =
       call->began_us - std::clamp<std::int64_t>(request.silent_ms(), 0, kSilentMaxMs) * 1000;

@@ -25,7 +25,7 @@ struct Caller {
   std::string date;
   net::HostPort address;
 
-  // Contains the user, so that nobody can speak for the client of another user.
+  // Identifies the client by user and client id, so that no user can pose as another user's client.
   std::string key() const;
 };
 
@@ -35,7 +35,7 @@ std::expected<void, AccessControl::Denial> authorize_call(AccessControl& control
                                                           std::string_view method,
                                                           const Caller& caller, const Needs& needs);
 
-// The bytes that all calls hold. Calls may outlive the service.
+// Counts the memory of all calls, in bytes. It is shared because calls may outlive the service.
 using CallBytes = std::shared_ptr<std::size_t>;
 
 class Call {
@@ -48,23 +48,26 @@ class Call {
   const Method& method;
   const Caller caller;
   std::string request;
-  std::uint64_t number = 0;  // in the order in which Relay has first seen the calls
+  std::uint64_t number = 0;  // a sequence number, assigned when Relay first sees the call
   std::int64_t began_us = 0, deadline_us = 0;  // by the monotonic clock
 
   std::shared_ptr<grpc_server::GrpcStream> stream;  // set if the client is connected to this broker
-  net::ConnectionId via = 0;                        // set if another broker has forwarded it
-  const ConnectionDirectory* connections = nullptr;  // with `via`
+  // The connection over which another broker has forwarded the call; 0 if it was not forwarded.
+  net::ConnectionId via = 0;
+  const ConnectionDirectory* connections = nullptr;  // used to look up `via`
   std::int32_t hops = 0;
-  std::string token;  // see Fence; empty if no broker has forwarded the call yet
-  // Returns a call that has a token to its first forwarder, which alone may repeat it.
+  std::string token;  // the fencing token; empty if the call has not been forwarded
+  // Sends a rejection back to the broker that first forwarded the call. Only that broker may retry
+  // a call that has a fencing token.
   std::function<void(protocol::Command)> reject;
   // The first broker chooses the destination, and later hops keep it.
   std::string chosen_set;
   std::int32_t chosen_queue = -1;
 
-  std::string order;             // waiting calls with the same key keep their order
-  bool is_watched = false;       // by Leases
-  std::string text_of_refusals;  // see wire::Answer
+  // Waiting calls that have the same value here are served in their order of arrival.
+  std::string order;
+  bool is_watched = false;       // Leases::watch() has hooked into on_answer
+  std::string text_of_refusals;  // refuse() sends this as the `text` of its wire::Answer
   // Receives the response: its status, and its length-prefixed messages.
   std::function<void(Call&, wire::Code, std::string frames)> on_answer;
 

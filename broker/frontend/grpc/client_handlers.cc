@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Clients come and go: Telemetry, Heartbeat, NotifyClientTermination and SyncLiteSubscription.
-// Brokers tell each other with Announce, and ask for the settings of a group with Configure.
+// Handles Telemetry, Heartbeat, NotifyClientTermination and SyncLiteSubscription, and two methods
+// between brokers: Announce reports a client, and Configure fetches the settings of a group.
 #include <fmt/core.h>
 
 #include <set>
@@ -20,8 +20,8 @@ void leave(Service& service, const std::shared_ptr<Session>& session) {
   service.clients.announce(session);
 }
 
-// Commands go to the newest stream of a client. When that ends, the client is offline until it is
-// heard again.
+// Commands go to a client's newest Telemetry stream. When that stream ends, the client counts as
+// offline until it calls again.
 void use_stream(Service& service, const Call& call, Session& session) {
   session.stream = call.stream;
   call.stream->on_end =
@@ -31,7 +31,8 @@ void use_stream(Service& service, const Call& call, Session& session) {
       });
 }
 
-// A producer stays responsible for the transactions of a topic that its settings never name.
+// Adds the session's known topics to a producer's new settings. The producer must keep getting
+// transaction checks for topics that it sends to but does not list in its settings.
 wire::Settings with_topics_of(const Session& session, wire::Settings settings) {
   if (!settings.has_publishing()) return settings;
   const std::vector<std::string> topics = topics_of(settings);
@@ -69,7 +70,8 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
     complete_for_producer(settings, service.context.config);
     return call->answer(request);
   }
-  // This broker may not know the group: it follows, or the topic is on other sets.
+  // Ask a leader for the group's settings. This broker may not know the group if it is a follower,
+  // or if the topic is on other broker sets.
   const CallPtr asked = service.make_own_call("Configure", {}, call->caller, request);
   asked->on_answer = service.guard(
       [&service, call, request](Call&, wire::Code status, std::string frames) mutable {
@@ -133,7 +135,8 @@ void on_configure(Service& service, const CallPtr& call, wire::Telemetry& reques
   if (service.relay.stays_here(call, topic, set)) answer_consumer(service, *call, request);
 }
 
-// The settings of the client may have gone to another broker, or to this one before its restart.
+// A heartbeat also registers an unknown client, which may have sent its settings to another broker,
+// or to this broker before a restart.
 void on_heartbeat(Service& service, const CallPtr& call, wire::GroupRequest& request) {
   const auto session = service.clients.find_or_add(*call);
   if (session == nullptr) return;
@@ -159,8 +162,8 @@ void on_farewell(Service& service, const CallPtr& call, wire::GroupRequest& requ
   call->succeed();
 }
 
-// Each hop records the connection, so that commands can travel back to the client. A broker that
-// already has a better path to the client's stream keeps its own settings for it.
+// Each broker on the way records the incoming connection, so that commands can travel back to the
+// client. A broker that already has a better path to the client ignores the announced settings.
 void on_announcement(Service& service, const CallPtr& call, wire::Announcement& request) {
   Clients& clients = service.clients;
   if (call->via != 0) {

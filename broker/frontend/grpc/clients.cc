@@ -16,7 +16,7 @@
 namespace gantry::broker::grpc {
 namespace {
 
-// The ids of remoting sessions are those of connections, which never get this far.
+// gRPC session ids start here, far above the connection ids that identify remoting sessions.
 constexpr SessionId kFirstId = SessionId{1} << 63U;
 constexpr std::size_t kSessionBytes = 2048, kTopicBytes = 512, kTagBytes = 256;
 constexpr std::chrono::seconds kSweepPeriod{10};
@@ -42,7 +42,8 @@ std::size_t memory_of(const Caller& caller, const wire::Settings& settings) {
          kTopicBytes * topics_of(settings).size() + kTagBytes * tags;
 }
 
-// Producers belong to a group with the name of each of their topics.
+// gRPC producers have no group, so each is registered in one group per topic, named after the
+// topic.
 protocol::HeartbeatData heartbeat_of(const Session& session) {
   protocol::HeartbeatData data;
   data.client_id = session.caller.client_id;
@@ -65,7 +66,8 @@ Clients::Clients(Service& service)
       bytes_max_(grpc_budget_bytes(runtime::process_limits().memory_bytes)),
       last_id_(kFirstId) {
   const HandlerContext& context = service.context;
-  // Heartbeats may go to another broker for a while, behind a proxy. A stream keeps its session.
+  // A session with a Telemetry stream never expires, because a proxy may route the client's
+  // heartbeats to another broker for a while.
   sweep_timer_ = context.loop.every(kSweepPeriod, [this, &context] {
     const std::int64_t limit_ms =
         context.clock.steady_us() / 1000 - context.config.channel_expired_timeout_ms;
@@ -105,7 +107,7 @@ std::expected<void, Problem> Clients::set_settings(const std::shared_ptr<Session
         Problem{wire::BAD_REQUEST,
                 fmt::format("a client may have {} topics at most", kHeartbeatGroupsMax)});
   }
-  // A producer's topics add up over its requests.
+  // The settings need their own size limit, because each send can add a topic to them.
   constexpr std::size_t kSettingsBytesMax = 512U << 10;
   if (settings.ByteSizeLong() > kSettingsBytesMax) {
     return std::unexpected(Problem{
@@ -134,7 +136,8 @@ std::expected<void, Problem> Clients::note_alive(const std::shared_ptr<Session>&
                         .version = protocol::kVersion,
                         .address = session->caller.address.text(),
                         .protocol = "grpc"};
-  // A group of remoting producers may have the name of one of its topics, too.
+  // Restrict the client to the topics that it publishes to. Its producer groups are named after
+  // topics, and an unrelated group of remoting producers may have the same name.
   channel.may = [session](std::string_view topic, access::Actions) {
     return std::ranges::count(session->settings.publishing().topics(), topic,
                               &wire::Resource::name) > 0;
@@ -166,7 +169,8 @@ void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& reques
   if (known.group().name() != request.group().name()) return;
   const auto found = std::ranges::find_if(known.subscriptions(), is_it);
   const bool is_new = found == known.subscriptions().end();
-  // A simple consumer uses a new filter minutes before it reports it, and consumer lag needs it.
+  // Take a changed filter from the request, because computing consumer lag needs it. A simple
+  // consumer reports the filter in its settings only minutes later.
   if (!is_new && found->filter().expression() == request.filter().expression()) return;
   wire::Settings settings = session->settings;
   auto& subscriptions = *settings.mutable_consuming()->mutable_subscriptions();
@@ -186,7 +190,8 @@ void Clients::remove(const std::shared_ptr<Session>& session) {
   sessions_.erase(session->caller.key());
 }
 
-// Without an entry, a client counts as gone when it has been silent for long enough.
+// If left_us_ is full, the departure is not recorded. The client then counts as gone only after it
+// has been silent for long enough.
 void Clients::note_left(const std::shared_ptr<Session>& session) {
   if (left_us_.size() < kLeftMax)
     left_us_[session->caller.key()] = service_.context.clock.steady_us();
@@ -234,7 +239,8 @@ void Clients::announce(const std::shared_ptr<Session>& session) {
   announce_to(own, {}, *session);
   const auto told = std::make_shared<std::set<std::string>>(std::set{own});
   for (const std::string& topic : topics_of(session->settings)) {
-    if (lookups_ >= kLookupsMax && service_.routes.find(topic) == nullptr) continue;  // next time
+    // With too many route lookups in flight, leave this topic to the client's next announcement.
+    if (lookups_ >= kLookupsMax && service_.routes.find(topic) == nullptr) continue;
     ++lookups_;
     service_.routes.when_known(topic, lifetime_.guard([this, topic, told, session] {
       --lookups_;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The gRPC clients that are online. A client is its id, not a connection. Each is registered with
-// the ClientManager like a remoting client, and announced to the leaders of the broker sets that
-// have its topics. Log shard only.
+// Tracks the gRPC clients that are online, by client id rather than by connection. Each client is
+// registered with the ClientManager like a remoting client, and announced to the leaders of the
+// broker sets that have its topics. Log shard only.
 #pragma once
 
 #include <deque>
@@ -28,21 +28,23 @@ class Clients {
   // Rejects the call and returns null if the memory budget is exhausted.
   std::shared_ptr<Session> find_or_add(Call& call);
 
-  // Both count as a heartbeat, and fail if the client cannot be registered.
+  // set_settings() and note_alive() count as heartbeats, and fail if the client cannot be
+  // registered.
   std::expected<void, Problem> set_settings(const std::shared_ptr<Session>& session,
                                             wire::Settings settings);
   std::expected<void, Problem> note_alive(const std::shared_ptr<Session>& session);
-  // Clients use topics that their settings do not name, or not yet.
+  // These functions add a topic to the client's settings, because clients also use unlisted topics.
   void note_publishes(const Call& call, const wire::Resource& topic);
   void note_consumes(const Call& call, const wire::ReceiveRequest& request);
-  // Commands for the client go to the broker at the other end of that connection.
+  // Routes commands for the client through the broker at the other end of connection `id`.
   void reach_via(Session& session, net::ConnectionId id);
   void remove(const std::shared_ptr<Session>& session);
   // Removes a client that has stopped or ended its Telemetry stream, and records the time.
   void note_left(const std::shared_ptr<Session>& session);
-  // The client has left, and has not been heard since. `heard_us`: when the caller last heard it.
+  // Returns whether the client has left and has made no call since. `heard_us` is the time of the
+  // client's latest call that the caller of this function knows of.
   bool has_left(const std::string& key, std::int64_t heard_us) const;
-  // It has not left, and its heartbeats or other calls have not stopped.
+  // Returns whether the client has not left and has recently sent a heartbeat or another call.
   bool is_alive(const std::string& key, std::int64_t heard_us) const;
 
   // Tells the leaders that the client is online or, if it has been removed, that it has left.
@@ -63,9 +65,12 @@ class Clients {
   std::size_t lookups_ = 0;  // route lookups in flight for announcements
   SessionId last_id_;
   StringMap<std::shared_ptr<Session>> sessions_;
-  StringMap<std::int64_t> left_us_;  // by key, for channelExpiredTimeout
+  // Maps Caller::key() to the time when the client left. Entries are kept for
+  // channelExpiredTimeout.
+  StringMap<std::int64_t> left_us_;
   std::set<net::ConnectionId> relays_;
-  std::deque<std::weak_ptr<Session>> unannounced_;  // to the new leader
+  // The clients that have yet to be announced to a new leader.
+  std::deque<std::weak_ptr<Session>> unannounced_;
   std::unique_ptr<runtime::Timer> sweep_timer_, announce_timer_;
   Lifetime lifetime_;
 };

@@ -12,7 +12,8 @@
 namespace gantry::broker::grpc {
 namespace {
 
-// Removes a word and the space behind it. The name of the set comes last, and may be anything.
+// Removes the first word and the following space from `text`, and returns the word. A broker set's
+// name may contain spaces, so it comes last in a handle.
 std::string_view take_word(std::string_view& text) {
   const std::string_view word = text.substr(0, text.find(' '));
   text.remove_prefix(std::min(text.size(), word.size() + 1));

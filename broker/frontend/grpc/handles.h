@@ -15,18 +15,20 @@ namespace gantry::broker::grpc {
 struct Receipt {
   std::string set;  // the name of the broker set
   PopTopic topic = PopTopic::kItself;
-  std::string lite;  // empty: it is not from a lite topic
+  std::string lite;  // the lite topic's name; empty for other messages
   std::int32_t queue_id = 0;
   state::PopFinish::Delivery delivery;
   LogPosition position;
-  std::int64_t expires_ms = 0;  // by StoreTime::passed_ms(); 0: the broker renews it
+  // When the receipt expires, on the StoreTime::passed_ms() clock. It is 0 if the broker keeps
+  // renewing the message's invisible time.
+  std::int64_t expires_ms = 0;
 
   state::QueueKey queue(const std::string& group, const std::string& asked_topic) const;
   std::string text() const;
   static std::optional<Receipt> parse(std::string_view text);
 };
 
-// Where a half message is.
+// Identifies a transaction by the location of its half message.
 struct TransactionId {
   std::string set;
   LogPosition position;

@@ -15,13 +15,15 @@ namespace {
 constexpr Logger kLog("grpc");
 constexpr std::size_t kLeaseBytes = 768;
 constexpr std::chrono::milliseconds kPeriod{250};
-// A consumer that stops still acknowledges what it is working on.
+// A stopping consumer's messages stay invisible this long, so that it can ack those in progress.
 constexpr std::int64_t kAfterFarewellMs = 1000;
-// The messages of an unconfirmed response are redelivered after this time.
+// Messages are redelivered after this time if nothing shows that their consumer has received them.
 constexpr std::int64_t kUnconfirmedMaxUs = 120'000'000;
-// A client that makes a call this long after a response was not paused when that arrived.
+// A call made at least this long after a response shows that the client was running when the
+// response arrived.
 constexpr std::int64_t kArrivalUs = 500'000;
-// The client's deadline began when it sent its request.
+// A client's deadline is assumed to end this much earlier than the broker's, because the client
+// started counting when it sent the request.
 constexpr std::int64_t kDeadlineMarginUs = 250'000;
 
 std::string queue_of(const wire::ReceiveRequest& request) {
@@ -55,7 +57,8 @@ Leases::Leases(Service& service)
 void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
   if (std::exchange(call.is_watched, true)) return;
   const std::string &group = request.group().name(), &topic = request.queue().topic().name();
-  // A push consumer asks a queue again when it has taken the last response.
+  // A push consumer polls a queue again only after reading the previous response, so this call
+  // confirms the earlier batches from that queue.
   confirm_if(call, [&, queue = queue_of(request)](const Batch& batch) {
     return batch.queue == queue && batch.topic == topic && batch.group == group;
   });
@@ -63,7 +66,8 @@ void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
       lifetime_.guard([this, send = std::move(call.on_answer), group, topic,
                        queue = queue_of(request), renews = request.auto_renew()](
                           Call& answered, wire::Code status, std::string frames) mutable {
-        // A forwarded call is renewed by the broker that the client has called.
+        // If the call was forwarded, the broker that the client is connected to renews the
+        // messages.
         if (status == wire::OK && (answered.stream != nullptr || answered.is_cancelled())) {
           const std::int64_t now_us = service_.context.clock.steady_us();
           const auto batch =
@@ -103,7 +107,8 @@ void Leases::note_heard(const Call& call) {
              [&](const Batch& batch) { return call.began_us >= batch.began_us + kArrivalUs; });
 }
 
-// Only a call that comes before the deadline of a batch can show that its response was in time.
+// Sets was_client_running on the client's batches for which `is_proof` returns true. Only a call
+// made before a batch's deadline can show that the client read the batch in time.
 void Leases::confirm_if(const Call& call, const std::function<bool(const Batch&)>& is_proof) {
   if (count_ == 0 || call.stream == nullptr) return;
   const auto found = holders_.find(call.caller.key());
@@ -181,7 +186,8 @@ void Leases::release(const Call& call, const std::string& group) {
   const std::string consumer = consumer_of(call.caller, group);
   while (consumers_.contains(consumer)) {
     const BatchPtr batch = consumers_.at(consumer).begin()->second;
-    batch->holder = nullptr;  // this last step does not depend on the client being alive
+    // Without a holder, the leader applies this final renewal even though the client is gone.
+    batch->holder = nullptr;
     keep(batch, kAfterFarewellMs);
     forget_all(*batch);
   }
@@ -216,8 +222,8 @@ void Leases::renew_due() {
   if (count_ == 0) timer_.reset();
 }
 
-// A client that seems gone may be heard again before its messages become visible: proxies end idle
-// Telemetry streams.
+// The batch of a client that seems gone is kept until its messages become visible. The client may
+// still call again, because a proxy may merely have closed its idle Telemetry stream.
 void Leases::renew(const BatchPtr& batch, std::int64_t now_us) {
   const config::BrokerConfig& config = service_.context.config;
   const std::int64_t invisible_ms =
@@ -249,7 +255,8 @@ void Leases::keep(const BatchPtr& batch, std::int64_t invisible_ms) {
   }
   for (const auto& [receipt, id] : batch->messages) request.add_receipts(receipt);
   const CallPtr call = service_.make_own_call("Keep", any->set, batch->caller, request);
-  // The consumer may have acknowledged them through another broker.
+  // The response lists receipts that need no more renewal, for example because the consumer has
+  // acked the messages through another broker.
   call->on_answer = lifetime_.guard(
       [this, batch, group = batch->group](Call& kept, wire::Code status, std::string_view frames) {
         if (status != wire::OK) {

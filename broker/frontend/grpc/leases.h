@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Push consumers do not say how long they need. The broker that has delivered a message keeps it
-// invisible for as long as its consumer is alive (see Clients), whichever broker leads. Messages
-// that never reached a consumer are given back at once.
+// Renews the invisible time of the messages that push consumers hold, because these consumers do
+// not say how long they need. The broker that delivered a message renews it while the consumer is
+// alive, whichever broker leads. Messages that never reached a consumer become visible at once.
 //
-// A client drops a response that it reads after its deadline, without telling anybody. So a batch
-// is renewed only for a short time, unless the client has responded for one of its messages, or
-// both of these happened before the deadline: the response arrived, and the client was running.
-// Behind a proxy, the first says nothing about the second. Log shard only.
+// A client silently drops a response that it reads after its deadline. A batch is therefore renewed
+// only briefly unless it is confirmed: either the client has responded for one of its messages, or,
+// before the deadline, the response arrived and the client was seen running. Arrival alone is not
+// enough, because the peer may be a proxy. Log shard only.
 #pragma once
 
 #include <memory>
@@ -49,19 +49,19 @@ class Leases {
     std::int64_t heard_us = 0;
     std::vector<std::weak_ptr<Batch>> unconfirmed{};
   };
-  // One response to a receive.
+  // The messages of one ReceiveMessage response.
   struct Batch {
     Caller caller;
     std::string group, topic;
-    std::string queue;  // as the request names it
+    std::string queue;  // the broker name and queue id from the request
     std::int64_t began_us = 0, renewed_us = 0;
-    std::int64_t held_us = 0;      // when its invisible time last began
-    std::int64_t deadline_us = 0;  // of its call
-    bool has_arrived = false;      // at the other end of the connection
+    std::int64_t held_us = 0;      // when the messages' invisible time last restarted
+    std::int64_t deadline_us = 0;  // the deadline of the ReceiveMessage call
+    bool has_arrived = false;      // the response has reached the client or its proxy
     bool was_client_running = false;
-    bool is_client_gone = false;  // the last renewal was skipped for this reason
+    bool is_client_gone = false;  // the last renewal was skipped because the client seemed gone
     std::shared_ptr<Holder> holder{};
-    StringMap<std::string> messages{};  // their ids by receipt
+    StringMap<std::string> messages{};  // receipt -> message id
 
     bool is_confirmed() const { return has_arrived && was_client_running; }
   };
@@ -81,8 +81,9 @@ class Leases {
   const std::size_t count_max_;
   memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t count_ = 0;
-  StringMap<ByReceipt> consumers_;            // by group and client
-  StringMap<std::weak_ptr<Holder>> holders_;  // by client
+  // Maps a consumer (group and client) to the receipts that it holds, each with its batch.
+  StringMap<ByReceipt> consumers_;
+  StringMap<std::weak_ptr<Holder>> holders_;  // keyed by Caller::key()
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;
 };

@@ -28,7 +28,8 @@ constexpr std::size_t kGroupBytesMax = 63;
 constexpr std::int64_t kFirstCheckMaxMs = 3'600'000;
 constexpr std::size_t kUnpackedBytesMax = 12U << 20;  // the response must fit a remoting frame
 
-// Users neither set nor see these, except that producers name light message queues.
+// gRPC clients can neither set nor see system properties as user properties. As an exception,
+// producers may set the property that lists light message queues.
 bool is_system_property(std::string_view name) {
   using namespace property;
   static const std::unordered_set<std::string_view> kNames = {kKeys,
@@ -179,7 +180,7 @@ void fill_system(wire::SystemProperties& system, std::string_view name, std::str
   }
 }
 
-// The only form of digest that all clients read alike.
+// Returns the MD5 in uppercase hex, the only digest format that all clients interpret alike.
 std::string md5_of(std::string_view bytes) {
   static EVP_MD* const kMd5 = EVP_MD_fetch(nullptr, "MD5", "-fips");
   std::array<unsigned char, 16> digest{};
@@ -262,7 +263,8 @@ std::string stored_properties(const wire::Message& message) {
   if (system.has_due()) add(property::kTimerDeliverMs, std::to_string(to_ms(system.due())));
   if (system.type() != wire::TRANSACTION) return text;
   add(property::kTranMsg, "true");
-  add(property::kProducerGroup, message.topic().name());  // any producer of the topic may be asked
+  // The topic serves as the producer group, so any of its producers may get the transaction check.
+  add(property::kProducerGroup, message.topic().name());
   if (const std::int64_t seconds = to_ms(system.first_check()) / 1000; seconds > 0) {
     add(property::kCheckImmunityTime, std::to_string(seconds));
   }

@@ -21,8 +21,8 @@ std::expected<void, Problem> check(const wire::Message& message, std::size_t bod
 // The message must have passed check().
 std::string stored_properties(const wire::Message& message);
 
-// Fills all fields except those of a single delivery. Bodies are decompressed, because gRPC and
-// remoting clients support different compression methods.
+// Fills all fields except those that differ between deliveries, such as the receipt. Bodies are
+// decompressed, because gRPC and remoting clients support different compression methods.
 void fill(wire::Message& message, const protocol::RecordView& record, std::string_view topic);
 
 }  // namespace gantry::broker::grpc

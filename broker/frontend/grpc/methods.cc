@@ -19,7 +19,8 @@ constexpr std::size_t kFieldBytesMax = 256U << 10;
 constexpr std::size_t kClientIdBytesMax = 255;
 constexpr std::size_t kArenaBytes = 2048;  // enough for usual requests
 
-// The bytes of all fields at the end of `path`, which is a list of field numbers.
+// Returns the total size of the nested protobuf fields that `path`, a list of field numbers,
+// selects.
 std::size_t bytes_at(std::string_view message, std::span<const int> path) {
   using Format = google::protobuf::internal::WireFormatLite;
   if (path.empty()) return message.size();
@@ -117,7 +118,7 @@ void publishes(const Request& request, Names& names) {
   names.topic(request.topic(), access::kPub);
 }
 
-// The handler insists that all messages have the same topic.
+// Checking the first message is enough, because the handler rejects a request with several topics.
 void sends(const wire::SendRequest& request, Names& names) {
   if (!request.messages().empty()) publishes(request.messages(0), names);
 }
@@ -147,7 +148,8 @@ void has_settings(const Request& request, Names& names) {
     names.topic(one.topic(), access::kSub);
 }
 
-// Heartbeats, and calls that complete earlier work (ADR 0044).
+// A user who exceeds the connection quota may still send heartbeats and complete earlier work (ADR
+// 0044).
 bool is_exempt_from_connection_quota(const Method& method) {
   static constexpr auto kExempt = std::to_array<std::string_view>(
       {"AckMessage", "ChangeInvisibleDuration", "ForwardMessageToDeadLetterQueue", "EndTransaction",
@@ -155,7 +157,8 @@ bool is_exempt_from_connection_quota(const Method& method) {
   return std::ranges::find(kExempt, method.name) != kExempt.end();
 }
 
-// The pointer to the peer identifies its connection. The top bit sets it apart from remoting ids.
+// Counts the call's connection toward its user's quota. The connection's id is the address of its
+// peer object, with the top bit set so that it cannot equal a remoting connection id.
 Verdict admit_connection(Service& service, const Call& call) {
   const std::string_view user = service.quota_user(call.caller);
   if (user.empty() || call.stream == nullptr || is_exempt_from_connection_quota(call.method))
@@ -185,7 +188,8 @@ void serve(Service& service, const CallPtr& call) {
          fmt::format("the request is not a valid request of {}, or a string in it is not UTF-8",
                      call->method.name)});
   }
-  // Java clients take the handle of the response before they look at its status.
+  // Error responses must repeat the receipt, because Java clients adopt the response's receipt
+  // before they check its status.
   if constexpr (std::is_same_v<Request, wire::InvisibleTimeRequest>)
     call->text_of_refusals = request.receipt();
   Names names(service);

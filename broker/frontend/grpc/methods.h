@@ -27,26 +27,26 @@ std::span<const Method> methods();
 // Returns null for an unknown name.
 const Method* find_method(std::string_view name);
 
-// route_handlers.cc
+// Defined in route_handlers.cc.
 void on_route(Service& service, const CallPtr& call, wire::RouteRequest& request);
 void on_assignment(Service& service, const CallPtr& call, wire::AssignmentRequest& request);
 
-// send_handlers.cc
+// Defined in send_handlers.cc.
 void on_send(Service& service, const CallPtr& call, wire::SendRequest& request);
 void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest& request);
 void on_recall(Service& service, const CallPtr& call, wire::RecallRequest& request);
 
-// receive_handlers.cc
+// Defined in receive_handlers.cc.
 void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& request);
 
-// ack_handlers.cc
+// Defined in ack_handlers.cc.
 void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request);
 void on_change_invisible_time(Service& service, const CallPtr& call,
                               wire::InvisibleTimeRequest& request);
 void on_dead_letter(Service& service, const CallPtr& call, wire::DeadLetterRequest& request);
 void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request);
 
-// client_handlers.cc
+// Defined in client_handlers.cc.
 void on_telemetry(Service& service, const CallPtr& call, wire::Telemetry& request);
 void on_configure(Service& service, const CallPtr& call, wire::Telemetry& request);
 void on_heartbeat(Service& service, const CallPtr& call, wire::GroupRequest& request);

@@ -58,7 +58,7 @@ class Port final : private LifecycleListener {
   raft::MemberId leader_;
 };
 
-// These decode the keys of BrokerStats::grpc.
+// Convert the method numbers and status codes in the keys of BrokerStats::grpc to names.
 std::string_view method_name(std::int32_t number);
 std::string_view status_name(std::int32_t code);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// ReceiveMessage: from the request to PopService, and from its records to messages.
+// Handles ReceiveMessage: pops records from PopService and converts them to gRPC messages.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -31,7 +31,7 @@ constexpr std::size_t kAnswerBytes = 1U << 20;
 // The parts of a request that are needed to build its response.
 struct Asked {
   std::string topic, name_space;
-  std::string expression;  // of tags
+  std::string expression;  // the tag filter
   std::int64_t invisible_ms = 0;
   std::int32_t retries_max = 0;
   bool receipts_expire = false;
@@ -40,9 +40,9 @@ struct Asked {
 
 Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "no new message"}; }
 
-// Tracks the messages that are acked or dead-lettered instead of delivered. If none is left to
-// deliver, the call pops again, but only after these complete: the same attempt would get them
-// again. If one fails, so does the call, and the client pauses before its next one.
+// Tracks popped messages that are acked or dead-lettered instead of delivered. If no message is
+// left to deliver, the call pops again, but only after those operations finish, or it would get the
+// same messages. If an operation fails, the call fails, and the client pauses before retrying.
 class LeftOut {
  public:
   WhenDone add() {
@@ -66,7 +66,7 @@ class LeftOut {
   std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
-// Returns false if it acks or dead-letters the message instead.
+// Returns true if the message should be delivered. Otherwise acks or dead-letters the message.
 bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey& of,
                      const Receipt& receipt, const protocol::RecordView& record,
                      LeftOut& left_out) {
@@ -86,7 +86,7 @@ bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey
 std::size_t append_messages(Service& service, const Caller& caller, const Asked& asked,
                             const PopBatch& batch, std::string& frames, LeftOut& left_out) {
   HandlerContext& context = service.context;
-  std::vector<std::string> surplus;  // receipts
+  std::vector<std::string> surplus;  // the receipts of messages that do not fit into the response
   std::size_t count = 0;
   bool is_full = false;
   std::string_view records = batch.records;
@@ -121,7 +121,8 @@ std::size_t append_messages(Service& service, const Caller& caller, const Asked&
       set(*system.mutable_invisible(), asked.invisible_ms);
       append_frame(frames, response);
       ++count;
-      // A body that could not be unpacked is small, but the attempt may have taken long.
+      // A body that stayed compressed also ends the response, because the failed attempt to
+      // decompress it may have taken long.
       is_full = frames.size() > kAnswerBytes || system.encoding() != wire::IDENTITY;
     }
   }
@@ -179,7 +180,8 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   }
   const bool of_lites = !lite_topic_of(*group).empty();
   const bool in_order = of_lites || group->consume_message_orderly;
-  // A simple consumer names one queue after the other, and would wait at each empty one.
+  // Only orderly push consumers pop from the queue that they name. Others pop from any queue: a
+  // simple consumer cycles through the queues, and would otherwise wait at each empty queue.
   const bool has_its_queue = in_order && !of_lites && request.auto_renew();
   PopRequest wanted{
       .group = request.group().name(),
@@ -262,7 +264,7 @@ void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& req
   if (set.empty()) {
     const Route* const route = service.relay.route_for(call, topic);
     if (route == nullptr) return;
-    // Some consumers of lite topics make a name up.
+    // The broker name may not be in the route, because some consumers of lite topics invent it.
     const Route::Set* const named = route->find(request.queue().broker().name());
     set = named != nullptr ? named->name : next_set(service, *call, request, *route);
   }

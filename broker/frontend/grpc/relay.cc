@@ -62,7 +62,7 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
     call->reject(std::move(admitted).error());
     return false;
   }
-  // Its client may have sent it again elsewhere, and newer messages after it.
+  // Do not forward a stale send: the client may have retried it elsewhere and sent newer messages.
   if (call->method.name == "SendMessage" &&
       (leader_route_.is_after_stall() || context.clock.steady_us() >= call->deadline_us)) {
     note_rare<"a stale send is not forwarded">();
@@ -125,13 +125,14 @@ void Relay::again(const CallPtr& call, const Problem& problem) {
   if (waiting_.size() > 1) return;
   waiting_timer_ = service_.context.loop.after(kPause, [this] {
     waiting_orders_.clear();
-    std::ranges::sort(waiting_, {}, &Call::number);  // some have been forwarded in between
+    // Restore the order of arrival, because calls whose forwarding failed were queued late.
+    std::ranges::sort(waiting_, {}, &Call::number);
     for (const CallPtr& waited : std::exchange(waiting_, {})) service_.serve(waited);
   });
 }
 
-// A leader whose host is lost closes no connection, and a long poll would wait for its timeout.
-// One that has transferred its leadership answers the short calls well within the delay.
+// Closes the connections to former leaders, because long polls forwarded to a dead host would wait
+// until they time out. The delay lets a former leader that is still alive finish its short calls.
 void Relay::on_leader_changed() {
   constexpr std::chrono::milliseconds kDelay{500};
   former_leaders_timer_ = service_.context.loop.after(kDelay, [this] {

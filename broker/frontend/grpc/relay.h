@@ -33,7 +33,7 @@ class Relay final : private net::ConnectionHandler {
                   std::int32_t queue_id = -1);
   // Serves the call again in a moment. If that is too late, it is rejected with `problem`.
   void again(const CallPtr& call, const Problem& problem);
-  // For a few seconds, sends that may use any broker set avoid this one.
+  // For a few seconds, sends that may go to any broker set will avoid `set`.
   void avoid(const std::string& set);
   bool answers(const Route::Set& set) const;
   bool own_leader_answers() const;
@@ -59,7 +59,7 @@ class Relay final : private net::ConnectionHandler {
                     Result<protocol::Command> answer);
   void forward(const CallPtr& call, const std::string& topic, const Route::Set& to,
                std::int32_t queue_id);
-  // A command for a client that this broker has announced.
+  // Handles a command that another broker sends for a client that this broker has announced to it.
   void on_request(net::Connection& connection, protocol::CommandView& request) override;
   void on_close(net::Connection& connection) override { dialled_.erase(connection.id()); }
 
@@ -71,11 +71,13 @@ class Relay final : private net::ConnectionHandler {
   StringMap<InFlight> in_flight_;
   std::vector<CallPtr> waiting_;
   StringSet waiting_orders_;
-  StringSet own_leaders_;  // the addresses to which calls for this set have gone
+  // The leader addresses to which calls for this broker's own set have been forwarded.
+  StringSet own_leaders_;
   std::unique_ptr<runtime::Timer> former_leaders_timer_;
   std::unique_ptr<runtime::Timer> waiting_timer_;
-  StringMap<std::size_t> in_flight_bytes_;    // of requests in flight, by set
-  StringMap<std::int64_t> avoided_until_us_;  // by set
+  // Maps a broker set's name to the bytes of the requests that are in flight to it.
+  StringMap<std::size_t> in_flight_bytes_;
+  StringMap<std::int64_t> avoided_until_us_;  // keyed by broker set name
   std::unordered_map<net::ConnectionId, net::Connection*>
       dialled_;  // outgoing connections on which a command has arrived
   Lifetime lifetime_;

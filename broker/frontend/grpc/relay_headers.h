@@ -10,16 +10,17 @@
 
 namespace gantry::broker::grpc {
 
-// A call may need one more hop, to reach its broker set.
+// A gRPC call gets one more hop than a remoting request, as it may start at another broker set.
 inline constexpr std::int32_t kHopsMax = LeaderRoute::kHopsMax + 1;
 
-// 290001. The body is the request. The response has the field `status`, and the frames as its body.
+// The header of a forwarded gRPC call. The request's body is the protobuf request. The response has
+// the header field `status`, and the gRPC frames as its body.
 struct CallHeader {
   std::string_view method, client_id, authorization, date, address, set;
   std::int32_t queue_id = -1;
   std::int32_t hops = 0;
   std::int32_t age_ms = 0, left_ms = 0;
-  std::string_view token{};  // see Fence
+  std::string_view token{};  // the fencing token, which the leader checks
 
   static void fields(auto& f, auto& t) {
     f.given("method", t.method);
@@ -36,9 +37,10 @@ struct CallHeader {
   }
 };
 
-// 290002. The bodies of the request and of its response are wire::Telemetry.
+// The header of a command that is relayed to a gRPC client. The bodies of the request and of its
+// response are wire::Telemetry.
 struct CommandHeader {
-  std::string_view client;  // Caller::key()
+  std::string_view client;  // the Caller::key() of the target client
   std::int32_t hops = 0;
 
   static void fields(auto& f, auto& t) {

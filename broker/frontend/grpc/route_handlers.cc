@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// QueryRoute and QueryAssignment.
+// Handles QueryRoute and QueryAssignment.
 #include <fmt/core.h>
 
 #include "broker/frontend/grpc/messages.h"
@@ -10,11 +10,12 @@
 namespace gantry::broker::grpc {
 namespace {
 
-constexpr std::size_t kEndpointsBytesMax = 2048;  // every queue repeats them
+// The limit is small because the response repeats the request's endpoints for every queue.
+constexpr std::size_t kEndpointsBytesMax = 2048;
 
-// The fields that all queues of a response share. They repeat the client's own endpoints, because
-// no others are sure to be reachable. Returns nullopt if the call was rejected, forwarded or
-// deferred.
+// Returns the fields that all queues of a response share, or nullopt if the call was rejected,
+// forwarded or deferred. The endpoints are copied from the request, because the client may be
+// unable to reach any other address.
 template <class Request>
 std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
                                        const Request& request, const Route& route) {
@@ -26,7 +27,8 @@ std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
   const std::string& name = request.topic().name();
   const auto topic = resolve_queue(service.context, name);
   if (!topic) {
-    // Only a set that has the topic knows its type.
+    // Forward the call, because only a broker set that has the topic knows the topic's message
+    // type.
     const std::string set = call->chosen_set.empty() ? service.any_set(route) : call->chosen_set;
     if (service.relay.stays_here(call, name, set)) call->refuse(no_topic(name));
     return std::nullopt;
@@ -90,8 +92,8 @@ void on_assignment(Service& service, const CallPtr& call, wire::AssignmentReques
       route == nullptr ? std::nullopt : pattern_for(service, call, request, *route);
   if (!pattern || refuse_long_answer(call, *pattern, *route)) return;
   const auto* const group = service.context.storage.proposals().find_group(request.group().name());
-  // A follower may not have heard of a new group yet. Without a leader it answers all the same, so
-  // that the consumer can go on with the other sets.
+  // A follower may not know a new group yet, so it forwards the call. If no leader is reachable,
+  // the follower responds itself, so that the consumer can still use the other broker sets.
   if (group == nullptr && service.relay.own_leader_answers() &&
       !service.relay.stays_here(call, request.topic().name(), service.context.config.broker_name))
     return;

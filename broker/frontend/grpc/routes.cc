@@ -11,10 +11,11 @@ namespace gantry::broker::grpc {
 namespace {
 
 constexpr std::int64_t kGoodForUs = 5'000'000;
-// A topic that was unknown may just be being created, on one set after the other.
+// A topic's first route, or a failed lookup, is cached only this long. A new topic may still be
+// being created on one broker set after the other.
 constexpr std::int64_t kDoubtedForUs = 200'000;
-// A NameServer that has restarted knows only some sets at first. Message groups must not move to
-// other queues because of that.
+// A broker set stays in a route this long after the NameServer stops listing it. A restarted
+// NameServer knows only some sets at first, which must not move message groups to other queues.
 constexpr std::int64_t kMissingForUs = 30'000'000;
 constexpr std::chrono::minutes kUnusedMax{2};
 
@@ -130,7 +131,8 @@ void Routes::put_own_set(const std::string& topic, Route& route) const {
   const bool is_listed = own != route.sets.end() && own->name == name;
   const auto queue = resolve_queue(context_, topic);
   if (!queue || queue->is_linked()) {
-    // A follower may not have heard of the topic yet.
+    // Only the leader removes its set from the route, because a follower may not know the topic
+    // yet.
     if (is_listed && context_.storage.leading()) route.sets.erase(own);
     return;
   }
@@ -138,7 +140,8 @@ void Routes::put_own_set(const std::string& topic, Route& route) const {
   own->missing_since_us = 0;
   own->deduplicates = queue->config.deduplicates();
   set_queues(*own, queue->config, queue->config.perm & context_.config.broker_permission);
-  if (own->is_closed) own->writable = 0;  // all brokers must choose the same queue for a group
+  // Here the NameServer's view wins, so that all brokers map a message group to the same queue.
+  if (own->is_closed) own->writable = 0;
 }
 
 }  // namespace gantry::broker::grpc

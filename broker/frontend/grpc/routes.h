@@ -18,14 +18,16 @@ namespace gantry::broker::grpc {
 struct Route {
   struct Set {
     std::string name;
-    std::string address{};                    // of its leader, or else of a member; for remoting
-    std::int32_t readable = 0, writable = 0;  // queues
-    bool is_closed = false;                   // the NameServer says that it takes no messages
+    // The remoting address of the set's leader, or of another member if there is no leader.
+    std::string address{};
+    std::int32_t readable = 0, writable = 0;  // the numbers of readable and writable queues
+    bool is_closed = false;                   // the NameServer lists the set as not writable
     bool deduplicates = false;
     std::int64_t missing_since_us = 0;  // 0 while the NameServer lists the set
   };
-  std::vector<Set> sets;  // by name; empty: there is no such topic
-  std::string trouble;    // no NameServer has answered yet, so there may be more sets
+  std::vector<Set> sets;  // sorted by name; empty if the topic does not exist
+  // The lookup's error text if no NameServer has answered yet. `sets` may then be incomplete.
+  std::string trouble;
 
   const Set* find(std::string_view name) const;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// SendMessage, EndTransaction and RecallMessage.
+// Handles SendMessage, EndTransaction and RecallMessage.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -45,8 +45,8 @@ std::string_view placement_key(const Route& route, const wire::Message& message)
   return message.system().message_id();
 }
 
-// Jump consistent hashing, with which Apache RocketMQ's proxy chooses too: a message group keeps
-// its queue when a store is taken over, and most groups do when queues are added.
+// Uses jump consistent hashing, like Apache RocketMQ's proxy. A message group thus keeps its queue
+// after a migration from RocketMQ, and most groups keep their queue when queues are added.
 std::int64_t place_of(std::string_view key, std::int64_t places) {
   auto state = static_cast<std::uint64_t>(std::int64_t{protocol::java_hash(key)});
   std::int64_t place = 0;
@@ -63,7 +63,8 @@ struct Place {
   std::int32_t queue_id = 0;
 };
 
-// Clients hash in different ways, so the broker chooses. Returns nullopt if no queue is writable.
+// The broker chooses the queue, because client libraries hash keys differently. Returns nullopt if
+// no queue is writable.
 std::optional<Place> choose(Service& service, const Route& route, std::string_view key) {
   std::vector<const Route::Set*> sets, avoided;
   for (const Route::Set& set : route.sets) {
@@ -170,7 +171,8 @@ SendRequest send_of(const HandlerContext& context, const wire::Message& message,
   return send;
 }
 
-// Clients treat a request as failed if one of its messages is rejected, so none may be stored then.
+// Checks all messages before any is stored, because clients treat the whole request as failed if
+// one message is rejected.
 std::expected<void, SendRefusal> check_sends(HandlerContext& context,
                                              const wire::SendRequest& request,
                                              const SendRequest& send) {
@@ -286,7 +288,8 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
   const std::string& topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, id->set)) return;
   HandlerContext& context = service.context;
-  // Calls are repeated when their response was lost. The first outcome counts.
+  // A client repeats the call if the response was lost. If the transaction has already ended, the
+  // call succeeds without changing the outcome.
   if (id->position < context.storage.log().committed() &&
       context.messaging.transactions.ender().find(id->position) == nullptr) {
     if (context.storage.state().transactions().find(id->position) == nullptr)
@@ -296,7 +299,8 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
         {wire::INTERNAL_SERVER_ERROR,
          "it is unknown whether the outcome of the transaction was stored", Cause::kMaybeStored});
   }
-  // Not all clients say whether they answer a check, so all outcomes count as such.
+  // Every outcome is treated as the response to a transaction check, because some clients do not
+  // say whether it is one.
   context.messaging.transactions.end(
       {.producer_group = topic,
        .message_id = request.message_id(),

@@ -59,19 +59,21 @@ class Service {
   Leases leases{*this};
   Relay relay;
   std::minstd_rand random{std::random_device()()};
-  RecentTable<std::size_t> next_sets;  // of consumers that name no broker set
+  // For each consumer that names no known broker set, the index of the set to receive from next.
+  RecentTable<std::size_t> next_sets;
 
  private:
   void on_request(const Method& method, const std::shared_ptr<grpc_server::GrpcStream>& stream,
                   std::string_view request);
   void note_waiting(const CallPtr& call);
 
-  const std::shared_ptr<bool> short_calls_ = std::make_shared<bool>();  // each holds a copy
+  // Each client call other than a long poll holds a copy, so use_count() counts those calls.
+  const std::shared_ptr<bool> short_calls_ = std::make_shared<bool>();
   std::vector<std::weak_ptr<Call>> receives_;
   const std::size_t call_bytes_max_;
   memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   const CallBytes call_bytes_ = std::make_shared<std::size_t>(0);
-  // Protobuf would write a line for each malformed request.
+  // Keeps protobuf from logging an error for each malformed request.
   const google::protobuf::LogSilencer silencer_;
   Lifetime lifetime_;
 };

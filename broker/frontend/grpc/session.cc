@@ -19,7 +19,7 @@ using protocol::RequestCode;
 constexpr std::chrono::seconds kReplyTimeout{5};
 constexpr std::size_t kQuestionsMax = 64;
 
-// The response to code 307.
+// Builds the response to GET_CONSUMER_RUNNING_INFO.
 Command running_info(const wire::Settings& settings, std::int64_t since_ms,
                      std::string_view stack) {
   protocol::JsonWriter json;
@@ -38,7 +38,7 @@ Command running_info(const wire::Settings& settings, std::int64_t since_ms,
   return remoting::body_response(json.end_object().take());
 }
 
-// The response to code 309.
+// Builds the response to CONSUME_MESSAGE_DIRECTLY.
 Command consume_result(const wire::Status& status, std::int64_t ms) {
   const char* const result = status.code() == wire::OK                          ? "CR_SUCCESS"
                              : status.code() == wire::FAILED_TO_CONSUME_MESSAGE ? "CR_LATER"

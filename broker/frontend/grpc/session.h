@@ -29,7 +29,8 @@ class Session final : public ClientSession {
   const Caller caller;
   wire::Settings settings;
   std::shared_ptr<grpc_server::GrpcStream> stream;
-  net::ConnectionId via = 0;    // from the broker that has the stream
+  // If another broker has the client's stream, this connection leads to that broker.
+  net::ConnectionId via = 0;
   std::int64_t changed_ms = 0;  // when the settings last changed
   std::int64_t heard_us = 0, next_heartbeat_us = 0;
   std::size_t memory = 0;
@@ -41,9 +42,9 @@ class Session final : public ClientSession {
   void fail_questions();
 
   bool is_open() const override { return has_stream() || relay() != nullptr; }
-  // The stream stays: some clients would take minutes to open another one.
+  // Leaves the Telemetry stream open, because some clients would take minutes to reopen it.
   void close(std::string_view /*why*/) override {}
-  // These clients own no queues and keep no offsets.
+  // gRPC clients own no queues and keep no offsets, so they need neither notification.
   void tell_members_changed(std::string_view /*group*/) override {}
   void tell_offsets_reset(const OffsetReset& /*reset*/) override {}
   void tell_lite_taken(const std::string& group, const std::string& client_id,
@@ -70,7 +71,8 @@ class Session final : public ClientSession {
   const ConnectionDirectory& connections_;
   const std::int64_t since_ms_;
   std::uint64_t nonces_ = 0;
-  std::map<std::string, Asked> asked_;  // by nonce
+  // The commands that await the client's reply, keyed by nonce.
+  std::map<std::string, Asked> asked_;
 };
 
 }  // namespace gantry::broker::grpc

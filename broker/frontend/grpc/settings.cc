@@ -22,7 +22,7 @@ void set_growing(wire::RetryPolicy& retries, const protocol::ExponentialRetryPol
   growing.set_factor(static_cast<float>(policy.multiplier));
 }
 
-// Node clients understand only growing delays, and Python clients only listed ones.
+// Node.js clients understand only exponential backoff, and Python clients only a list of delays.
 void set_delays(wire::RetryPolicy& retries, const protocol::GroupRetryPolicy& policy,
                 wire::Language language) {
   const std::vector<std::int64_t> delays = retry_delays_ms(policy);
@@ -54,7 +54,8 @@ void complete_for_consumer(wire::Settings& settings,
   set_delays(*settings.mutable_retries(), group.group_retry_policy, settings.agent().language());
   wire::Consuming& consuming = *settings.mutable_consuming();
   consuming.set_in_order(group.consume_message_orderly);
-  // Go clients go on with the rest of a batch while they wait to try a failed message again.
+  // Orderly Go consumers get one message at a time, because they would process the rest of a batch
+  // while a failed message waits for its retry.
   const bool one_by_one =
       group.consume_message_orderly && settings.agent().language() == wire::GOLANG;
   consuming.set_batch_size(one_by_one ? 1 : kBatchSizeMax);

@@ -117,7 +117,8 @@ void set_ok(wire::Status& status) {
 }
 
 void set(wire::Status& status, const Problem& problem) {
-  constexpr std::size_t kBytesMax = 1024;  // it may quote the request
+  // The error text is cut to this length, because it may quote a long part of the request.
+  constexpr std::size_t kBytesMax = 1024;
   status.set_code(problem.code);
   std::string text(as_utf8(std::string_view(problem.why).substr(0, kBytesMax)));
   const std::optional<Cause> cause = problem.cause ? problem.cause : usual_cause(problem.code);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Statuses, times and texts as the gRPC protocol has them. Pure functions.
+// Converts statuses, times and strings to and from their gRPC form. Pure functions.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ namespace gantry::broker::grpc {
 struct Problem {
   wire::Code code;
   std::string why;
-  std::optional<Cause> cause{};  // only needed if the code does not tell it
+  std::optional<Cause> cause{};  // if unset, the cause is derived from `code`
 };
 Problem problem_of(const Refusal& refusal);
 Problem no_topic(std::string_view name);

@@ -37,8 +37,8 @@ protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
   return response_of(result.error());
 }
 
-// Runs `answer` until its lookup is complete, and sends the last result. `answer` may outlive the
-// request, so it must not refer to it.
+// Calls `answer` repeatedly until its LogLookup has all the data it needs, and sends the last
+// response. `answer` may outlive the request, so it must not refer to the request.
 inline void answer_from_log(BrokerContext& context, remoting::Exchange& exchange,
                             std::move_only_function<protocol::Command(LogLookup&)> answer,
                             HistoryUse use = HistoryUse::kIfAvailable) {

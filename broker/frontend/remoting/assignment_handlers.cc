@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Assignment of queues by the broker (codes 400 to 402).
+// Handles the requests with which consumers let the broker assign their queues.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -49,7 +49,8 @@ Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
     if (mode == MessageRequestMode::kPull && mappings && mappings->contains(data.broker_name)) {
       const protocol::TopicQueueMappingInfo& mapping = mappings->at(data.broker_name);
       for (const auto& [logical, physical] : mapping.curr_id_map) {
-        queues.push_back({topic, "__syslo__" + mapping.scope, logical});  // as clients name it
+        // Clients use this made-up broker name for the logical queues of a static topic.
+        queues.push_back({topic, "__syslo__" + mapping.scope, logical});
       }
       continue;
     }
@@ -119,7 +120,8 @@ void on_query_assignment(RemotingContext& context, Exchange& exchange) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           asked.error().message);
   const auto queue = resolve_queue(context, asked->topic);
-  if (queue && queue->is_linked()) {  // it has no route
+  // NameServers have no route for a light message queue or lite topic.
+  if (queue && queue->is_linked()) {
     if (auto ok = check_direct_consumer(*queue); !ok) return reply(exchange, ok.error());
     return exchange.reply(
         body_response(assign(context, *asked, {{asked->topic, context.config.broker_name, 0}})));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Backups (codes 290003, 290004 and 290018).
+// Handles the requests with which a backup reads the log, the state and the segments.
 #include <array>
 
 #include "broker/control/admin/backup_source.h"
@@ -58,8 +58,8 @@ void on_read_segment(RemotingContext& context, Exchange& exchange,
                                });
 }
 
-// The log and the state contain passwords. The audit log has the snapshot, but not each piece of
-// the log.
+// Only super users may read the CommitLog and the state, which contain passwords. Requests marked
+// `frequent` are not audited, so a backup does not write an audit line for each piece it reads.
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kReadLog,
      typed<on_read_log>,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The broker itself: its configuration (codes 25 and 26), figures (28), rates (315), replication
-// (907), expired files (329).
+// Handles requests about the broker itself: its configuration, statistics, replication status and
+// expired files.
 #include <fmt/core.h>
 
 #include <array>
@@ -71,7 +71,8 @@ void on_delete_expired(RemotingContext& context, Exchange& exchange) {
   exchange.reply(ResponseCode::kSuccess);
 }
 
-// With these keys, a user could switch the checks off, or redirect signed requests to itself.
+// Some configuration keys need a super user, because changing them could switch access control off
+// or redirect the broker's signed requests to another host.
 void changes_config(const protocol::CommandView& request, Needs& out) {
   out.cluster(access::kUpdate);
   const auto entries = config::parse_properties(request.body);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// CHECK_TRANSACTION_STATE (39): asks a producer what became of its half message. Pure functions.
+// Builds the CHECK_TRANSACTION_STATE request, which asks a producer whether to commit its half
+// message. Pure functions.
 #pragma once
 
 #include <cstdint>

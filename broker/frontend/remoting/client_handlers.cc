@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Heartbeats (code 34), unregistration (35), a group's consumers (38), and filter checks (46).
+// Handles heartbeats, unregistration, listing a group's consumers, and filter checks.
 #include <fmt/core.h>
 
 #include <array>

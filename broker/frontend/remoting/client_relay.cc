@@ -25,11 +25,13 @@ using protocol::Command;
 using protocol::CommandView;
 using protocol::RequestCode;
 using protocol::ResponseCode;
-constexpr std::int32_t kVersionRelay = 62;   // V3_1_8: answers 307 and 309
-constexpr std::int32_t kVersionStatus = 28;  // V3_0_7: answers 221
+// The first client version (V3_1_8) with GET_CONSUMER_RUNNING_INFO and CONSUME_MESSAGE_DIRECTLY.
+constexpr std::int32_t kVersionRelay = 62;
+// The first client version (V3_0_7) with GET_CONSUMER_STATUS_FROM_CLIENT.
+constexpr std::int32_t kVersionStatus = 28;
 constexpr std::chrono::seconds kStatusTimeout{5};
 
-// Sends the request to the client that its consumerGroup and clientId name.
+// Sends `forward` to the client identified by the header fields consumerGroup and clientId.
 void relay(RemotingContext& context, const LateReply& late, Command forward) {
   const std::string group_name(forward.find("consumerGroup").value_or(""));
   const std::string client_id(forward.find("clientId").value_or(""));
@@ -104,7 +106,7 @@ void on_consume_directly(RemotingContext& context, Exchange& exchange,
   });
 }
 
-// Collects the responses to code 223 until every client has responded or timed out.
+// Collects the consumer status from a group's clients until each has responded or timed out.
 struct StatusRound {
   LateReply late;
   protocol::GetConsumerStatusBody body;

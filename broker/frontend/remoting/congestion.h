@@ -10,9 +10,10 @@
 
 namespace gantry::broker {
 
-// This much output keeps a socket busy until the next response is ready.
+// Pulls wait while their connection has more unsent bytes than this. The amount is enough to keep
+// the socket busy until the next response is ready.
 inline constexpr std::size_t kOutputForPulls = 128U << 10;
-// Pops expire, so the pulls of the same connection must not keep them waiting.
+// Pops have a higher limit, because they would expire while pulls keep the connection congested.
 inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;
 
 template <std::size_t kOutputMax>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Connected clients (codes 203, 204, 328), the progress of consumer groups (208, 303, 317, 290007),
-// and resetting, copying and listing offsets (222, 308, 314, 43, 45).
+// Handles administrative requests that list connected clients, report the progress of consumer
+// groups, and reset, copy or list offsets.
 #include <fmt/core.h>
 
 #include <array>
@@ -105,7 +105,7 @@ void on_broker_consume_stats(RemotingContext& context, Exchange& exchange,
 
 void on_summaries(RemotingContext& context, Exchange& exchange,
                   const protocol::SummariesHeader& header) {
-  // Split as for the permission check.
+  // The lists must be split exactly as the permission check has split them.
   const auto topics = needs::names_in(header.topics, ';');
   const auto groups = needs::names_in(header.groups, ';');
   if (std::max(topics.size(), groups.size()) > protocol::SummariesHeader::kNamesMax) {
@@ -149,7 +149,8 @@ void on_clone_offsets(RemotingContext& context, Exchange& exchange,
                       const protocol::CloneOffsetsHeader& header) {
   if (const TopicCheck may = context.access.topic_check(exchange); may && header.topic.empty()) {
     for (const std::string& topic : context.storage.offsets().topics_of(header.from)) {
-      // The source's retry topics belong to the source, which does not change.
+      // Retry topics need no Update permission: they belong to the source group, which is only
+      // read.
       if (protocol::is_retry_topic(topic) || may(topic, access::kUpdate)) continue;
       return exchange.reply(ResponseCode::kNoPermission, Cause::kNotAllowed,
                             fmt::format("the user may not Update Topic:{}, in which {} has offsets",

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How many topics or groups one request may delete (codes 5002 and 5003).
+// Limits how many topics or groups one request may delete.
 #pragma once
 
 #include <fmt/core.h>

@@ -15,7 +15,8 @@ namespace gantry::broker {
 
 class ForwardedConnections {
  public:
-  // Kubernetes has moved the address by then; dialling earlier could lead here again.
+  // After this time, Kubernetes has pointed the advertised address at the new leader. A client that
+  // reconnects earlier could reach this member again.
   static constexpr std::int64_t kServedForUs = 10'000'000;
 
   void passed(net::ConnectionId id, bool oneway, std::int64_t now_us);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumer groups: create and change (codes 200 and 225), delete (207, 5003), list (201, 352),
-// forbid (353), and their topics and subscriptions (343, 345).
+// Handles requests that create, change, delete and list consumer groups, forbid a group to read a
+// topic, and list a group's topics and subscriptions.
 #include <fmt/core.h>
 
 #include <array>

@@ -30,8 +30,8 @@ std::int64_t hops_of(const protocol::Command& request) {
   return hops;
 }
 
-// Requests that any member can serve, and that mean the same at each. Those about one member, such
-// as its configuration, must not reach another one.
+// Returns true for reads of data that all members of the broker set share. Requests about one
+// member, such as reading its configuration, must not be forwarded.
 bool is_read_of_the_set(protocol::RequestCode code) {
   using enum protocol::RequestCode;
   constexpr std::array kCodes = {kPullMessage,
@@ -50,7 +50,7 @@ bool is_read_of_the_set(protocol::RequestCode code) {
   return std::ranges::find(kCodes, code) != kCodes.end();
 }
 
-// For how long the leader may hold a long poll.
+// Returns how long the leader may hold the request for long polling.
 std::chrono::milliseconds poll_time_of(const protocol::Command& request) {
   constexpr std::int64_t kPollMaxMs = 60'000;
   const std::string_view text =
@@ -140,7 +140,7 @@ void LeaderForwarder::move_consumers_later() {
 
 bool LeaderForwarder::admit(const Row& row, Exchange& exchange) {
   const protocol::CommandView& request = exchange.request();
-  if (!waiting_.empty()) settle_waiting();  // keeps the order of arrival
+  if (!waiting_.empty()) settle_waiting();  // earlier requests go before this one
   if (is_served_here(row)) return true;
   if (context_.storage.accepting()) {
     auto admitted = check_fence(request);
@@ -171,8 +171,8 @@ bool LeaderForwarder::admit(const Row& row, Exchange& exchange) {
   return false;
 }
 
-// Without a store, only the requests that concern a client's own connection are served, and gRPC
-// calls, which find the leader by themselves.
+// Once the store is closed, this member serves only requests about a client's own connection, and
+// gRPC calls, which have their own forwarding.
 bool LeaderForwarder::is_served_here(const Row& row) const {
   using enum protocol::RequestCode;
   if (!forwards_everything_) return row.traits.decides == Decides::kAnyMember;
@@ -278,7 +278,8 @@ void LeaderForwarder::sweep() {
 void LeaderForwarder::forward(const std::string& address, Waiting entry) {
   const LateReply late = entry.late;
   protocol::Command request = entry.request;
-  // The leader would close the connection, over which the requests of all clients go.
+  // An oversized frame would make the leader close the connection that all forwarded requests
+  // share.
   if (!fits_into_a_frame(request)) {
     return late.reply(
         ResponseCode::kMessageIllegal, Cause::kRequestTooLarge,
@@ -323,7 +324,8 @@ void LeaderForwarder::on_forwarded(const std::string& address, Waiting entry,
   const bool is_first_forwarder = !entry.request.find(kFencingToken);
   if (is_first_forwarder && reply->code == protocol::to_int(ResponseCode::kServiceNotAvailable)) {
     if (!tokens_.learn_from({}, *reply)) {
-      tokens_.abandon();  // a further hop may have timed out
+      // The receiver may have forwarded the request again and timed out, leaving it in flight.
+      tokens_.abandon();
     } else if (context_.clock.steady_us() < entry.until_us && late.connection() != nullptr) {
       wait(std::move(entry));
       return settle_waiting();

@@ -49,8 +49,8 @@ class LeaderForwarder final : private LifecycleListener {
 
   // Returns true to serve the request here. Otherwise it waits, or was forwarded or rejected.
   bool admit(const Row& row, Exchange& exchange);
-  // Serves an admitted request that has waited elsewhere. Returns false, without responding, if
-  // this member no longer accepts appends.
+  // Serves a request that passed admit() earlier and was then deferred by its handler. Returns
+  // false, without responding, if this member no longer accepts appends.
   bool serve_again(protocol::Command request, const LateReply& late);
   // The store is closed: from now on the leader also serves pulls and other reads.
   void forward_everything() { forwards_everything_ = true; }
@@ -101,10 +101,10 @@ class LeaderForwarder final : private LifecycleListener {
   FencingTokens tokens_{context_.storage.log().member_uuid(), context_.clock.wall_ms()};
   Fence fence_;
   net::RemotingClient client_;
-  raft::MemberId leader_;  // the last one that was known
+  raft::MemberId leader_;  // the most recent known leader
   bool leader_is_gone_ = false;
   bool forwards_everything_ = false;
-  // A member that has just started will hear of the leader in a moment.
+  // When the leader was lost. Startup counts as a loss, so that early requests wait for a leader.
   std::int64_t leader_gone_us_ = context_.clock.steady_us();
   std::int64_t forward_until_us_ = 0;
   std::size_t in_flight_ = 0, in_flight_bytes_ = 0;

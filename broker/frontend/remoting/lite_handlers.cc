@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lite topics (codes 200070 to 200079). Their acks are handled in pop_handlers.cc.
+// Handles the requests for lite topics, except acks, which are in pop_handlers.cc.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -127,7 +127,7 @@ void on_subscribe(RemotingContext& context, Exchange& exchange) {
       body->subscriptions, session, context.access.quota_user(exchange), reply_later(exchange));
 }
 
-// --- for tools -----------------------------------------------------------------------------------
+// --- Requests from admin tools -------------------------------------------------------------------
 
 void on_broker_info(RemotingContext& context, Exchange& exchange) {
   exchange.reply(body_response(broker_lite_info(context, context.messaging.lite_events).to_json()));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Locks of orderly consumers (codes 41 and 42).
+// Handles the requests with which orderly consumers lock and unlock queues.
 #include <array>
 #include <utility>
 
@@ -17,7 +17,7 @@ using protocol::ResponseCode;
 Result<QueuesOfClient> read_queues(const Exchange& exchange) {
   auto body = protocol::LockBatchRequest::from_json(exchange.request().body);
   if (!body) return std::unexpected(body.error());
-  // Earlier releases cannot load a snapshot with such a lock.
+  // Earlier releases cannot load a snapshot in which a lock has an empty client id.
   if (body->client_id.empty()) return make_error(ErrorCode::kInvalidArgument, "clientId is empty");
   return QueuesOfClient{std::move(body->consumer_group), std::move(body->client_id),
                         std::move(body->mq_set)};

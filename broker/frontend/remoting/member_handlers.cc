@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests for the HTTP port of a member (code 290005).
+// Relays a request that arrives over remoting to the HTTP port of a member.
 #include <fmt/core.h>
 
 #include <array>
@@ -15,7 +15,8 @@ constexpr Logger kAudit("audit");
 
 void on_ask_member(RemotingContext& context, Exchange& exchange,
                    const protocol::AskMemberHeader& header) {
-  // The member itself sees only this broker's address.
+  // Changes are audited here, because the target member sees this broker's address, not the
+  // client's.
   std::string change;
   if (header.method != "GET") {
     change = fmt::format("{} {} from={}", header.method, header.path,

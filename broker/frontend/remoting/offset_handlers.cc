@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Offsets of consumer groups (codes 14 and 15), and of queues (29 to 32).
+// Handles requests that read or commit a consumer group's offsets, or look up a queue's offsets.
 #include <array>
 #include <string>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// POP (codes 200050 to 200056 and 200151): from requests to PopService and back.
+// Translates POP requests into calls of PopService, and its results into responses.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -31,7 +31,7 @@ using protocol::ResponseCode;
 
 constexpr std::size_t kAcksMax = 10'000;
 
-// --- taking --------------------------------------------------------------------------------------
+// --- Popping messages ----------------------------------------------------------------------------
 
 PopRequest pop_request(const protocol::GroupQueueHeader& of, const Exchange& exchange) {
   return {.group = std::string(of.group),
@@ -49,7 +49,8 @@ PopRequest pop_request(const protocol::NotificationHeader& wanted, const Exchang
   return request;
 }
 
-// "topic queue value" of each queue.
+// Formats one entry per queue: the PopTopic number, the queue id and value(queue). Entries are
+// separated by ';'.
 template <class Value>
 std::string by_queue(const PopBatch& batch, Value&& value) {
   std::string text;
@@ -102,7 +103,7 @@ struct Asked {
   bool is_peek = false;  // peeked messages stay visible
 };
 
-// Clients fail unless every response has these fields, even an empty one.
+// Writes all header fields even if the response has no messages, because clients fail otherwise.
 bool write_pop(const LateReply& late, const Asked& asked, const PopResponse& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return false;
@@ -240,7 +241,7 @@ void on_polling_info(RemotingContext& context, Exchange& exchange,
   exchange.reply(body_response({}).with("pollingNum", static_cast<std::int64_t>(held)));
 }
 
-// --- acknowledging -------------------------------------------------------------------------------
+// --- Acknowledging messages ----------------------------------------------------------------------
 
 Verdict check_queue(const RemotingContext& context, const state::QueueKey& of, QueueOffset offset) {
   const auto topic = resolve_queue(context, of.topic);
@@ -280,7 +281,7 @@ void on_ack(RemotingContext& context, Exchange& exchange, const protocol::AckHea
   state::QueueKey of = queue_of(header);
   const QueueOffset offset(header.offset);
   if (auto ok = check_queue(context, of, offset); !ok) return reply(exchange, ok.error());
-  std::vector<PopService::Acks> one;  // a list in braces would be copied
+  std::vector<PopService::Acks> one;  // an initializer list would copy the element
   one.push_back({std::move(of), {{offset, receipt->popped_ms}}});
   context.messaging.pops.ack(std::move(one), reply_later(exchange));
 }
@@ -343,7 +344,8 @@ void on_change_invisible_time(RemotingContext& context, Exchange& exchange,
       });
 }
 
-// Apache RocketMQ moves POP state between its two stores here. Gantry has nothing to move.
+// This request makes Apache RocketMQ move POP state between its two storage engines. Gantry has
+// nothing to move.
 void on_rollback(RemotingContext& /*context*/, Exchange& exchange) {
   exchange.reply(ResponseCode::kSuccess);
 }

@@ -11,7 +11,7 @@ namespace gantry::broker {
 inline constexpr std::int32_t kPopMessagesMax = 32;
 inline constexpr std::int64_t kPopLateMs = 500;
 inline constexpr std::int64_t kInvisibleMaxMs = std::int64_t{1} << 42;
-// These say which kind of pop a receipt is from.
+// The revive queue id in a receipt handle tells whether the pop was ordinary or orderly.
 inline constexpr std::int64_t kReviveQueue = 0;
 inline constexpr std::int64_t kReviveQueueInOrder = 999;
 

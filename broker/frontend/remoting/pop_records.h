@@ -12,7 +12,7 @@
 
 namespace gantry::broker {
 
-// One commit releases many responses at once, so large ones are not copied.
+// Large bodies are moved instead of copied, because one log commit can complete many pops at once.
 inline void move_records(PopBatch& batch, net::Connection& connection) {
   if (batch.records.size() < kSharedBytesMin) {
     connection.output().append(batch.records);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pulls (codes 11 and 361): from requests to PullService and back.
+// Translates pull requests into calls of PullService, and its results into responses.
 #include <array>
 #include <utility>
 
@@ -61,8 +61,9 @@ void write_pull(const LateReply& late, const PullResponse& answer) {
   connection->touch();
 }
 
-// A consumer would commit an offset beyond a message that is left out, so its pull is rejected.
-// Tools commit nothing, and get the messages that they may read.
+// Rejects a consumer's pull if the user may not read one of its messages, because omitting the
+// message would let the consumer commit past it. Tools commit nothing and get the readable
+// messages.
 OnPulled with_message_check(OnPulled pulled, const LateReply& late, MessageCheck may_read,
                             bool is_tool) {
   return [pulled = std::move(pulled), late, may_read = std::move(may_read),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages by key or tag (code 12) and by position (33), and what a queue holds (321).
+// Handles requests that find messages by key, tag or position, or list a consume queue's entries.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -40,7 +40,8 @@ void answer(const remoting::LateReply& late, const FoundMessages& found) {
                  .with("indexLastUpdatePhyoffset", found.last.position.v));
 }
 
-// An invalid lastKey is rejected, as by RocketMQ's paging index. Its default index ignores lastKey.
+// An invalid lastKey (the paging cursor) is rejected, as in RocketMQ with an index that supports
+// paging. RocketMQ's default index ignores lastKey.
 void on_query(RemotingContext& context, Exchange& exchange,
               const protocol::QueryMessageHeader& header) {
   if (const auto queue = resolve_queue(context, header.topic); queue && queue->is_linked()) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Quotas (codes 290011 and 290012).
+// Handles the requests that set and list quotas.
 #include <fmt/format.h>
 
 #include "broker/frontend/remoting/answers.h"
@@ -11,7 +11,7 @@ namespace gantry::broker {
 namespace {
 
 using protocol::QuotaKind;
-constexpr std::size_t kQuotasMax = 1000;  // each has metrics of its own
+constexpr std::size_t kQuotasMax = 1000;  // limited because each quota adds its own metrics
 
 Result<protocol::Quota> checked_quota(const RemotingContext& context, std::string_view body) {
   const auto spec = protocol::QuotaSpec::from_json(body);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A client that speaks remoting.
+// The session through which the broker sends requests to a remoting client.
 #pragma once
 
 #include "broker/control/context.h"

@@ -33,7 +33,8 @@ bool may_access(RemotingContext& context, const Row& row, Exchange& exchange) {
   return context.access.admit(row.traits, exchange);
 }
 
-// Heartbeats, requests that complete earlier work, and the one that raises the limit (ADR 0044).
+// A user who exceeds the connection quota may still send heartbeats, complete earlier work, and
+// raise the quota (ADR 0044).
 bool is_exempt_from_connection_quota(protocol::RequestCode code) {
   using enum protocol::RequestCode;
   static constexpr std::array kExempt = {kAckMessage,
@@ -69,7 +70,7 @@ constexpr std::array<RequestTable::Filter, 5> kFilters = {
 
 std::span<const RequestTable::Filter> request_filters() { return kFilters; }
 
-// A forwarded request has been counted where its client is connected.
+// Forwarded requests are skipped, because the forwarding broker counts the client's connection.
 Verdict check_connection_quota(RemotingContext& context, Exchange& exchange) {
   const std::string_view user = context.access.quota_user(exchange);
   if (user.empty() || exchange.request().ext.find(kForwardedUser)) {

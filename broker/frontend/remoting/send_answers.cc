@@ -12,8 +12,9 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kSweepPeriod{100};
-constexpr std::size_t kLengthBytes = 4;             // a frame's length prefix
-constexpr std::size_t kWrittenBytesMax = 1U << 20;  // staged_ is compacted beyond this
+constexpr std::size_t kLengthBytes = 4;  // a frame's length prefix
+// Frames that were already sent are erased from staged_ once they exceed this many bytes.
+constexpr std::size_t kWrittenBytesMax = 1U << 20;
 
 }  // namespace
 
@@ -85,7 +86,8 @@ void SendAnswers::on_committed(LogPosition position) {
   forget_written();
 }
 
-// Delays the first response for a quota. The delay does not count as the broker's latency.
+// Holds back the oldest pending response because its sender has exceeded a quota. The delay does
+// not count as the broker's latency.
 void SendAnswers::delay_first(std::int64_t now_us) {
   const Waiting answer = waiting_.take();
   count(answer, now_us);
@@ -125,7 +127,8 @@ void SendAnswers::sweep_timeouts() {
     if (answer.since_us >= limit) return false;
     if (!answer.flush_timeout_sent) {
       answer.flush_timeout_sent = true;
-      // The same full header with FLUSH_DISK_TIMEOUT: stored, not known to be on disk.
+      // Sends the prepared response with its code changed to FLUSH_DISK_TIMEOUT, which means that
+      // the message is stored but may not be on disk yet.
       std::string frame(staged_, at + kLengthBytes, answer.staged_bytes - kLengthBytes);
       protocol::CommandView view;
       net::Connection* connection = connections_.find(answer.connection);

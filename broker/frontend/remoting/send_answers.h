@@ -38,10 +38,10 @@ class SendAnswers final : private LifecycleListener, private storage::CommitObse
     std::int64_t since_us = 0;
     net::ConnectionId connection = 0;
     std::int32_t opaque = 0;
-    std::int32_t code = 0;  // of the request
+    std::int32_t code = 0;  // the request code
     std::uint32_t staged_bytes = 0;
     bool flush_timeout_sent = false;
-    std::int64_t due_us = 0;  // see Sent
+    std::int64_t due_us = 0;  // a quota delays the response until this monotonic time
   };
 
   void on_committed(LogPosition position) override;

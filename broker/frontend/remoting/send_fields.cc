@@ -11,7 +11,7 @@
 namespace gantry::broker {
 namespace {
 
-// Position in kNames == bit in `seen`.
+// Each value is the field's index in kNames, and its bit in the mask of the fields seen so far.
 enum Field : std::uint8_t {
   kProducerGroup,
   kTopic,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The header of a send, in either spelling: full names (codes 10 and 324) or single letters (310,
-// 320, 325).
+// Parses the header of a send. Depending on the request code, its fields have full names or
+// single-letter names.
 #pragma once
 
 #include <cstdint>

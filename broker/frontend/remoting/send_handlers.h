@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Handles sends (codes 10, 310, 320), replies (324, 325), and messages that consumers send back for
-// a retry (36). Log shard only.
+// Handles sends, reply messages, and messages that consumers send back for a retry. Log shard only.
 #pragma once
 
 #include <string_view>
@@ -33,8 +32,8 @@ class SendHandlers {
 
  private:
   void refuse(Exchange& exchange, Refusal refusal) const;
-  // Fetches `missing` and serves the request again. Returns false if too many sends wait for the
-  // disk.
+  // Reads the `missing` part of the CommitLog from disk, then serves the request again. Returns
+  // false if too many sends already wait for the disk.
   bool send_again_after(const replog::Log::Missing& missing, const Exchange& exchange);
   const protocol::RecordHost& born_host(const Exchange& exchange);
 

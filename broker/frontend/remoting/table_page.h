@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which entries of the table of topics or groups go into the response to code 21 or 201. A page is
-// far larger than RocketMQ's, because a tool starts again if the table changes between two pages.
+// Splits the list of all topics or all groups into pages. A page is far larger than RocketMQ's,
+// because a tool starts again if the list changes between two pages.
 #pragma once
 
 #include <fmt/core.h>
@@ -18,8 +18,8 @@
 
 namespace gantry::broker {
 
-// `first`: the index at which the page begins. Tools that do not ask for pages name none, and get
-// the whole table if it fits into a frame.
+// `first` is the index at which the page begins. It is nullopt for tools that do not use paging,
+// which get the whole table if it fits into a frame.
 template <class Order>
 std::expected<std::ranges::subrange<typename Order::const_iterator>, Refusal> table_page(
     const Order& all, std::optional<std::int64_t> first, auto bytes_of) {
@@ -31,7 +31,7 @@ std::expected<std::ranges::subrange<typename Order::const_iterator>, Refusal> ta
   for (std::size_t bytes = 0; end != all.end() && bytes < bytes_max; ++end) {
     bytes += bytes_of(**end);
   }
-  // Apache's tools do not ask for a page that would have only the last entry.
+  // A single remaining entry joins this page, because Apache's tools would never request it.
   if (end != all.end() && std::next(end) == all.end()) ++end;
   if (first || end == all.end()) return std::ranges::subrange(begin, end);
   return refuse(protocol::ResponseCode::kSystemError, Cause::kRequestTooLarge,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tiered storage (codes 290009, 290010 and 290013).
+// Handles the administrative requests for tiered storage.
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/tier/tiering.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Timer messages: their checkpoint (code 60), counts (61) and recall (370).
+// Handles requests that read the checkpoint and counts of timer messages, or recall such a message.
 #include <array>
 #include <utility>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Topics: create and change (codes 17, 18 and 513), delete (215, 5002), list (21, 351, 305),
-// statistics (202), who consumes one (300), cleaning (306, 316).
+// Handles requests that create, change, delete, list and clean topics, or report a topic's
+// statistics and consumers.
 #include <fmt/core.h>
 
 #include <array>
@@ -176,7 +176,7 @@ constexpr auto kRows = std::to_array<Row>({
     // There is nothing to clean, because trimming the log also trims the queues.
     {RequestCode::kCleanExpiredConsumeQueue, on_success,
      anybody_serves(needs::cluster<access::kUpdate>)},
-    // Queues of deleted topics go with the topic.
+    // There is nothing to clean, because deleting a topic also deletes its queues.
     {RequestCode::kCleanUnusedTopic, on_success, administration(needs::cluster<access::kUpdate>)},
 });
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ending a transaction (code 37), and resuming its checks (323).
+// Handles the requests that end a transaction or resume its checks.
 #include <fmt/core.h>
 
 #include <array>
@@ -28,7 +28,9 @@ void on_end(RemotingContext& context, Exchange& exchange,
                      .check = context.access.topic_check(exchange)};
   switch (header.how) {
     case 0:
-      return;  // the outcome is unknown, so a check follows; RocketMQ does not respond either
+      // The producer does not know the outcome yet, so a transaction check will ask it later. Like
+      // RocketMQ, the broker sends no response.
+      return;
     case protocol::sys_flag::kTransactionCommit:
       request.how = TransactionEnd::kCommit;
       break;

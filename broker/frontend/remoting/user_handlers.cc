@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Users (codes 3001 to 3005) and their rules (3006 to 3010).
+// Handles the requests that manage users and their access rules.
 #include <array>
 #include <optional>
 #include <utility>

@@ -26,7 +26,7 @@ constexpr std::int64_t kTimeoutMaxUs = 30'000'000;
 // The names that a request may leave out.
 enum Optional : std::uint8_t { kNone, kTopic, kTopicOrGroup };
 
-// Returns the names, for the audit log.
+// Validates the request's topic and group names, and returns them as text for the audit log.
 template <class Request>
 Outcome<std::string> check_names(const Request& request, Optional optional) {
   std::string names;
@@ -106,7 +106,7 @@ void serve(AdminService& admin, const AdminCall& call, std::string_view bytes) {
 template <class Request, access::Actions Wanted>
 void needs_names(std::string_view bytes, Needs& needs) {
   Request request;
-  if (!parse(bytes, request)) return;  // the method rejects it
+  if (!parse(bytes, request)) return;  // the method's handler rejects a malformed request
   const std::string& topic = request.topic().name();
   needs.topic(needs.keep(topic), Wanted);
   if constexpr (requires { request.group(); })
@@ -117,7 +117,7 @@ void needs_names(std::string_view bytes, Needs& needs) {
 struct AdminMethod {
   std::string_view name;
   void (*serve)(AdminService&, const AdminCall&, std::string_view request);
-  std::string_view resource;  // of the kind Cluster
+  std::string_view resource;  // the name of the Cluster resource on which the caller needs `action`
   access::Actions action;
   void (*add_needs)(std::string_view request, Needs&) = nullptr;
 };

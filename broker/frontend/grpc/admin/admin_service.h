@@ -26,7 +26,7 @@ class AdminService {
   // Kept small, because parsing can turn two bytes into a 100-byte object.
   static constexpr std::size_t kRequestBytesMax = 256U << 10;
 
-  // `port`: where `service` serves its clients.
+  // `port` is the gRPC server on which `service` serves producers and consumers.
   AdminService(Service& service, const grpc_server::GrpcServer& port);
 
   void on_stream(const std::shared_ptr<grpc_server::GrpcStream>& stream);

@@ -27,15 +27,15 @@ class Cluster {
   // Keyed by the name of the broker set.
   template <class T>
   using BySet = std::map<std::string, T>;
-  using Leaders = BySet<std::string>;  // their addresses
+  using Leaders = BySet<std::string>;  // broker set name -> the address of its leader
 
   // call() fails once `is_over` returns true.
   Cluster(std::string name, std::vector<std::string> name_servers, net::ClientSecurity security,
           std::function<bool()> is_over);
 
   Outcome<protocol::TopicRouteData> route(const std::string& topic);
-  // The leaders of the sets that have `topic`, or of all sets if it is empty. Fails if a set has
-  // none.
+  // Returns the leaders of the broker sets that have `topic`, or of all sets if `topic` is empty.
+  // Fails if one of these sets has no leader.
   Outcome<Leaders> leaders(const std::string& topic = {});
 
   // Returns the response's body, which is empty if the broker found no message or online consumer.
@@ -50,7 +50,8 @@ class Cluster {
     return *std::move(body);
   }
 
-  // Asks leaders(topic). All must respond, because a partial result would look complete.
+  // Sends `request` to the leader of every broker set that has `topic`. Fails unless all of them
+  // respond, because a partial result would look complete.
   template <class Body>
   Outcome<BySet<Body>> ask_all(const std::string& topic, const protocol::Command& request) {
     const auto sets = leaders(topic);

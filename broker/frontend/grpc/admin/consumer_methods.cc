@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Online consumers and their subscriptions.
+// The Admin methods that list online consumers and their subscriptions.
 #include <fmt/core.h>
 
 #include "broker/frontend/grpc/admin/methods.h"
@@ -28,8 +28,8 @@ struct Group {
   };
   std::string name;
   wire::Model model = wire::ANY_MODEL;
-  std::map<std::string, Member> members{};                               // by id
-  std::map<std::string, SubscriptionData, std::less<>> subscriptions{};  // by topic
+  std::map<std::string, Member> members{};                               // keyed by client id
+  std::map<std::string, SubscriptionData, std::less<>> subscriptions{};  // keyed by topic
 };
 
 wire::Consumer consumer_of(const protocol::ClientConnection& client, wire::Model model) {
@@ -132,7 +132,7 @@ wire::Filter filter_of(const SubscriptionData& subscription) {
   return filter;
 }
 
-// `online` is null if the group only has offsets there.
+// `online` is null if the group has offsets in the topic, but no online consumer subscribes to it.
 wire::Relation relation_of(const Group& group, const std::string& topic,
                            const SubscriptionData* online) {
   wire::Relation relation;

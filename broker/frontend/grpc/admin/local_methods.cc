@@ -47,7 +47,8 @@ void change_log_level(AdminService& admin, const AdminCall& call,
   wire::LogLevelResponse response;
   response.set_remark(fmt::format("the log level is {} until the configuration is reloaded",
                                   context.config.log_level));
-  kLog.warn("{}", response.remark());  // an empty request means trace
+  // Warn, because the change may be accidental: an empty request selects the trace level.
+  kLog.warn("{}", response.remark());
   logging::set_level(kLevels[number]);
   call.answer(frame_of(response));
 }
@@ -63,7 +64,8 @@ void tell_stats(AdminService& admin, const AdminCall& call, const wire::StatsReq
   stats.set_out_per_second(context.stats.transferred().rate(kSeconds));
   stats.set_connections(static_cast<std::int64_t>(admin.messaging_port.connections()));
   for (const auto& [key, client] : admin.messaging.clients.all()) {
-    if (client->stream == nullptr) continue;  // another broker counts it
+    // A client is counted only by the broker that has its Telemetry stream.
+    if (client->stream == nullptr) continue;
     if (client->settings.has_publishing()) stats.set_producers(stats.producers() + 1);
     if (client->settings.has_consuming()) stats.set_consumers(stats.consumers() + 1);
   }

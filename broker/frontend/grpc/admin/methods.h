@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The methods of the Admin service. Before one runs, its request is parsed, the names that it needs
-// are there, and its user has the right. They leave the status of a success to the caller.
+// The methods of the Admin service. Before a method runs, AdminService has parsed the request and
+// checked its names and permissions. A method that returns a response need not set the OK status.
 #pragma once
 
 #include <set>
@@ -14,7 +14,7 @@ namespace gantry::broker::grpc::admin {
 class AdminService;
 struct AdminCall;
 
-// local_methods.cc. These run on the log shard, and answer the call themselves.
+// Defined in local_methods.cc. These methods run on the log shard and send their own response.
 void change_log_level(AdminService& admin, const AdminCall& call,
                       const wire::LogLevelRequest& request);
 void tell_stats(AdminService& admin, const AdminCall& call, const wire::StatsRequest& request);
@@ -23,19 +23,19 @@ void send_message(AdminService& admin, const AdminCall& call,
 void delete_relation(AdminService& admin, const AdminCall& call,
                      const wire::RelationsRequest& request);
 
-// topic_methods.cc
+// Defined in topic_methods.cc.
 Outcome<wire::TopicResponse> describe_topic(Cluster& cluster, const wire::TopicRequest& request);
 Outcome<wire::Answer> tell_route(Cluster& cluster, const wire::TopicRequest& request);
 Outcome<wire::SearchResponse> search(Cluster& cluster, const wire::SearchRequest& request);
 Outcome<wire::Answer> verify_message(Cluster& cluster, const wire::ClientRequest& request);
 
-// progress_methods.cc
+// Defined in progress_methods.cc.
 Outcome<wire::LagResponse> tell_lag(Cluster& cluster, const wire::ProgressRequest& request);
 Outcome<wire::TimeSpansResponse> tell_time_spans(Cluster& cluster,
                                                  const wire::ProgressRequest& request);
 Outcome<wire::Answer> reset_offsets(Cluster& cluster, const wire::ResetRequest& request);
 
-// consumer_methods.cc
+// Defined in consumer_methods.cc.
 Outcome<wire::ConsumersResponse> list_consumers(Cluster& cluster,
                                                 const wire::ConsumersRequest& request);
 Outcome<wire::RelationsResponse> list_relations(Cluster& cluster,
@@ -44,8 +44,6 @@ Outcome<wire::SubscribersResponse> list_subscribers(Cluster& cluster,
                                                     const wire::RelationsRequest& request);
 Outcome<wire::ReportResponse> tell_report(Cluster& cluster, const wire::ReportRequest& request);
 Outcome<wire::Answer> print_stack(Cluster& cluster, const wire::ClientRequest& request);
-
-// Shared helpers.
 
 // The topics in which the group has offsets, without retry topics.
 Outcome<std::set<std::string>> topics_of(Cluster& cluster, const std::string& group);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumer lag and offset resets.
+// The Admin methods that report consumer lag and reset offsets.
 #include <algorithm>
 #include <set>
 
@@ -108,7 +108,8 @@ Outcome<wire::LagResponse> tell_lag(Cluster& cluster, const wire::ProgressReques
     if (!added) return std::unexpected(added.error());
   }
   if (!request.topics().empty()) return response;
-  wire::Lag retries;  // they belong to no topic
+  // The lag of the group's retry topic counts toward the total, but is not listed under any topic.
+  wire::Lag retries;
   const auto added =
       add_topic(cluster, group, protocol::retry_topic(group), retries, *response.mutable_lag());
   if (!added && added.error().code != wire::TOPIC_NOT_FOUND) return std::unexpected(added.error());

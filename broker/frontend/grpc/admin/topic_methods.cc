@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Topics and their messages.
+// The Admin methods that describe topics and find their messages.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -58,7 +58,7 @@ class Search {
         fmt::format("no message of {} matches {}", target_.topic, target_.key), Cause::kNoMessage});
   }
 
-  // Where the last message of the page is.
+  // The broker address and the position-based message id of the last message in the page.
   const std::string& broker() const { return broker_; }
   const std::string& stored_id() const { return stored_id_; }
 
@@ -106,7 +106,7 @@ class Search {
     stored_id_ = protocol::message_id(record.store_host, record.position);
   }
 
-  // The index knows only hashes.
+  // The key index compares only hashes, so its results may include messages that do not match.
   bool matches(const wire::Message& message) const {
     const wire::SystemProperties& system = message.system();
     if (message.topic().name() != target_.topic) return false;
@@ -121,7 +121,7 @@ class Search {
   int count_ = 0;
   wire::SearchResponse page_;
   std::size_t bytes_ = 0;
-  bool has_more_ = false;  // a message did not fit
+  bool has_more_ = false;  // a matching message did not fit into the page
   std::string last_key_, broker_, stored_id_;
 };
 
