@@ -16,7 +16,7 @@ constexpr const char* kSetWaits = "BrokerSetWaits";
 constexpr const char* kPodWaits = "BrokerPodWaits";
 constexpr std::array<std::string_view, 3> kLoopback{"127.0.0.1", "::1", "::ffff:127.0.0.1"};
 
-// The preStop hook is waiting, so requests are not retried and Retry-After is ignored.
+// Returns options for API requests that the preStop hook waits for: short timeouts and no retries.
 kube::ApiClientOptions hasty(kube::ApiClientOptions options) {
   options.connect_timeout = std::chrono::milliseconds(1000);
   options.answer_timeout = std::chrono::milliseconds(3000);

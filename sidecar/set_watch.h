@@ -19,7 +19,8 @@ namespace gantry::sidecar {
 
 class SetWatch {
  public:
-  // `broker` is the broker's HTTP host:port. For `uid`, see EventReporter.
+  // `broker` is the broker's HTTP host:port. `uid` returns the pod's uid, or an empty string if the
+  // pod is unknown or has been replaced.
   SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOptions& api,
            const kube::ObjectReference& pod, const kube::PodOrdinal& place,
            const std::string& broker, const std::function<std::string()>& uid, EventOptions events,

@@ -15,7 +15,8 @@
 
 namespace gantry::cli {
 
-// Splits `count` messages evenly, and returns the part of connection `index`.
+// Splits `count` messages evenly over the connections, and returns how many connection `index`
+// gets.
 inline std::int64_t count_for_connection(std::int64_t count, int connections, int index) {
   return count / connections + (index < count % connections ? 1 : 0);
 }
@@ -47,7 +48,8 @@ class LoadWorkers {
     std::vector<std::unique_ptr<Connection>> connections;
   };
 
-  // Calls `populate(worker, i)` for 0 <= i < connections, with worker number i % threads.
+  // Starts the threads. For each connection index i, `populate(worker, i)` must add the connection
+  // to `worker`. Workers are assigned round-robin.
   void start(const std::string& name, int threads, int connections, auto populate) {
     threads = std::clamp(threads, 1, connections);
     for (int number = 0; number < threads; ++number) {

@@ -35,7 +35,7 @@ struct UpOptions {
   std::string data;
   int namesrv_port = 9876;
   int broker_port = 10911;
-  int grpc_port = -1;  // if negative, the broker chooses
+  int grpc_port = -1;  // if negative, the broker's default applies
   int http_port = 5557;
   int console_port = ConsoleOptions::kUsualPort;
   std::string console_address = kOwnAddress;
@@ -119,8 +119,9 @@ Outcome prepare(const UpOptions& options) {
   return {};
 }
 
-// Comes before the servers start, which would report their ports as taken instead. The broker's own
-// lock protects the store, so a directory that cannot be locked is left for it to report.
+// Detects a second `gantry up` on the same directory. Call it before starting the servers, which
+// would fail with a misleading port conflict. Other locking errors are ignored, because the broker
+// locks its own store and reports them.
 std::expected<std::unique_ptr<io::DirectoryLock>, Failure> lock_data(const UpOptions& options) {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(options.data) / "namesrv", error);
@@ -188,7 +189,7 @@ void say_what_is_next(Context& context, const UpOptions& options, int namesrv_po
                   << std::flush;
 }
 
-// A broker serves before the NameServer knows it; clients need both.
+// Clients find the broker only once it has registered with the NameServer, shortly after it starts.
 bool wait_for_registration(Context& context) {
   client::NameServer names(context.connections(), {context.options.namesrv});
   return wait_until(context.env.stop, kRegistrationTimeout, std::chrono::milliseconds(50), [&] {
@@ -236,7 +237,8 @@ Outcome up(Context& context, UpOptions options) {
 
   context.options.namesrv = local_address(options, namesrv_port);
   ConsoleOptions of_console{.address = options.console_address, .port = options.console_port};
-  if (of_console.address == "0.0.0.0") of_console.hosts = {kOwnAddress};  // for the printed address
+  // Print the console's URL with the loopback address instead of 0.0.0.0.
+  if (of_console.address == "0.0.0.0") of_console.hosts = {kOwnAddress};
   Console console(context, std::move(of_console));
   const auto console_address = console.listen();
   if (!console_address) return start_failed("console", console_address.error());

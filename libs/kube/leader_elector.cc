@@ -94,8 +94,8 @@ ApiResult<void> LeaderElector::look(const std::stop_token& stop) {
   return take(&*lease, stop);
 }
 
-// Acquires or renews the Lease. held() lasts 2/3 of the duration, counted from before the request.
-// Other processes wait for the full duration, so two holders do not overlap.
+// Acquires or renews the Lease. held() then stays true for 2/3 of the lease duration, counted from
+// before the request. Other processes wait for the full duration, so two holders never overlap.
 ApiResult<void> LeaderElector::take(const Object* lease, const std::stop_token& stop) {
   const std::int64_t until_us =
       clock_.steady_us() + microseconds(options_.duration).count() * 2 / 3;
@@ -106,7 +106,8 @@ ApiResult<void> LeaderElector::take(const Object* lease, const std::stop_token& 
     held_until_us_ = until_us;
     return {};
   }
-  if (taken.error().is_conflict()) return {};  // lost the race; the next look() sees the winner
+  // A conflict means that another process wrote the Lease first. The next look() reads its holder.
+  if (taken.error().is_conflict()) return {};
   return std::unexpected(taken.error());
 }
 

@@ -34,7 +34,8 @@ class LeaderElector {
   LeaderElector(const LeaderElector&) = delete;
   LeaderElector& operator=(const LeaderElector&) = delete;
 
-  // Any thread. Becomes false well before another process can acquire the Lease.
+  // Whether this process holds the Lease. It becomes false well before another process can acquire
+  // the Lease. Any thread may call it.
   bool held() const { return clock_.steady_us() < held_until_us_; }
 
   void start();
@@ -54,8 +55,8 @@ class LeaderElector {
   const Clock& clock_;
   ApiClient client_;
   Objects leases_;
-  std::string seen_version_;        // of somebody else's lease
-  std::int64_t seen_since_us_ = 0;  // when that version was first seen
+  std::string seen_version_;        // the Lease's last seen resourceVersion under another holder
+  std::int64_t seen_since_us_ = 0;  // when seen_version_ was first seen
   std::atomic<std::int64_t> held_until_us_ = 0;
   std::jthread thread_;
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One remoting connection, accepted or dialled: bytes in, decoded commands out, responses batched
-// and written once per loop iteration. Remoting is symmetric: either side may send requests. Knows
-// no request codes. Belongs to the shard it was made on; every call is made there.
+// One remoting connection, incoming or outgoing. It decodes received bytes into commands, and
+// writes its output once per loop iteration. Either side may send requests. Use it only on the
+// shard that created it.
 #pragma once
 
 #include <chrono>
@@ -17,15 +17,16 @@
 
 namespace gantry::net {
 
-// Stable for the process's lifetime, never reused; safe to keep after the connection has closed.
+// An id is never reused within a process, so it is safe to keep after its connection has closed.
 using ConnectionId = std::uint64_t;
 
 struct HostPort {
-  std::string host;  // "10.0.0.1", or an IPv6 text without brackets; v4-mapped v6 is given as v4
+  // An IP address; IPv6 has no brackets. An IPv4-mapped IPv6 address is given as IPv4.
+  std::string host;
   std::uint16_t port = 0;
   std::string text() const;  // "10.0.0.1:4711", "[::1]:4711"
 };
-// "host:port"; IPv6 with or without brackets. Port 0 is refused.
+// Parses "host:port". An IPv6 host may have brackets. Port 0 is rejected.
 Result<HostPort> parse_host_port(std::string_view text);
 
 class Connection {
@@ -64,7 +65,7 @@ class ConnectionHandler {
  public:
   virtual ~ConnectionHandler() = default;
   virtual void on_open(Connection& /*connection*/) {}
-  // A request (never a response: those go to call()'s reply). `request` is valid during the call.
+  // `request` is valid only during the call. Responses go to the callback of call() instead.
   virtual void on_request(Connection& connection, protocol::CommandView& request) = 0;
   // After this call the connection is gone.
   virtual void on_close(Connection& /*connection*/) {}

@@ -15,7 +15,8 @@ void CrossThreadCommands::read(CommandSink& sink, ReadScratch scratch) {
   if (decoding.received > 0) sink.on_received(decoding.received);
   const std::string_view rest = pass_on(packed, sink, scratch.view);
   if (!rest.empty() && sink.is_open()) kept_.assign(rest.data(), rest.size());
-  // A stream that has failed stays readable, so a paused sink learns of it after its last command.
+  // A paused sink is not told of a failure yet. The failed stream stays readable, so a later read()
+  // reports the failure after the sink has taken the remaining commands.
   if (failure.empty() || !sink.reading()) return;
   decoding.is_malformed ? sink.on_malformed(failure) : sink.on_ended(failure);
 }
@@ -28,7 +29,7 @@ void CrossThreadCommands::again(CommandSink& sink, ReadScratch scratch) {
 
 void CrossThreadCommands::reset() {
   kept_.reset();
-  held_by_thread_ = 0;  // it is freed when the stream is closed
+  held_by_thread_ = 0;  // the socket thread frees its buffer when the stream is closed
 }
 
 std::string_view CrossThreadCommands::pass_on(std::string_view packed, CommandSink& sink,

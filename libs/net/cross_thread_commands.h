@@ -22,7 +22,7 @@ class CrossThreadCommands final : public CommandInput {
   std::size_t memory() const override { return kept_.capacity() + held_by_thread_; }
 
  private:
-  // Returns the commands that the sink has not taken.
+  // Passes commands from `packed` to the sink while it accepts them, and returns the remainder.
   static std::string_view pass_on(std::string_view packed, CommandSink& sink,
                                   protocol::CommandView& view);
 

@@ -30,8 +30,8 @@ class CrossThreadStream final : public ByteStream {
   void close() override;
   void abandon() override;
 
-  // Replaces read() with Delivers::kCommands. Call it from the when_readable() callback; the views
-  // are valid until that callback returns.
+  // On a stream created with Delivers::kCommands, use take_commands() instead of read(). Call it
+  // from the when_readable() callback; the views are valid until that callback returns.
   struct Commands {
     std::string_view packed;
     Decoding decoding;
@@ -48,11 +48,14 @@ class CrossThreadStream final : public ByteStream {
   SocketLane* lane_;  // null once closed
   const StreamId id_;
 
-  std::string_view unread_;  // points into the current batch, or into kept_
+  // Received bytes that are not read yet. They lie in the argument of on_answer(), or in kept_.
+  std::string_view unread_;
   std::string kept_;
   Decoding decoding_;
-  std::uint64_t handed_ = 0;   // bytes given to the socket thread
-  std::uint64_t written_ = 0;  // bytes it reported written; handed_ - written_ <= kUnsentBytesMax
+  std::uint64_t handed_ = 0;  // bytes given to the socket thread
+  // Bytes that the socket thread has reported as written. It trails handed_ by at most
+  // kUnsentBytesMax.
+  std::uint64_t written_ = 0;
   std::string read_failure_, write_failure_;
   Ready readable_, writable_;
 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The consensus core of one member of a broker set: Raft (Ongaro and Ousterhout 2014; Ongaro's
-// thesis) with the byte position of the CommitLog as index. Pure: messages, ticks and reports of
-// the own disk go in; what to store, send and commit comes out as Output. No I/O, clock, thread or
-// randomness of its own: equal inputs give equal outputs.
+// The Raft algorithm for one member of a broker set. Byte positions in the CommitLog serve as
+// Raft's log indexes. The inputs are messages, ticks and reports of local disk progress; an Output
+// says what to store, send and commit. The core is deterministic, and has no I/O, clock or thread.
+// "Thesis" in this library means Diego Ongaro's dissertation on Raft.
 //
 // The driver (replog::Replica) owns the core and uses it on the log shard only. After every call it
 // takes the Output and carries it out in the order of its fields.
@@ -16,7 +16,7 @@
 //  - A membership change commits by durable positions in every flush mode. Otherwise a power
 //    failure could make members count votes by an obsolete membership. See committable().
 //  - If retention has trimmed the log that a member needs, it gets a state snapshot and then the
-//    remaining log. The driver splits the snapshot; to the core, the pieces only prove liveness.
+//    remaining log. The driver sends the snapshot in pieces; the core treats them as heartbeats.
 //  - If a quorum is lost for good, an operator can restart the broker set as a new Raft group of
 //    one voter (recover(); docs/adr/0009-recovery-without-a-majority.md).
 #pragma once
@@ -49,9 +49,10 @@ struct HardState {
   MemberId voted_for;  // empty: no vote in `term`
   // Acknowledged bytes may be missing from the log.
   bool recovering = false;
-  // The result of the last recover(), or empty. It overrides memberships with fewer recoveries.
+  // The membership that the last recover() created, or empty. It overrides any membership that has
+  // been through fewer recoveries.
   Membership recovered{};
-  // The group `recovered` excludes this member, so this log may have diverged from the group's.
+  // The broker set was recovered without this member, whose log may therefore have diverged.
   bool given_up = false;
   bool operator==(const HardState&) const = default;
 };
@@ -65,7 +66,7 @@ struct Options {
   std::size_t inflight_max = 256;
   std::int64_t inflight_bytes_max = 16 << 20;
   std::int64_t append_bytes_max = 256 << 10;
-  std::uint64_t seed = 1;  // of the election timeouts
+  std::uint64_t seed = 1;  // seeds the random election timeouts
 };
 
 // Another voter's log positions, as it reported them during an election.
@@ -79,8 +80,8 @@ struct Heard {
 struct Introduction {
   MemberId from;
   Membership group;
-  // The peer has proved that it belongs to the group (libs/raft_transport), or this member has no
-  // group yet and was configured to contact that peer.
+  // True if the transport has verified that the peer belongs to this Raft group, or if this member
+  // has no group yet and was configured to contact the peer.
   bool trusted = false;
 };
 
@@ -88,9 +89,10 @@ struct Introduction {
 class RecordBounds {
  public:
   virtual ~RecordBounds() = default;
-  // Returns the last record end in (from, from + bytes_max], or else the end of the first record.
-  // `from` is a record's start, below the log's end. A file's first record and the padding before
-  // it count as one. Returns nullopt if the bytes must be loaded first; Core::retry() follows.
+  // Returns the end of the last record that ends in (from, from + bytes_max], or of the first
+  // record if that is longer. `from` must be the start of a record. Padding at the end of a file
+  // counts as part of the next record. Returns nullopt if the bytes must first be read from disk;
+  // the implementation calls Core::retry() once they are loaded.
   virtual std::optional<LogPosition> bound(LogPosition from, std::int64_t bytes_max) = 0;
 };
 
@@ -104,10 +106,11 @@ struct InitialLog {
 };
 
 struct Output {
-  std::optional<HardState> save;  // durable before anything below happens
+  // Make this state durable before acting on any other field.
+  std::optional<HardState> save;
   // Truncate the log here. Zero and sync the removed range before writing anything else.
   std::optional<LogPosition> truncate;
-  // Discard the log and restart it at `begin`, with the snapshot that came with the message.
+  // Discard the log, restart it at install->begin, and load the snapshot that the leader sent.
   std::optional<InstallSnapshot> install;
   // Write [from, to) of the Append that was just passed to step() into the log.
   struct Accept {
@@ -116,13 +119,13 @@ struct Output {
   std::optional<Accept> accept;
   // This member leads now: append the term-start record, then call on_term_started().
   bool start_term = false;
-  bool role_changed = false;     // role(), leader() or term()
-  bool commit_advanced = false;  // committed()
-  bool recovered = false;        // caught up with the leader's end, durably
+  bool role_changed = false;     // role(), leader(), term() or accepting() has changed
+  bool commit_advanced = false;  // committed() has grown
+  bool recovered = false;        // this member has caught up and is no longer recovering
   // An Append names only a range, and the driver attaches the bytes. An InstallSnapshot asks the
   // driver to send the member a state snapshot.
   std::vector<Message> messages;
-  // A state that a correct group cannot reach: end the process, the log must not be touched.
+  // Describes a violated Raft invariant. If set, end the process without touching the log.
   std::optional<std::string> fault;
 };
 
@@ -136,14 +139,14 @@ class Core {
   // Checks that the sender is a known member and the numbers are plausible. Returns kCorrupt for a
   // message that no correct member would send.
   Result<void> check(const Message& message) const;
-  // Replaces the list of connected peers. A member that missed a membership change, or has no group
-  // yet, learns from it which senders to accept besides those in its log. An introduction counts
-  // only if it names this member and comes from a known or trusted peer.
+  // Replaces the list of connected peers. The core then accepts messages from members that its own
+  // log does not name yet, as after a missed membership change. An introduction is used only if its
+  // membership includes this member and it comes from a known or trusted peer.
   void set_introductions(const std::vector<Introduction>& introductions);
-  // Begins an election now if this member may; for a group of one at start, and for operators.
+  // Starts an election without waiting for the timeout, if this member may be a candidate.
   void campaign();
 
-  // Events of the local log. A leader reports its new `end` once per loop iteration.
+  // A leader calls this once per loop iteration with the new end of its log.
   void on_appended(LogPosition end);
   // Adds an earlier epoch that was discovered late: a range written by Apache RocketMQ.
   void note_epoch(const Epoch& epoch) { epochs_.add(epoch); }
@@ -153,9 +156,9 @@ class Core {
   // leader at once; pass false if on_durable() follows soon.
   void on_written(LogPosition position, bool answer = true);
   void on_durable(LogPosition position);
-  // Resumes sending once a bound that RecordBounds lacked has been loaded.
+  // Resumes sending after the bytes for which RecordBounds::bound() returned nullopt are loaded.
   void retry();
-  // The snapshot of an Output::install is in place.
+  // Call this after installing the snapshot that Output::install asked for.
   void on_installed();
   // Sets how long the current flush has been running, or 0. Lets a leader detect a hung disk.
   void set_flush_ticks(int ticks) { flush_ticks_ = ticks; }
@@ -170,18 +173,20 @@ class Core {
     return progress.silent_ticks < options_.election_ticks;
   }
 
-  // Whether `next` may be appended as the membership now (kConflict, kUnavailable,
-  // kInvalidArgument).
+  // Checks whether the membership may change to `next` now. Fails with kConflict, kUnavailable or
+  // kInvalidArgument.
   Result<void> may_change(const Membership& next) const;
-  // Transfers leadership to `target`, or to best_target() if it is empty. First the target gets the
-  // whole log and all of it is committed. Meanwhile accepting() is false, for one election timeout
-  // at most. `leaves`: this member is leaving, so even a passive target will do.
-  // kUnavailable: not the leader, or no voter can take over. kConflict: the target should not lead.
+  // Transfers leadership to `target`, or to best_target() if `target` is empty. The leader first
+  // replicates and commits its whole log. Meanwhile accepting() is false, for one election timeout
+  // at most. Set `leaves` if this member must stop leading even if only a passive voter can take
+  // over. Fails with kUnavailable if this member is not the leader or no voter can take over, and
+  // with kConflict if `target` is recovering or passive.
   Result<void> transfer(const MemberId& target, bool leaves = false);
 
-  // Forms a new group `id` with this member's log and this member as its only voter, durable with
-  // the next Output. Use it when a quorum is lost for good, or recovering members wait for a lost
-  // voter. All voters but the `survivors` are excluded.
+  // recover() forms a new Raft group `id` from this member's log, with this member as the only
+  // voter. The next Output persists the change. Use it when a quorum is lost for good, or
+  // recovering members wait for a lost voter. Voters that are not in `survivors` are excluded from
+  // the new group. may_recover() only checks the preconditions. The errors are:
   // kConflict: recovery is not needed, or must start from another member.
   // kInvalidArgument: a survivor is not a voter.
   // kUnavailable: a survivor has not reported its log's end, or an excluded voter was just active.
@@ -193,11 +198,11 @@ class Core {
 
   Output take_output();
 
-  // Builds a message with the current term and start, for the driver to send itself.
+  // Builds a message with this member's term and Options::start, which the caller sends itself.
   Message compose(const MemberId& to, decltype(Message::body) body) const;
   // Returns a leader's heartbeats or a follower's response, for a driver that is too busy to tick.
   std::vector<Message> signs_of_life() const;
-  // Builds the offer for a member that needs a snapshot from this leader.
+  // Builds the InstallSnapshot message for a member that needs a snapshot from this leader.
   InstallSnapshot describe_install() const;
   // Whether this member must replace its log and state with the offered snapshot.
   bool needs(const InstallSnapshot& install) const;
@@ -212,7 +217,8 @@ class Core {
   // Whether appends are allowed: the leader has begun its term and is not transferring leadership.
   bool accepting() const { return leading() && !term_pending_ && transfer_to_.empty(); }
   bool recovering() const { return hard_.recovering; }
-  // Whether, since it started, this member has led or been within inflight_bytes_max of the commit.
+  // Whether this member has, at any time since it started, been the leader or lagged the leader's
+  // commit position by at most inflight_bytes_max.
   bool has_caught_up() const { return has_caught_up_; }
   LogPosition committed() const { return commit_; }
   LogPosition begin() const { return begin_; }
@@ -228,13 +234,14 @@ class Core {
   // The votes of the current election, so that diagnostics can name the missing voters.
   const std::map<MemberId, Ballot>& ballots() const { return ballots_; }
   const MemberId& transfer_target() const { return transfer_to_; }
-  // Recent reports of other voters, while there is no leader.
+  // The log positions that other voters recently reported in elections. Cleared once there is a
+  // leader.
   const std::map<MemberId, Heard>& heard() const { return heard_; }
   bool given_up() const { return hard_.given_up; }
   LogEnd log_end() const { return {epochs_.term_before(end_), end_}; }
 
  private:
-  // election.cc
+  // Defined in election.cc.
   void begin_pre_vote();
   void begin_election(bool transfer);
   void count();
@@ -254,16 +261,16 @@ class Core {
   MemberId best_target(bool leaves) const;
   std::string why_nobody() const;
 
-  // speakers.cc
+  // Defined in speakers.cc.
   bool knows(const MemberId& id) const;
 
-  // recovery.cc
+  // Defined in recovery.cc.
   void note_heard(const MemberId& from, const LogEnd& log, const LogEnd& committed);
   void tick_heard();
   bool holds(const LogEnd& committed) const;
   Result<void> check_survivor(const Member& member, bool survives) const;
 
-  // leading.cc
+  // Defined in leading.cc.
   void on_append_answer(const Message& message, const AppendAnswer& answer);
   void on_append_refusal(const Message& message, const AppendRefusal& refusal);
   void on_install_answer(const Message& message, const InstallAnswer& answer);
@@ -280,7 +287,7 @@ class Core {
   void heartbeat(const MemberId& to, Progress& progress);
   void follow_membership();
 
-  // following.cc
+  // Defined in following.cc.
   void on_append(const Message& message, const Append& append);
   void on_install(const Message& message, const InstallSnapshot& install);
   bool follow(const Message& message);
@@ -297,7 +304,7 @@ class Core {
   void send(const MemberId& to, decltype(Message::body) body);
   void send_with_term(const MemberId& to, Term term, decltype(Message::body) body);
   Message compose_with_term(const MemberId& to, Term term, decltype(Message::body) body) const;
-  void check_invariants();  // invariants.cc
+  void check_invariants();  // defined in invariants.cc
   void save_hard_state();
   void fault(std::string what);
   LogEnd committed_end() const { return {epochs_.term_before(commit_), commit_}; }
@@ -309,7 +316,7 @@ class Core {
   Role role_ = Role::kFollower;
   MemberId leader_;
 
-  // begin_, written_, durable_, commit_ <= end_. invariants.cc checks this and more.
+  // None of these positions exceeds end_.
   LogPosition begin_, end_, written_, durable_, commit_;
   EpochTable epochs_;
   MembershipLog memberships_;
@@ -320,17 +327,17 @@ class Core {
   LogPosition leader_end_;
   bool answer_due_ = false;
   bool has_caught_up_ = false;
-  std::optional<LogPosition> recover_to_;  // see note_leader_end()
+  std::optional<LogPosition> recover_to_;  // a recovering member must catch up to this position
   bool installing_ = false;
   bool passive_ = false;
 
-  // Candidate.
+  // State for elections.
   std::map<MemberId, Ballot> ballots_;
   std::map<MemberId, Heard> heard_;
   int election_elapsed_ = 0;
   int election_timeout_ = 0;
 
-  // Leader.
+  // State that only a leader uses.
   std::map<MemberId, Progress> progress_;
   bool term_pending_ = false;
   LogPosition term_start_;
@@ -345,7 +352,7 @@ class Core {
   std::uint64_t random_;
   Output output_;
 
-  // As of the last check_invariants().
+  // The values that check_invariants() last saw, so that it can detect an illegal change.
   struct Checked {
     Term term;
     MemberId voted_for;

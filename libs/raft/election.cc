@@ -11,8 +11,9 @@
 namespace gantry::raft {
 namespace {
 
-// After a failed leadership transfer, the target is skipped for this many election timeouts: each
-// attempt stalls clients for one. Members of older releases do not report being in maintenance.
+// After a failed leadership transfer, its target is skipped for this many election timeouts,
+// because each failed attempt stalls clients for a whole timeout. The target may, for example, run
+// an older release, which does not report that it is in maintenance.
 constexpr int kShunnedTimeouts = 10;
 
 }  // namespace
@@ -23,7 +24,7 @@ void Core::reset_election_timer() {
 }
 
 // A removed voter may campaign until it knows that its removal is committed, because it may hold
-// records that the others need (thesis, 4.2.2).
+// records that the other members need (Ongaro's Raft thesis, 4.2.2).
 bool Core::may_campaign() const {
   if (installing_) return false;
   return std::ranges::any_of(memberships_.all(), [&](const MembershipLog::Entry& entry) {
@@ -31,7 +32,8 @@ bool Core::may_campaign() const {
   });
 }
 
-// Stickiness: a member with a live leader does not vote, so a returning peer cannot depose it.
+// A member whose leader is alive ignores vote requests, so that a reconnecting peer cannot depose
+// that leader.
 bool Core::follows_live_leader() const {
   if (role_ == Role::kLeader) return true;
   return !leader_.empty() && election_elapsed_ < options_.election_ticks;
@@ -139,7 +141,7 @@ void Core::on_vote_request(const Message& message, const VoteRequest& request) {
   };
   note_heard(message.from, request.log, request.committed);
   if (message.term < hard_.term) return answer(hard_.term, false);
-  if (!request.transfer && follows_live_leader()) return;  // stickiness: send no response
+  if (!request.transfer && follows_live_leader()) return;
   const bool up_to_date = request.log >= log_end();
   if (request.pre) {
     // A pre-vote promises nothing and changes nothing.
@@ -193,7 +195,8 @@ void Core::check_quorum() {
   if (voters < memberships_.current().quorum()) become_follower(hard_.term, {});
 }
 
-// Stricter than answers(), because a transfer to a dead member blocks appends until it times out.
+// Allows a shorter silence than answers(), because a leadership transfer to a dead member blocks
+// appends until the transfer times out.
 bool Core::reachable(const Progress& progress) const {
   return progress.silent_ticks <
          std::max(2 * options_.heartbeat_ticks, options_.election_ticks / 2);
@@ -212,8 +215,9 @@ Result<void> Core::may_lead(const MemberId& id, const Progress& progress) const 
   return {};
 }
 
-// Ranks reachable voters by, in order: willing to lead (required unless the leader `leaves`),
-// nearly caught up, connected for longest, most bytes written.
+// Picks the reachable voter that should take over leadership. The criteria are, in order: it is not
+// passive and has not failed a recent transfer (mandatory unless `leaves`), it is nearly caught up,
+// it has been connected longest, and it has written the most bytes.
 MemberId Core::best_target(bool leaves) const {
   MemberId best;
   std::tuple reached{false, false, std::numeric_limits<int>::min(), LogPosition(-1)};

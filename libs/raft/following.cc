@@ -12,7 +12,8 @@ constexpr std::size_t kRefusalEpochsMax = 64;
 
 }  // namespace
 
-// Accepts the sender as leader. Faults and returns false if this member leads the same term.
+// Accepts the sender as leader. If this member leads the same term, sets Output::fault and returns
+// false.
 bool Core::follow(const Message& message) {
   if (role_ == Role::kLeader && message.term == hard_.term) {
     fault("member " + message.from + " leads term " + std::to_string(hard_.term.v) + " too");
@@ -61,7 +62,7 @@ void Core::on_append(const Message& message, const Append& append) {
 
 void Core::advance_commit_to(LogPosition commit) {
   if (commit <= commit_) return;
-  assert(commit <= matched_);  // beyond it, this log may differ from the leader's
+  assert(commit <= matched_);  // beyond matched_, this log may differ from the leader's
   commit_ = commit;
   memberships_.commit(commit_);
   output_.commit_advanced = true;
@@ -138,15 +139,16 @@ void Core::answer_append() {
   if (has_leader_to_answer()) send(leader_, append_answer());
 }
 
-// Sets the position that a recovering member must reach. The leader must already know of this
-// restart: only then is leader_end >= every position that the member acknowledged before it.
+// Sets the position that a recovering member must reach. It uses only a message that the leader
+// sent after learning of this member's restart. In an older message, `leader_end` could be below a
+// position that the member acknowledged before the restart.
 void Core::note_leader_end(const Message& message, LogPosition leader_end) {
   if (!hard_.recovering || recover_to_ || message.receiver_start != options_.start) return;
   recover_to_ = leader_end;
 }
 
-// Recovery ends at a durable position. Otherwise a crash could lose the bytes again while the
-// `recovering` flag stays cleared on disk.
+// Clears `recovering` once the log is durable up to recover_to_. If the bytes were merely written,
+// a crash could lose them again while the flag stays cleared on disk.
 void Core::note_recovered() {
   if (!hard_.recovering || !recover_to_ || installing_) return;
   LogPosition reached = std::min(written_, durable_);
@@ -168,7 +170,7 @@ bool Core::needs(const InstallSnapshot& install) const {
 void Core::on_install(const Message& message, const InstallSnapshot& install) {
   if (!follow(message) || installing_) return;
   if (install.begin <= commit_) {
-    // The offer is stale: the committed log already reaches the start of the leader's.
+    // The snapshot is not needed: this member has committed up to where the leader's log begins.
     send(message.from, InstallAnswer{commit_});
     return;
   }

@@ -8,8 +8,9 @@
 namespace gantry::raft {
 namespace {
 
-// For this many election timeouts after a member returns, leadership transfers prefer others:
-// clients may still use its old address, and NameServers may not know it yet.
+// After a member restarts or reconnects, it is avoided as a leadership transfer target for this
+// many election timeouts: clients may still use its old address, and NameServers may not know it
+// yet.
 constexpr int kNewTimeouts = 10;
 
 }  // namespace
@@ -105,8 +106,9 @@ void Core::send_append(const MemberId& to, Progress& progress, LogPosition from,
   append.leader_end = end_;
   append.epochs = epochs_.starting_in(from, end);
   append.memberships = memberships_.starting_in(from, end);
-  // Memberships before the newest committed one are not kept, so a lagging follower gets that one
-  // ahead of its record. With an older one, it could win an election without the current voters.
+  // Send a lagging follower the newest committed membership even before its log reaches that
+  // record. With an obsolete membership, the follower could win an election without the current
+  // voters.
   const MembershipLog::Entry& newest = memberships_.all().front();
   if (newest.start >= end && newest.end.v > 0) append.memberships.push_back(newest);
   progress.sent(end);
@@ -137,12 +139,13 @@ InstallSnapshot Core::describe_install() const {
   for (const Epoch& epoch : epochs_.all()) {
     if (epoch.start < begin_) install.epochs.push_back(epoch);
   }
-  // The newest membership that is committed: the others follow with the log.
+  // Send the newest committed membership. Uncommitted memberships arrive later, with the log.
   install.membership = memberships_.all().front();
   return install;
 }
 
-// Marks the sender as active. Returns null for a non-member, or if it has restarted since sending.
+// Marks the sender as active and returns its Progress. Returns null if the sender is not a member,
+// or has restarted since it sent the message.
 Progress* Core::progress_of(const Message& message) {
   const auto it = progress_.find(message.from);
   if (it == progress_.end() || message.start < it->second.start) return nullptr;
@@ -232,9 +235,10 @@ LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) 
   return quorum_position(std::move(positions), membership.quorum());
 }
 
-// Under ASYNC_FLUSH a member can lose a written membership record, and then votes by the old one.
-// So a membership commits only once it is durable on a quorum of its voters. Until then, earlier
-// records that are merely written need a quorum of the previous voters.
+// Under ASYNC_FLUSH, a power failure can erase a written membership record, and the member would
+// then count votes by the previous membership. So a membership commits only once it is durable on a
+// quorum of its voters. Until then, earlier records that are written but not durable need a quorum
+// of the previous voters.
 LogPosition Core::committable() const {
   const Membership& newest = memberships_.current();
   if (mode_ == CommitMode::kDurable) return quorum_reached(mode_, newest);
@@ -253,7 +257,8 @@ LogPosition Core::committable() const {
 void Core::advance_commit() {
   if (role_ != Role::kLeader || term_pending_) return;
   const LogPosition position = committable();
-  // Only this term's records commit by counting replicas; earlier ones follow (Raft, 5.4.2).
+  // Only records of the current term commit by counting replicas. Records of earlier terms commit
+  // along with them (Raft paper, 5.4.2).
   if (position <= commit_ || position <= term_start_) return;
   const bool membership_pending = memberships_.pending(commit_);
   assert(position <= end_);

@@ -2,8 +2,8 @@
 // The leader's replication state and flow control for one other member.
 //
 //   probe:     the point where the logs diverge is unknown; one append is in flight at a time
-//   replicate: appends are pipelined within a window, which a rejection shrinks to one append
-//              and responses widen again
+//   replicate: several appends are in flight; a rejection lowers the limit to one append,
+//              and acknowledgements raise the limit again
 //   snapshot:  the log that the member needs was trimmed; a state snapshot is in flight
 #pragma once
 
@@ -31,8 +31,8 @@ class Progress {
   // Records a response's positions, which only grow. Returns true if any changed.
   bool acknowledged(LogPosition matched, LogPosition written, LogPosition durable);
   void probe(LogPosition next);
-  // Like probe(), but also shrinks the window. Resending a full window after each rejection would
-  // saturate a network that reorders messages.
+  // Like probe(), but also lowers the limit on appends in flight. Resending all appends after each
+  // rejection would saturate a network that reorders messages.
   void refused(LogPosition next);
   void snapshot() { state_ = State::kSnapshot; }
   // Call when the member reports progress in receiving the snapshot.
@@ -48,13 +48,15 @@ class Progress {
   bool probing() const { return state_ == State::kProbe && probe_sent_; }
 
   bool active = false;      // has responded since the last quorum check
-  int silent_ticks = 0;     // since its last response
-  bool recovering = false;  // does not count for commits
-  bool passive = false;     // leads only if nobody else can
-  int shunned_ticks = 0;    // > 0: failed a recent leadership transfer, so it is skipped
-  int new_ticks = 0;        // > 0: returned recently, so other transfer targets are preferred
+  int silent_ticks = 0;     // ticks since the member's last response
+  bool recovering = false;  // if true, the member's positions do not count toward commits
+  bool passive = false;     // the member is in maintenance, and leads only if no other can
+  // Ticks for which the member is still skipped as a target, after a failed leadership transfer.
+  int shunned_ticks = 0;
+  // Ticks for which leadership transfers still prefer others, after the member has reconnected.
+  int new_ticks = 0;
   std::uint64_t start = 0;  // the highest Options::start seen from the member
-  bool commit_told = true;  // the current commit position has been sent to it
+  bool commit_told = true;  // the member has been sent the current commit position
 
   // Call once per tick. Returns true if data in flight has made no progress for `ticks`.
   bool unanswered(int ticks);

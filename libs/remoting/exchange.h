@@ -22,7 +22,7 @@ struct Answered {
   std::int32_t request_code = 0;
   std::int32_t response_code = 0;
   bool oneway = false;
-  std::int64_t us = 0;  // since its handler began
+  std::int64_t us = 0;  // microseconds since the request's handler began
 };
 
 // Shared by all exchanges of a server.
@@ -68,7 +68,8 @@ class LateReply {
 
 class Exchange {
  public:
-  // `side_port`: the request arrived on the server's second port.
+  // `side_port` is true if the request arrived on the server's second port (RocketMQ's VIP
+  // channel).
   Exchange(const ExchangeHooks& hooks, net::Connection& connection,
            const protocol::CommandView& request, bool side_port = false)
       : hooks_(hooks), connection_(connection), request_(request), side_port_(side_port) {}
@@ -77,12 +78,13 @@ class Exchange {
   net::Connection& connection() const { return connection_; }
   bool side_port() const { return side_port_; }
 
-  // Call exactly one of these. Nothing is sent for a one-way request.
+  // A handler must call exactly one of reply(), reply_body() and late(). No response is sent for a
+  // one-way request.
   void reply(protocol::Command response);
   void reply(Result<protocol::Command> response);
   void reply(protocol::ResponseCode code);
   void reply(protocol::ResponseCode code, Cause cause, std::string remark);
-  void reply_body(std::string_view body);  // success, no fields
+  void reply_body(std::string_view body);  // responds with SUCCESS and no header fields
   LateReply late() const { return {hooks_, connection_.id(), request_, began_us_}; }
 
   // Starts timing the handler. Without this call, ExchangeHooks::answered does not run; the send
@@ -101,7 +103,8 @@ class Exchange {
   static void tell(const ExchangeHooks& hooks, std::int64_t began_us, Answered answered);
 };
 
-// SYSTEM_BUSY for kBusy, SYSTEM_ERROR for everything else; the message is the remark.
+// Builds a SYSTEM_BUSY response for kBusy, and a SYSTEM_ERROR response for any other error. The
+// error's message becomes the remark.
 protocol::Command error_response(const Error& error);
 
 protocol::Command response(protocol::ResponseCode code);

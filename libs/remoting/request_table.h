@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Maps request codes to handlers: one row holds all that a server knows about a code. Filters
-// run before the handler, in the order of the list. There is one table per server, on its shard.
+// Maps request codes to handlers, with one Row per code. A request passes through the filters, in
+// order, before it reaches its handler. Each server has one table, which it uses on its shard.
 //
 // `Services` holds the dependencies of handlers and filters. Filters read a row's `Traits`.
 #pragma once
@@ -28,7 +28,8 @@ struct Row {
   void (*handle)(Services&, Exchange&);
   Traits traits{};
   bool measures_itself = false;  // the handler records its own latency
-  bool is_list = false;          // its work grows with a whole table: see ListQueue
+  // The request lists a whole table, such as all topics, so ListQueue throttles it.
+  bool is_list = false;
 };
 
 // Adapts a handler that returns its response (Command or Result<Command>).
@@ -68,7 +69,8 @@ class RequestTable {
   // Returns false to stop the request: the filter has responded, or has arranged for a response.
   using Filter = bool (*)(Services&, const Row&, Exchange&);
 
-  // All arguments must outlive the table. If `lists` is null, list requests are never queued.
+  // All arguments must outlive the table. If `lists` is null, requests with Row::is_list are served
+  // at once instead of being throttled.
   RequestTable(Services& services, std::span<const Filter> filters,
                std::initializer_list<std::span<const Row>> families, ListQueue* lists)
       : services_(services), filters_(filters), lists_(lists) {

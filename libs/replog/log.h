@@ -8,7 +8,8 @@
 //   LogDriver: written, durable -> commit_to()
 //   LogListener::apply() for each committed record, then on_committed()
 //
-// A follower begins with accept() instead. Readers never see uncommitted records. Log shard only.
+// On a follower, accept() replaces reserve() and publish(). Readers never see uncommitted records.
+// Use the log only on its shard.
 #pragma once
 
 #include <cstdint>
@@ -62,7 +63,7 @@ class LogListener {
   virtual void on_committed(LogPosition committed) = 0;
 };
 
-// Hears of the log's progress, and decides what to commit. It owns or outlives the log.
+// Is notified of the log's progress, and decides what to commit. It owns or outlives the log.
 class LogDriver {
  public:
   virtual ~LogDriver() = default;
@@ -76,20 +77,22 @@ class LogDriver {
 
 struct LogOptions {
   std::string commit_log_directory;
-  std::string raft_directory;  // hard state and checkpoint
+  std::string raft_directory;  // holds the hard state file and the checkpoint file
   std::int64_t file_bytes = 1LL << 30;
   FlushMode flush_mode = FlushMode::kAsync;       // for the terms that this member leads
-  std::chrono::milliseconds flush_interval{500};  // ASYNC_FLUSH
+  std::chrono::milliseconds flush_interval{500};  // time between syncs under ASYNC_FLUSH
   std::size_t tail_cache_bytes = 128U << 20;
   std::size_t block_cache_bytes = 16U << 20;
   std::int64_t uncommitted_bytes_max = 64 << 20;
   std::int64_t record_bytes_max = 8 << 20;  // limits only new records
-  // Stored records may date from a higher limit, or come from a leader that has one.
+  // The size limit for existing records. It can exceed record_bytes_max, because a record may have
+  // been written under a higher limit, here or on another leader.
   std::int64_t stored_bytes_max() const {
     return std::max<std::int64_t>(record_bytes_max, 17 << 20);
   }
-  bool recreates_files = false;  // see LogFiles::Options
-  // A single member does not start if it has lost stored records after this position.
+  // If true, open() fills short and missing log files with zeros, so that they can be repaired.
+  bool recreates_files = false;
+  // The only voter of a broker set refuses to start if it has lost records after this position.
   LogPosition accepted_loss_end{INT64_MAX};
   std::string new_member_uuid = make_member_uuid();  // used only if the store is new
   // Ends the process after a failed write or sync, or a record that cannot be applied. It must not
@@ -102,15 +105,17 @@ struct RecoveredLog {
   ScanResult scan;
   LogPosition committed;
   raft::MembershipLog memberships;
-  // Why bytes that this member has acknowledged may be missing from its log; empty: none can be.
+  // Explains why acknowledged bytes may be missing from the log. Empty if no loss is possible.
   std::string loss;
 };
 
 enum class AppendKind : std::uint8_t {
   kMessage,
-  kStoredAgain,  // accepted earlier, possibly under a higher size limit
-  kRelocated,    // moved so that its file can be deleted; allowed even if the disk is full
-  kInternal,     // may use the reserve file
+  kStoredAgain,  // a copy of a stored message, which may exceed the current size limit
+  // A record that is copied so that its old file can be deleted. Allowed even if the disk is full.
+  kRelocated,
+  // A record of the broker itself. On a full disk, it may use a log file that is kept in reserve.
+  kInternal,
 };
 
 struct Reservation {
@@ -119,7 +124,7 @@ struct Reservation {
   char* data = nullptr;
 };
 
-// `const Log&` is the reading view, and LogAppender the appending one.
+// Code that only reads takes a `const Log&`. Code that appends messages takes a LogAppender.
 class Log final : public CommandLog, private runtime::IterationHook {
  public:
   Log(runtime::Loop& loop, io::FileSystem& fs, LogOptions options, Clock& clock);
@@ -128,16 +133,18 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // --- start, in this order ---------------------------------------------------------------------
   // Opens files, hard state and checkpoint.
   Result<void> open();
-  bool created() const { return created_; }  // the store was empty of Gantry's files
+  bool created() const { return created_; }  // true if open() found no Gantry files
   const std::optional<Checkpoint>& last_checkpoint() const { return checkpoint_->value(); }
-  // Call it after the checkpoint of a clean stop.
+  // Removes the WriteMark, which detects lost writes after a crash. Call this during a clean stop,
+  // after saving the checkpoint.
   void remove_write_mark() { mark_.remove(fs_); }
   TruncatedTail& truncated_tail() { return truncated_tail_; }
-  // Verifies the log from `from` on, truncates a torn tail, and replays the committed records to
-  // `listener`. Those are the records below `known_committed`, and all that this member wrote as
-  // the only voter. `epochs` and `membership` come from the snapshot, or from the set's formation.
-  // Damage that valid records follow is reported, and a member with peers truncates there. Records
-  // before `indexed` are already in the state and the queues, so readers notice damage in them.
+  // Verifies the log from `from` on, truncates a partly written last record, and replays the
+  // committed records to `listener`. A record counts as committed if it is below `known_committed`,
+  // or if this member wrote it as the only voter. `epochs` and `membership` come from the snapshot,
+  // or from when the broker set was formed. Corruption in the middle of the log is reported, and a
+  // member with peers truncates the log there. Records before `indexed` are already in the state
+  // and the consume queues, so corruption in them is left for readers to detect.
   Result<RecoveredLog> recover(LogPosition from, EpochTable epochs,
                                raft::MembershipLog::Entry membership, LogPosition known_committed,
                                LogListener& listener, LogPosition indexed = LogPosition(0));
@@ -149,24 +156,26 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // Reserves the final position of one record. Fails with kDiskFull, kBusy (too many uncommitted
   // bytes), kUnavailable (not leading, or stopping) or kInvalidArgument (size > record_bytes_max).
   Result<Reservation> reserve(std::size_t size, AppendKind kind = AppendKind::kMessage);
-  // Success: reserve() will accept records of `total` bytes that are appended right now, none of
-  // them larger than `largest`. The errors are those of reserve().
+  // Checks that reserve() would now accept several records of `total` bytes in all, of which the
+  // largest has `largest` bytes. Fails with the same errors as reserve().
   Result<void> ensure_capacity(std::size_t largest, std::size_t total,
                                AppendKind kind = AppendKind::kMessage);
   void publish(const Reservation& reservation);
   std::int64_t store_time_ms() const { return store_clock_.now_ms(); }
-  // Before a caller steps this clock, it must log the size of the step (storage::StoreTime).
+  // Before making this clock jump, the caller must append a record with the size of the jump, as
+  // storage::StoreTime does.
   StoreClock& store_clock() { return store_clock_; }
   const StoreClock& store_clock() const { return store_clock_; }
   void append_command(std::string body, Done done) override;
   const protocol::RecordHost& store_host() const { return store_host_; }
 
-  // --- driving ----------------------------------------------------------------------------------
-  // Returns the last record end in (from, from + bytes_max], or else the end of the first record. A
-  // blank counts as part of the next record. Returns nullopt if the tail cache lacks the range.
+  // --- replication ------------------------------------------------------------------------------
+  // Returns the end of the last record that ends in (from, from + bytes_max], or of the first
+  // record if that is longer. Padding at the end of a file counts as part of the next record.
+  // Returns nullopt if the range is not in the tail cache.
   std::optional<LogPosition> bound_in_memory(LogPosition from, std::int64_t bytes_max) const;
-  // Collects [from, to) from the tail cache for replication; a blank is sent as its first 8 bytes.
-  // The slices are valid until the next call.
+  // Collects [from, to) from the tail cache for replication. Of the padding at the end of a file,
+  // only the first 8 bytes are included. The slices are valid until the next call.
   void collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
   HardStateFile& hard_state() { return *hard_state_; }
   const LogFiles& files() const { return *files_; }
@@ -176,7 +185,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // --- positions --------------------------------------------------------------------------------
   LogPosition begin() const { return files_->begin(); }
   LogPosition files_end() const { return files_->end(); }
-  LogPosition end() const { return end_; }  // appended
+  LogPosition end() const { return end_; }  // includes records that are not written yet
   LogPosition written() const { return written_; }
   LogPosition durable() const { return durable_; }
   LogPosition committed() const { return applied_; }  // committed and applied here
@@ -203,11 +212,11 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // *would_block if the record is not in memory or is being repaired: fetch() it and ask again.
   Result<protocol::RecordView> read_record(LogPosition position, std::size_t size,
                                            bool* would_block) const;
-  // The same for a record that is followed by others up to `run_end`, which will be read next.
-  // Reads nothing outside that run. *would_block: fetch() the record or its runs.
+  // Like read_record(), for a caller that will next read the adjacent records up to `run_end`. It
+  // reads no bytes outside that range. If it sets *would_block, call fetch() and try again.
   Result<protocol::RecordView> read_in_run(Run record, LogPosition run_end,
                                            bool* would_block) const;
-  // A hint that this record will be read soon. It only concerns the caches of the processor.
+  // Loads a record that will be read soon into the CPU cache. Does no disk I/O.
   void prefetch(LogPosition position, std::size_t size) const;
   // A range that a reader must fetch(), because it is not in memory.
   struct Missing {
@@ -224,7 +233,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
                                                  std::optional<Missing>* missing) const;
   void fetch(LogPosition position, std::size_t size, LogReader::Retry retry) const;
   void fetch(RunsToFetch runs, LogReader::Retry retry) const;
-  // Runs `work` on the thread that waits for the disk, then posts `then`.
+  // Runs `work` on the thread for blocking disk reads, and afterwards `then` on the log's shard.
   void run_cold(std::move_only_function<void()> work, LogReader::Retry then) const {
     reader_->run_cold(std::move(work), std::move(then));
   }
@@ -240,7 +249,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // --- repairs ----------------------------------------------------------------------------------
   // `repair` is notified of failed reads. It may be null.
   void set_repair(LogRepair* repair) { repair_ = repair; }
-  // The next read of the range goes to the file.
+  // Drops [from, to) from the caches, so that the next read of it goes to the file.
   void forget_cached(LogPosition from, LogPosition to) const;
   // Adds a file of zeros before begin(), in place of one that was lost. Blocks.
   Result<void> prepend_file() { return files_->prepend(); }
@@ -260,7 +269,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<void> save_checkpoint(const Checkpoint& checkpoint) {
     return checkpoint_->save(checkpoint);
   }
-  Result<std::int64_t> trim(LogPosition position);  // deletes whole files below
+  // Deletes the log files that lie entirely below `position`.
+  Result<std::int64_t> trim(LogPosition position);
   // Writes and syncs all records, and notifies the driver. It blocks. Afterwards the log is
   // read-only.
   Result<void> stop();
@@ -268,7 +278,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   struct Stats {
     std::uint64_t records = 0, bytes = 0, writes = 0, corrupt_reads = 0;
     Durations syncs;
-    Durations commits;  // from the leader's write to its application, per loop iteration
+    // Time from the leader's write of a batch of records until the batch is applied.
+    Durations commits;
   };
   Stats stats() const;
   const TailCache& tail_cache() const { return cache_; }
@@ -279,7 +290,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // --- consensus: only the Replica may call these -----------------------------------------------
   friend class Replica;
   struct TermBegin {
-    LogPosition start, end;  // they enclose the term-start record and any blank before it
+    // The range of the term-start record, including any end-of-file padding before it.
+    LogPosition start, end;
   };
   // Appends the term-start record, and allows appends from then on.
   Result<TermBegin> begin_term(Term term, const protocol::RecordHost& store_host,
@@ -306,11 +318,12 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
                                      std::optional<Missing>* missing) const;
   void open_readers();
-  // Reports that no valid record was found there. True: the reader must wait for a repair.
+  // Reports that the range holds no valid record. Returns true if the reader must wait for a
+  // repair.
   bool awaits_repair(LogPosition position, std::size_t size) const;
   LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry) const;
   void on_iteration_end() override;
-  // `ahead`: bytes that will be appended before this record.
+  // `ahead` is the number of bytes that will be appended before this record.
   Result<void> admit(std::size_t size, std::int64_t ahead, AppendKind kind) const;
   Result<void> roll(AppendKind kind);
   void write_pending();
@@ -356,8 +369,9 @@ class Log final : public CommandLog, private runtime::IterationHook {
 
   WriteMark mark_;
   std::int64_t run_ = 0;
-  std::optional<LogPosition> marked_end_;  // left by the last process, in this boot
-  bool mark_is_ahead_ = false;             // the log ends before marked_end_
+  // How far the previous process had written the log, if the machine has not rebooted since.
+  std::optional<LogPosition> marked_end_;
+  bool mark_is_ahead_ = false;  // the log ends before marked_end_
   bool created_ = false, same_boot_ = false, leading_ = false, accepting_ = false;
   bool stopping_ = false;
   bool disk_full_ = false;
@@ -366,10 +380,12 @@ class Log final : public CommandLog, private runtime::IterationHook {
   std::unique_ptr<runtime::TaskRunner> upkeep_;
   // applied_ <= min(committed_, written_) and durable_ <= written_ <= end_
   LogPosition end_, written_, durable_, committed_, applied_;
-  LogPosition sync_asked_;         // a sync up to here has been requested
-  LogPosition flush_to_;           // end of the last membership record, which is always synced
-  std::uint64_t truncations_ = 0;  // a sync that began before a truncation is ignored
-  CommitQueue<std::int64_t> uncommitted_;  // the leader's write times, in microseconds
+  LogPosition sync_asked_;  // a sync up to here has been requested
+  LogPosition flush_to_;    // end of the last membership record, which is always synced
+  // Counts truncations, so that a sync that began before the last one can be ignored.
+  std::uint64_t truncations_ = 0;
+  // When the leader wrote each uncommitted batch, in microseconds; used for Stats::commits.
+  CommitQueue<std::int64_t> uncommitted_;
   std::int64_t last_store_time_ms_ = 0;
   mutable StoreClock store_clock_;  // reading the time advances it
   CommitQueue<Done> commands_;

@@ -15,7 +15,8 @@ class RaftStatus {
   const raft::Membership& membership() const { return core_.membership(); }
   Term term() const { return core_.term(); }
   raft::Role role() const { return core_.role(); }
-  // An elected member may decide only after its term's first record is applied.
+  // True as soon as this member wins the election. It accepts writes only later, once the first
+  // record of its term is applied.
   bool is_elected() const { return core_.leading(); }
   bool is_transferring_leadership() const { return !core_.transfer_target().empty(); }
   bool recovering() const { return core_.recovering(); }
@@ -27,9 +28,10 @@ class RaftStatus {
     raft::MemberId id;
     LogPosition written;
     std::int64_t lag_bytes = 0;
-    bool is_live = false;  // it replicates and responds, and is neither recovering nor passive
+    // The follower receives appends and responds, and is neither recovering nor in maintenance.
+    bool is_live = false;
   };
-  // Only a leader knows its followers.
+  // Returns an empty list unless this member is the leader.
   std::vector<Follower> followers() const {
     std::vector<Follower> all;
     for (const auto& [id, progress] : core_.progress()) {

@@ -22,8 +22,9 @@ Error not_leading() {
   return {ErrorCode::kUnavailable, "this member is not the leader of its broker set any more"};
 }
 
-// Whether the message helps elect a leader that lacks this member's truncated tail. If all members
-// are recovering, an election needs every vote, so ignoring the message prevents that loss.
+// Whether the message would help elect a leader that lacks the records which this member truncated
+// at start-up because of corruption. If all members are recovering, an election needs every vote,
+// so ignoring the message keeps those records from being lost for good.
 bool elects_without_truncated_records(const raft::Message& message, Log& log) {
   if (const auto* request = std::get_if<raft::VoteRequest>(&message.body)) {
     return log.truncated_tail().exceeds(request->log.end);
@@ -172,7 +173,8 @@ void Replica::on_written(LogPosition written) {
   process();
 }
 
-// The core must know the log's true end before it decides, including this iteration's appends.
+// Reports new appends to the core, which must know the log's current end before it handles any
+// other event.
 void Replica::tell_appended() {
   if (core_->leading() && leading_ && log_.end() > core_->end()) core_->on_appended(log_.end());
 }
@@ -199,7 +201,8 @@ void Replica::on_trimmed(LogPosition begin) {
 std::optional<LogPosition> Replica::bound(LogPosition from, std::int64_t bytes_max) {
   if (const auto in_memory = log_.bound_in_memory(from, bytes_max)) return in_memory;
   if (const auto loaded = catch_up_->bound(from)) return loaded;
-  if (from >= log_.written()) return std::nullopt;  // written when this loop iteration ends
+  // The bytes cannot be read from the file until they are written, at the end of this iteration.
+  if (from >= log_.written()) return std::nullopt;
   catch_up_->fetch(from, log_.written(), log_.epochs(), [this] {
     core_->retry();
     process();
@@ -213,8 +216,8 @@ Result<LogRange> Replica::check_append(const raft::Message& message, raft::Appen
   auto range =
       verify_range(bytes, append.from, append.to, log_.file_bytes(), append.epochs, apache_before);
   if (!range) return range;
-  // Memberships inside the range are taken from the verified records, not from the header. One
-  // beyond the range is the leader's newest committed membership, and is kept.
+  // Take memberships inside the appended range from the verified records, not from the message's
+  // header. Keep a header entry beyond the range: it is the leader's newest committed membership.
   std::erase_if(append.memberships,
                 [&](const raft::MembershipLog::Entry& entry) { return entry.start < append.to; });
   append.memberships.insert(append.memberships.begin(), range->memberships.begin(),
@@ -229,7 +232,8 @@ void Replica::receive(raft::Message message, std::string_view bytes) {
   if (stopped_ || !core_) return;
   // Validate first, so that an invalid message cannot allocate disk space.
   if (const auto counts = core_->check(message); !counts) {
-    // A joining member does not warn: appends can arrive just before the hello that names it.
+    // A joining member does not warn, because the leader's appends can arrive just before the
+    // handshake that announces the new membership.
     if (formed() && news_.is_new("member " + message.from, counts.error().message)) {
       kLog.warn("ignoring a message from member {}: {}", message.from, counts.error().message);
     }
@@ -271,8 +275,9 @@ void Replica::receive_repair(const raft::MemberId& sender, const RepairMessage& 
   if (!stopped_ && repair_) repair_->receive(sender, message, bytes);
 }
 
-// Handles a whole snapshot, an offer of pieces, or one piece. The core sees an InstallSnapshot only
-// if it is complete, stale or not needed. The rest only tells it that the leader is alive.
+// Handles a whole snapshot, the announcement of a snapshot that comes in pieces, or one piece. The
+// core receives an InstallSnapshot only if the snapshot is complete, stale or not needed. Otherwise
+// it receives a SnapshotPiece, which it treats as a heartbeat.
 void Replica::receive_snapshot(raft::Message message, std::string_view bytes) {
   std::optional<raft::SnapshotId> offered;
   if (const auto* install = std::get_if<raft::InstallSnapshot>(&message.body)) {
@@ -333,7 +338,7 @@ void Replica::change_membership(const raft::Membership& next, Done done) {
   process();
 }
 
-// --- carrying out -----------------------------------------------------------------------------
+// --- executing the core's output --------------------------------------------------------------
 
 void Replica::process(const LogRange* range, const io::Spool* snapshot) {
   if (processing_) {
@@ -392,7 +397,7 @@ void Replica::save(const raft::HardState& hard) {
   state.recovering = hard.recovering;
   state.recovered = hard.recovered;
   state.given_up = hard.given_up;
-  // A member that cannot remember its vote must not give one.
+  // A member that cannot persist its vote could vote twice in one term, so it must exit.
   if (const auto saved = log_.hard_state().save(state); !saved) {
     log_.die("writing term and vote failed", saved.error());
   }
@@ -418,7 +423,9 @@ void Replica::end_term() {
   leading_ = false;
   const bool was_ready = std::exchange(term_ready_, false);
   kLog.info("this member is no longer the leader");
-  finish_changes();  // first, because the commit of its own removal may be ending this term
+  // Report committed membership changes before failing the rest: the term may be ending because
+  // this leader's own removal was committed.
+  finish_changes();
   log_.end_term(not_leading());
   for (PendingChange& change : std::exchange(changes_, {})) {
     change.done(std::unexpected(not_leading()));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the Raft core to the log, the transport and a clock. It executes the core's output in
-// this order: persist the hard state, truncate, write, send, commit. A single broker runs the same
-// code.
+// this order: persist the hard state, truncate, write, send, commit. A broker without replicas also
+// uses this class, as a Raft group of one.
 //
 // Owned by the broker's storage, one per log; log shard only.
 #pragma once
@@ -32,13 +32,16 @@ namespace gantry::replog {
 class LogRepair;
 
 struct ReplicaOptions {
-  protocol::RecordHost store_host;  // goes into the records of this member's terms
-  LogPosition apache_from{-1};      // see Log::begin_term, for the first term only
+  protocol::RecordHost store_host;  // the broker address in records that this member appends
+  // If not negative, Apache RocketMQ wrote the log from this position on. The first term that this
+  // member leads records that range as an epoch of its own.
+  LogPosition apache_from{-1};
   // A short tick gives election timeouts many different values, so that two members seldom stand
   // for election at the same moment.
   std::chrono::milliseconds tick{25};
   std::chrono::milliseconds heartbeat{100};
-  std::chrono::milliseconds election_timeout{1000};  // 1 to 2 times this
+  // The actual timeout is random, between 1 and 2 times this value.
+  std::chrono::milliseconds election_timeout{1000};
   std::int64_t append_bytes_max = 256 << 10;
   std::int64_t inflight_bytes_max = 16 << 20;
   CatchUpReader::Options catch_up;
@@ -64,7 +67,7 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   void receive_repair(const raft::MemberId& sender, const RepairMessage& message,
                       std::string_view bytes);
 
-  // See raft::Core.
+  // Tells the core which peers are connected, and which membership each has announced.
   void set_introductions(const std::vector<raft::Introduction>& introductions) {
     if (core_) core_->set_introductions(introductions);
   }
@@ -73,15 +76,17 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   // often, so that the other members hold no election.
   void send_due_heartbeats();
 
-  // Transfers leadership; see raft::Core.
+  // Transfers leadership. The arguments and errors are those of raft::Core::transfer().
   Result<void> transfer(const raft::MemberId& target, bool leaves = false);
-  // `done` runs when the new membership is committed, or with the reason why it is not.
+  // `done` runs when the new membership is committed, or with an error if the change fails.
   void change_membership(const raft::Membership& next, Done done);
-  // Recovers without a majority (see raft::Core). On return, that is durable and a term has begun.
+  // Restarts a broker set that has lost its quorum, with this member as the only voter. On return,
+  // the new membership is durable and a term has begun.
   Result<void> recover(const std::vector<raft::MemberId>& survivors);
-  // See raft::Core. Durable when it returns.
+  // Durably records that the broker set was recovered as `newer`, without this member. Returns
+  // false if nothing changed.
   bool give_up(const raft::Membership& newer);
-  // See raft::Core.
+  // A passive member (in maintenance) votes, but leads only if no other member can.
   void set_passive(bool passive);
   // Sets the first membership of a broker set whose stores are all empty, valid from position 0.
   Result<void> form(const raft::Membership& membership);
@@ -95,25 +100,23 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   // Null if no leader is known.
   const raft::Member* leader() const;
   Log& log() { return log_; }
-  LogRepair& repair() { return *repair_; }  // from start() on
+  LogRepair& repair() { return *repair_; }  // valid only after start()
   // Returns nullopt unless this leader is sending a snapshot to the member.
   std::optional<SnapshotSender::Progress> snapshot_progress(const raft::MemberId& to) const {
     return snapshots_ ? snapshots_->progress(to) : std::nullopt;
   }
 
   struct Stats {
-    std::uint64_t elections = 0;       // in which this member was a candidate
+    std::uint64_t elections = 0;       // elections in which this member was a candidate
     std::uint64_t leader_changes = 0;  // as observed by this member
   };
   const Stats& stats() const { return stats_; }
 
-  // LogDriver
   void on_written(LogPosition written) override;
   void on_durable(LogPosition durable) override;
   void on_applied(LogPosition applied) override;
   void on_trimmed(LogPosition begin) override;
 
-  // raft::RecordBounds
   std::optional<LogPosition> bound(LogPosition from, std::int64_t bytes_max) override;
 
  private:

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The replicated tables of a broker set: topics, groups, consumer offsets, delay progress, timers,
-// queue locks, subscriptions, open transactions, messages taken by POP, lite topics, users, steps
-// of the clock, epochs, trim position and feature level. They change only by applying committed
-// records in log order, so members at the same position hold equal tables (equal digest()).
+// The replicated tables of a broker set, such as topics, consumer groups, offsets, timers, open
+// transactions and users. They change only by applying committed records in log order, so members
+// at the same position hold equal tables and have the same digest().
 //
 // Owned by the broker, one per broker set member, used on the log shard only. Applying reads no
 // clock, no randomness and no file.
@@ -54,21 +53,21 @@ class Snapshot;
 
 class StateMachine {
  public:
-  // Notified after a record has been applied, on the log shard, in the order of registration. A
-  // deleted topic or group is in `names` and no longer in its table. Must not change the state
-  // machine.
+  // Listeners are notified after a record has been applied, on the log shard, in the order of
+  // registration. `names` also includes topics or groups that were just deleted. A listener must
+  // not change the state machine.
   class Listener {
    public:
     virtual ~Listener() = default;
     virtual void on_topics_changed(std::span<const std::string> /*names*/) {}
     virtual void on_groups_changed(std::span<const std::string> /*names*/) {}
-    // Offsets were removed; an empty name means any.
+    // Consumer offsets were removed. An empty `group` or `topic` is a wildcard.
     virtual void on_offsets_removed(std::string_view /*group*/, std::string_view /*topic*/) {}
     // The offsets of these topics, or lite topics, were removed from every group.
     virtual void on_topics_forgotten(const TopicNames& /*names*/) {}
     virtual void on_trim(LogPosition /*position*/) {}
     virtual void on_feature_level(std::int32_t /*level*/) {}
-    // The digest that the leader had at `own.position` has been compared with this member's.
+    // Reports this member's state digest and the leader's digest, both taken at `own.position`.
     virtual void on_state_compared(const StateDigest& /*own*/, std::uint64_t /*leaders*/) {}
     // Everything may have changed: a snapshot was loaded or an import applied.
     virtual void on_reload() {}
@@ -80,7 +79,7 @@ class StateMachine {
     kAlreadyApplied,  // record_end <= applied(): nothing was changed
   };
 
-  // `supported_level`: the highest feature level this build understands (tests give others).
+  // `supported_level` is the highest feature level that can be applied. Only tests override it.
   explicit StateMachine(std::int32_t supported_level = kSupportedFeatureLevel);
   StateMachine(const StateMachine&) = delete;
   StateMachine& operator=(const StateMachine&) = delete;
@@ -89,16 +88,17 @@ class StateMachine {
   void add_listener(Listener* listener);
   void remove_listener(Listener* listener);
 
-  // Encoding a snapshot or digest can take long, so it runs `call` periodically, if one is set.
-  // `call` must not change the state.
+  // Sets a callback that runs periodically while a snapshot or digest is encoded, which can take
+  // long. `call` must not change the state.
   void while_encoding(std::function<void()> call) { while_encoding_ = std::move(call); }
 
-  // Applies a command record's body. kUnsupported: the command needs a newer Gantry (both levels
-  // are in the message); kCorrupt: not a command. After any error the member must stop applying.
+  // Applies a command record's body. Fails with kUnsupported if the command needs a higher feature
+  // level than this build supports, and with kCorrupt if the body is not a command. After any
+  // error, the member must stop applying records.
   Result<void> apply(LogPosition record_end, std::string_view command_body);
 
-  // Applies a record that delivers the message at `next` - 1 of a delay level. The caller checks
-  // that level >= 1 and next >= 1.
+  // Applies a record that delivers the delayed message at offset `next` - 1 in the queue of delay
+  // level `level`. Requires level >= 1 and next >= 1.
   StepResult apply_delay_step(LogPosition record_end, std::int32_t level, QueueOffset next);
 
   // Applies a record that delivers this timer.
@@ -106,13 +106,13 @@ class StateMachine {
   // Applies a record that relocates the timer stored at `position`.
   StepResult apply_timer_move(LogPosition record_end, LogPosition position);
 
-  // Applies a message of a lite topic, or of each light message queue of a record. Call it after
-  // the record's steps above, and only for a new record. It has no effect below kLiteLevel, or for
-  // a topic that is not of the type LITE.
+  // Records a message in its lite topic or light message queue. Call it only for a newly applied
+  // record, after any apply_delay_step() or apply_timer_step() for that record. It has no effect
+  // below the feature level kLiteLevel, or for a topic whose type is not LITE.
   void apply_lite(LogPosition record_end, const LiteMessage& message);
 
-  // Applies a half message. Below kTransactionsLevel it has no effect (kDuplicate), because Apache
-  // RocketMQ's earlier half messages are imported instead.
+  // Applies a half message. Below the feature level kTransactionsLevel it opens no transaction and
+  // returns kDuplicate: such half messages come from Apache RocketMQ, and an import adds them.
   StepResult apply_half(LogPosition record_end, OpenTransaction half);
   // Applies a record that ends the transaction of the half message at `half`.
   StepResult apply_transaction_end(LogPosition record_end, LogPosition half);
@@ -121,8 +121,8 @@ class StateMachine {
   // Applies an op record of Apache RocketMQ, which names half messages by their queue offsets.
   void apply_transaction_ends(LogPosition record_end, std::span<const QueueOffset> halves);
 
-  // Applies a term-start record. `apache_from` >= 0: the log from there up to epoch.start was
-  // written by Apache RocketMQ and becomes an epoch of its own, of the term epoch.term - 1.
+  // Applies a term-start record. If `apache_from` >= 0, Apache RocketMQ wrote the log from there up
+  // to epoch.start, and that range becomes an epoch with the term epoch.term - 1.
   void apply_term_start(LogPosition record_end, const Epoch& epoch,
                         LogPosition apache_from = LogPosition(-1));
 
@@ -157,28 +157,30 @@ class StateMachine {
   // The newest membership record. It has no members if the log holds none.
   const raft::MembershipLog::Entry& membership() const { return membership_; }
   LogPosition trim_position() const { return trim_; }
-  // No message before it is retained, in the log or in the bucket.
+  // Returns the position before which no message is retained, in the log or in the bucket.
   LogPosition retained_from() const;
   std::int32_t feature_level() const { return feature_level_; }
   std::int32_t supported_level() const { return supported_level_; }
-  // Whether an import lacks its last part, and so must be restarted.
+  // Whether an import of Apache RocketMQ's metadata has begun but its last command is missing. An
+  // interrupted import must be restarted.
   bool import_open() const { return import_next_part_ != 0; }
-  // End of the record that ended the newest import, from kTransactionsLevel on; 0: none.
+  // The log position at which the latest import of Apache RocketMQ's metadata finished, or 0. It is
+  // recorded only from the feature level kTransactionsLevel on.
   LogPosition last_import() const { return last_import_; }
   // Every record that ends at or before this position is in the tables.
   LogPosition applied() const { return applied_; }
 
-  // The digest at the last compare_state record since loading, or position 0. It is not replicated.
+  // The digest that this member computed for the last compare_state command. Its position is 0 if
+  // there was no such command since the state was loaded. It is not replicated.
   const StateDigest& last_digest() const { return last_digest_; }
-  // Equal for equal tables, however they came about; applied() is not part of it. Costs a pass over
-  // all tables.
+  // Returns a hash of the contents of all tables, excluding applied(). It scans every table.
   std::uint64_t digest() const;
 
   // The body of a snapshot at applied(). Format: docs/formats/snapshot.md.
   std::string serialize_snapshot() const;
-  // Streams the same bytes in small pieces, in half the time.
+  // Passes the bytes of serialize_snapshot() to `take` in small pieces, which is twice as fast.
   void write_snapshot(const std::function<void(std::string_view)>& take) const;
-  // Replaces everything. On error (kCorrupt, kUnsupported, kIo) nothing has changed.
+  // Replaces all tables. On error (kCorrupt, kUnsupported, kIo), the state is unchanged.
   Result<void> load_snapshot(const io::Spool& body);
   Result<void> load_snapshot(std::string_view body) {
     return load_snapshot(io::Spool(std::string(body)));
@@ -215,7 +217,8 @@ class StateMachine {
   Result<void> set_creators(const proto::Creator& in);
   Result<void> add_fork_part(const proto::ForkPart& part);
   void note_deleted_topics(std::span<const std::string> topics, std::int64_t wall_ms);
-  // Removes the offsets and POP windows in these topics or lite topics. True if there were offsets.
+  // Removes the consumer offsets and POP state of these topics or lite topics. Returns true if any
+  // offset was removed.
   bool forget_progress(std::span<const std::string> topics);
   bool has_queues_of(std::string_view topic) const;
   Result<void> apply_set_topic_begins(LogPosition record_end, const proto::Command& command);

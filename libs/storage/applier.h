@@ -21,12 +21,13 @@ class Applier final : public replog::LogListener, private state::StateMachine::L
   Applier(const Applier&) = delete;
   Applier& operator=(const Applier&) = delete;
 
-  // Starts a replay at `from`. The queue files already have every record with end <= `queued`.
+  // Starts a replay at `from`. Records that end at or before `queued` are already in the consume
+  // queues.
   void begin_replay(LogPosition from, LogPosition queued);
-  // From now on, all records are new to the queues, and observers are notified of messages.
+  // Ends the replay. From now on, every message enters the consume queues and is reported to the
+  // commit observers.
   void end_replay();
 
-  // replog::LogListener
   Result<void> apply(const protocol::RecordView& record) override;
   void on_committed(LogPosition committed) override;
 
@@ -44,7 +45,7 @@ class Applier final : public replog::LogListener, private state::StateMachine::L
 
   Parts& parts_;
   LogPosition end_;     // end of the current or last applied record
-  LogPosition queued_;  // see begin_replay
+  LogPosition queued_;  // records up to here were in the consume queues before the replay
   bool replaying_ = true;
 };
 

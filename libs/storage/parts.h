@@ -32,7 +32,7 @@ struct Parts {
   std::string path(const char* name) const { return config.store_path_root_dir + "/" + name; }
   // Creates temporary storage for a snapshot that is being sent or received.
   io::Spool make_spool() const { return io::Spool::temporary(files, path("raft/spool.tmp")); }
-  // Writes a snapshot of the current state into a new spool.
+  // Writes a snapshot of the current state to temporary storage.
   Result<io::Spool> spool_state() const;
 
   runtime::Loop& loop;
@@ -50,7 +50,7 @@ struct Parts {
   DedupIndex dedup;
   IndexFeeder index;
   std::unique_ptr<replog::Log> log;  // null until the store is opened
-  std::int64_t index_repairs = 0;    // of `timers` and `dedup`
+  std::int64_t index_repairs = 0;    // how often `timers` or `dedup` has been repaired
 
   std::vector<CommitObserver*> commit_observers;
   std::vector<RoleObserver*> role_observers;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens and closes everything that a broker keeps on disk: the log and its replica, the replicated
 // state and its snapshots, the consume queues and the key index.
-//   store_view.h   gives services access to them
-//   recovery.h     makes them consistent when the store is opened
+//   store_view.h   gives the broker's services access to these components
+//   recovery.h     makes the components consistent when the store is opened
 //   applier.h      applies each committed record
 //   member.h       handles changes of role, and snapshots from the leader
-//   checkpoints.h  records where the next start can begin
+//   checkpoints.h  records the position from which the next start replays the log
 // Log shard only.
 #pragma once
 
@@ -21,21 +21,21 @@ namespace gantry::storage {
 
 class Storage final : public StoreView {
  public:
-  // May change the options of the log and of its replica before they are made; tests and the
-  // simulator use it.
+  // Hooks with which tests and the simulator adjust the options of the log and the replica.
   using TuneLog = std::function<void(replog::LogOptions&)>;
   using TuneReplica = std::function<void(replog::ReplicaOptions&)>;
   Storage(runtime::Loop& shard, io::FileSystem& files, const config::BrokerConfig& config,
           Clock& clock, TuneLog tune = {}, TuneReplica tune_replica = {},
           std::int32_t supported_level = state::kSupportedFeatureLevel);
 
-  // Takes the lock, opens and recovers. Runs before the shard does or on it; blocks.
+  // Locks the data directory, opens the files and recovers. It blocks. Call it on the shard, or
+  // before the shard starts.
   Result<void> open();
   // Starts the replica. A single broker leads as soon as its first record is committed.
-  // `store_host` goes into records. `transport` outlives this object.
+  // `store_host` is the broker address in new records. `transport` must outlive this object.
   Result<void> start(const protocol::RecordHost& store_host, replog::PeerTransport& transport);
-  // Writes everything out and leaves the directory as Apache RocketMQ expects a cleanly stopped
-  // one.
+  // Flushes everything, and leaves the directory in a state that Apache RocketMQ recognizes as a
+  // clean shutdown.
   Result<void> stop();
 
   replog::Log& log() { return *parts_.log; }
@@ -49,7 +49,9 @@ class Storage final : public StoreView {
 
   const TuneLog tune_;
   const TuneReplica tune_replica_;
-  LogPosition found_begin_;  // earlier log files were lost, and open() has recreated them
+  // Where the log began before recovery. Any files before this position were lost and recreated
+  // empty, so start() has them repaired.
+  LogPosition found_begin_;
   bool started_ = false;
   std::unique_ptr<runtime::Timer> write_back_timer_, index_timer_;
 };

@@ -15,12 +15,12 @@ namespace gantry::storage {
 // changes. Appending messages and driving Raft need the Storage itself. Log shard only.
 class StoreView {
  public:
-  // These are available after Storage::open().
+  // log() and recovery() are valid only after Storage::open().
   const replog::Log& log() const { return *parts_.log; }
   const replog::ScanResult& recovery() const { return recovered_.log.scan; }
   // True if the replicated state names this member as the only voter of its set.
   bool alone() const;
-  // These are available after Storage::start().
+  // The accessors from here to log_repair() are valid only after Storage::start().
   const replog::Replica& replica() const { return member_->replica(); }
   replog::RaftStatus raft() const { return replog::RaftStatus(replica()); }
   state::Proposals& proposals() { return member_->proposals(); }
@@ -35,24 +35,25 @@ class StoreView {
   // Proposes to delete the log files before `position`, which is the start of a file.
   void propose_trim(LogPosition position, state::Proposals::Done done);
 
-  // This member leads its broker set and may decide.
+  // True if this member is the leader and has applied the first record of its term.
   bool leading() const { return member_ && member_->replica().leading(); }
   // Like leading(), but false during a leadership transfer.
   bool accepting() const { return member_ && member_->replica().accepting(); }
-  // A fork at the present ends of the queues is not committed yet (ADR 0045).
+  // True while the command that records a fork is uncommitted. The fork marks the current queue
+  // ends as the place from which offsets of lost messages are reused (ADR 0045).
   bool is_recording_fork() const { return member_ && member_->is_recording_fork(); }
-  // A store of Apache RocketMQ is being taken over: topics and groups are still missing.
+  // True while the topics and groups of an Apache RocketMQ store are still being imported.
   bool is_importing() const {
     return (member_ && member_->is_importing()) || parts_.state.import_open();
   }
   const state::StateMachine& state() const { return parts_.state; }
-  // Before a snapshot: notes that the state is current at the commit position.
+  // Advances the state's applied position to the commit position. Call it before a snapshot.
   void advance_state() { parts_.state.advance(log().committed()); }
   Result<io::Spool> spool_state() const { return parts_.spool_state(); }
   index::QueueStore& queues() { return parts_.queues; }
   TimerIndex& timers() { return parts_.timers; }
   DedupIndex& dedup() { return parts_.dedup; }
-  index::KeyIndex* index() { return parts_.index.index(); }  // null: there is none
+  index::KeyIndex* index() { return parts_.index.index(); }  // null if there is no key index
   const state::SystemTopics& system_topics() const { return parts_.system_topics; }
   const DelayLevels& delay_levels() const { return parts_.delay_levels; }
 

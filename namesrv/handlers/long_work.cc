@@ -43,7 +43,8 @@ void BackgroundWork::finish(Piece piece) {
         lifetime_.guard([this, piece = std::move(piece)]() mutable { finish(std::move(piece)); }));
   }
   bytes_ -= piece.bytes;
-  worker_->post([finished = std::move(piece)] {});  // freeing a large result takes long too
+  // Destroy the task on the background thread, because freeing a large result is slow.
+  worker_->post([finished = std::move(piece)] {});
   begin_next();
 }
 

@@ -18,19 +18,22 @@ namespace gantry::namesrv {
 class LongWork {
  public:
   using Task = std::move_only_function<void()>;
-  using Part = std::move_only_function<bool()>;  // returns true to run in a later iteration too
+  // Handles a task's result on the shard. It returns true to be called again in a later loop
+  // iteration.
+  using Part = std::move_only_function<bool()>;
   virtual ~LongWork() = default;
   // Returns true if a task that holds `bytes` fits into the memory budget. Call it on the shard.
   virtual bool has_capacity_for(std::size_t bytes) const = 0;
-  // Runs `work` in the background and then `done` on the shard, in the order of the calls. The two
-  // hold `bytes` of memory, and may be destroyed on the background thread. Call it on the shard,
-  // and only if has_capacity_for(bytes).
+  // Runs `work` on the background thread and then `done` on the shard. Tasks run in the order of
+  // submission. `bytes` is the memory that both callbacks hold; they may be destroyed on the
+  // background thread. Call this on the shard, and only if has_capacity_for(bytes).
   virtual void run(std::size_t bytes, Task work, Part done) = 0;
 };
 
 class BackgroundWork final : public LongWork {
  public:
-  // Lives on `home`, which must outlive it. `bytes_max` is the budget; a lone task may exceed it.
+  // Use this object only on the loop `home`, which must outlive it. `bytes_max` is the memory
+  // budget of all tasks; a task may exceed it if there is no other task.
   BackgroundWork(runtime::Loop& home, std::size_t bytes_max);
   ~BackgroundWork() override;  // waits for the running task; pending `done` calls are dropped
 

@@ -25,8 +25,9 @@ struct Services {
   Settings& settings;
   LongWork& long_work;
   const Clock& clock;
-  std::int64_t started_ms = 0;  // steady
-  // Sends code 905 to the brokers concerned.
+  std::int64_t started_ms = 0;  // when the NameServer started, by the steady clock
+  // Sends NOTIFY_MIN_BROKER_ID_CHANGE to the members of a broker set whose lowest broker id
+  // changed.
   std::function<void(const MinBrokerIdChange&)> tell_brokers;
   // Requests to this port come from external clients. 0 means that there is no such port.
   std::uint16_t external_port = 0;
@@ -40,7 +41,7 @@ struct Services {
   };
   access::LoginLimit logins{};
 
-  // Registrations age by the steady clock: a stepped wall clock must not expire every broker.
+  // Uses the steady clock, so that a jump of the wall clock cannot expire all broker registrations.
   std::int64_t now_ms() const { return clock.steady_us() / 1000; }
 };
 

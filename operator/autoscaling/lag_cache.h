@@ -21,14 +21,16 @@ struct LagEntry {
   std::string problem{};  // why the lag is unknown; empty if it is known
 
   bool active() const { return lag.messages > 0; }
-  // Caps the lag for KEDA so that replicas <= queues: a consumer without a queue would be idle.
+  // Returns the lag to report to KEDA, capped so that KEDA starts at most one consumer per queue.
+  // Further consumers would be idle.
   std::int64_t capped() const { return std::min(lag.messages, lag.queues * lag_per_replica); }
   bool operator==(const LagEntry&) const = default;
 };
 
 class LagCache {
  public:
-  using Entries = std::map<std::string, LagEntry, std::less<>>;  // by GantryConsumerGroup
+  // The key is the name of a GantryConsumerGroup resource.
+  using Entries = std::map<std::string, LagEntry, std::less<>>;
 
   void put(Entries entries);
   Entries all() const;
@@ -36,7 +38,8 @@ class LagCache {
   Result<LagEntry> get(const std::string& group) const;
   // Blocks until the group has an entry, at most for `timeout`.
   void wait_until_known(const std::string& group, std::chrono::milliseconds timeout) const;
-  // Blocks until the group's active() != told and returns it. Returns nullopt after `timeout`.
+  // Blocks until the group's LagEntry::active() differs from `told`, and returns the new value.
+  // Returns nullopt after `timeout`.
   std::optional<bool> wait_for_activity_change(const std::string& group, std::optional<bool> told,
                                                std::chrono::milliseconds timeout) const;
 

@@ -30,7 +30,7 @@ bool accepts_leaders(const PodMap& map, const std::string& name) {
 }  // namespace
 
 std::optional<LeaderMove> plan_leader_move(const std::vector<SetReport>& sets, const PodMap& map) {
-  std::map<std::string, int> leaders;  // by node
+  std::map<std::string, int> leaders;  // node name -> number of leaders on that node
   for (const SetReport& report : sets) {
     const SetMember* leader = settled_leader(report, map);
     if (leader == nullptr) return std::nullopt;

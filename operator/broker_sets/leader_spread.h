@@ -14,18 +14,20 @@ namespace gantry::ops {
 struct LeaderMove {
   std::string set{};
   std::string leader_http_address{};
-  std::string target{};  // uuid
+  std::string target{};  // the uuid of the member that should become leader
   std::string from_node{}, to_node{};
 
   bool operator==(const LeaderMove&) const = default;
 };
 
-// Plans a move to a node with at least two fewer leaders, unless a set is changing or degraded.
+// Plans a leadership transfer to a node that has at least two leaders fewer than the leader's
+// current node. Plans nothing while any broker set is changing or degraded.
 std::optional<LeaderMove> plan_leader_move(const std::vector<SetReport>& sets, const PodMap& map);
 
 class LeaderSpread {
  public:
-  // The short calm between two restarts of a rollout must not start a move.
+  // A transfer must be planned this many times in a row, because the broker sets also look healthy
+  // for a moment between two restarts of a rolling update.
   static constexpr int kObservations = 3;
 
   // Call at each status report. Returns a move once it was planned kObservations times in a row.

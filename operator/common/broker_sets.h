@@ -12,9 +12,9 @@ namespace gantry::ops {
 
 struct BrokerSet {
   std::string name{};
-  std::string leader{};                // its address; empty if no leader is available
+  std::string leader{};                // the leader's address; empty if there is no leader
   std::string problem{};               // why `leader` is empty
-  std::vector<std::string> members{};  // addresses of all, the leader included
+  std::vector<std::string> members{};  // the addresses of all members, including the leader
   bool is_draining = false;
 };
 

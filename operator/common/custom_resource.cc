@@ -21,7 +21,7 @@ const char* to_text(Truth truth) {
   return truth == Truth::kYes ? "True" : truth == Truth::kNo ? "False" : "Unknown";
 }
 
-// Null when there is none of that type.
+// Returns null if `status` has no condition of this type.
 const Json* find_condition(const Json& status, const std::string& type) {
   const auto conditions = status.find("conditions");
   if (conditions == status.end() || !conditions->is_array()) return nullptr;
@@ -42,7 +42,8 @@ Result<CustomResource> parse_custom_resource(const kube::Object& object) {
   const Json json = parse_json(object.json);
   if (!json.is_object())
     return make_error(ErrorCode::kCorrupt, object.name + ": not a JSON object");
-  // Both annotations hold changes back, so a value that is not understood counts as true.
+  // The paused and dry-run annotations prevent changes, so it is safer to read an invalid value as
+  // true.
   const auto annotated = [&](const char* pointer) {
     const std::string value = text_at(json, pointer);
     return !value.empty() && parse_bool(value).value_or(true);
@@ -52,7 +53,7 @@ Result<CustomResource> parse_custom_resource(const kube::Object& object) {
                         .uid = object.uid,
                         .created = text_at(json, "/metadata/creationTimestamp"),
                         .generation = number_at(json, "/metadata/generation").value_or(0),
-                        // "~1" is the '/' in a pointer.
+                        // In a JSON Pointer, "~1" stands for '/'.
                         .paused = annotated("/metadata/annotations/gantry.dev~1paused"),
                         .dry_run = annotated("/metadata/annotations/gantry.dev~1dry-run"),
                         .has_spec = value_at(json, "/spec").is_object(),

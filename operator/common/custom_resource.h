@@ -21,7 +21,7 @@ struct CustomResource {
   std::string name{};
   std::string name_space{};
   std::string uid{};
-  std::string created{};  // sorts as text
+  std::string created{};  // creationTimestamp; text order equals time order
   std::int64_t generation = 0;
   bool paused = false;   // annotation gantry.dev/paused: "true"
   bool dry_run = false;  // annotation gantry.dev/dry-run: "true"
@@ -39,7 +39,7 @@ const kube::ObjectKind& cluster_kind();
 // The value of spec.cluster: NAME, or NAMESPACE/NAME.
 struct ClusterReference {
   std::string name_space{};
-  std::string name{};  // empty: the only cluster of the namespace
+  std::string name{};  // if empty, the namespace's only cluster is meant
 
   auto operator<=>(const ClusterReference&) const = default;
 };
@@ -69,7 +69,7 @@ std::optional<nlohmann::json> new_status(const CustomResource& resource,
 std::string status_patch(const kube::ObjectKind& kind, const std::string& name,
                          const nlohmann::json& status);
 
-// A failure is only logged.
+// Posts a Kubernetes Event about `resource`. A failure to post is only logged.
 void post_event(kube::Events& events, const kube::ObjectKind& kind, const CustomResource& resource,
                 const kube::Event& event, const std::stop_token& stop);
 

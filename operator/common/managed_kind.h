@@ -32,18 +32,19 @@ struct Finding {
 
 class ManagedKind {
  public:
-  // Additional status for the parts of a resource outside the brokers, such as a ScaledObject.
+  // The status of Kubernetes objects that are managed for a resource, such as a KEDA ScaledObject.
   struct Besides {
     std::vector<Condition> conditions{};
     nlohmann::json more = nlohmann::json::object();
-    bool settled = true;  // false requests another pass soon
+    bool settled = true;  // if false, the resource is reconciled again soon
   };
 
   virtual ~ManagedKind() = default;
 
   virtual const kube::ObjectKind& object() const = 0;
-  virtual std::string thing() const = 0;  // "topic"
-  // Returns the spec field that names the entity on the brokers. Its default is the resource name.
+  virtual std::string thing() const = 0;  // the noun for this kind in messages, such as "topic"
+  // Returns the spec field that holds the name of the topic, group or user. If a resource omits the
+  // field, its own name is used.
   virtual const char* name_field() const = 0;
 
   // Returns the spec for compare() and put(), completed with data from other Kubernetes objects. An
@@ -53,26 +54,27 @@ class ManagedKind {
     return Result<nlohmann::json>(std::in_place, resource.spec);
   }
 
-  // Reads and caches the entities of a broker set, for use by the calls below.
+  // Reads the broker set's topics, groups or users, and caches them for compare() and put().
   virtual Result<void> look(client::Broker& leader, const std::string& set) = 0;
   virtual Finding compare(const std::string& set, const std::string& name,
                           const nlohmann::json& spec) const = 0;
-  // Creates or updates the entity.
+  // Creates or updates the topic, group or user.
   virtual Result<void> put(client::Broker& leader, const std::string& set, const std::string& name,
                            const nlohmann::json& spec) = 0;
-  // Deletes the entity and its data. Also succeeds if it does not exist.
+  // Deletes the topic, group or user with its data. Also succeeds if it does not exist.
   virtual Result<void> remove(client::Broker& leader, const std::string& name) = 0;
-  // If true, disable() is called for an entity whose resource has vanished. disable() also succeeds
-  // if the entity does not exist.
+  // True for users, which must lose access when their custom resource vanishes. The reconciler then
+  // calls disable(), which also succeeds if the user does not exist.
   virtual bool grants_access() const { return false; }
   virtual Result<void> disable(client::Broker& /*leader*/, const std::string& /*set*/,
                                const std::string& /*name*/) {
     return {};
   }
-  // Removes the entity from the NameServers, after all broker sets have deleted it.
+  // Removes `name` from the NameServers, after all broker sets have deleted it.
   virtual Result<void> forget(client::NameServer& names, const std::string& cluster,
                               const std::string& name) = 0;
-  // Reconciles the parts outside the brokers, once every broker set has the entity.
+  // Reconciles the Kubernetes objects that belong to the resource, such as a KEDA ScaledObject. It
+  // is called once every broker set matches the spec.
   virtual Besides look_after(const CustomResource& /*resource*/, const std::string& /*name*/,
                              const std::vector<BrokerSet>& /*sets*/,
                              const std::stop_token& /*stop*/) {

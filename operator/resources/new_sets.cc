@@ -43,13 +43,16 @@ Result<void> equip_topics(client::Broker& from, client::Broker& to) {
   if (!wanted) return std::unexpected(wanted.error());
   const auto there = to.topic_configs();
   if (!there) return std::unexpected(there.error());
-  const auto system = from.system_topics();  // some are named after their broker
+  // System topics are not copied, because some are named after their broker.
+  const auto system = from.system_topics();
   if (!system) return std::unexpected(system.error());
   for (const auto& [name, config] : *wanted) {
     if (there->contains(name) || std::ranges::find(*system, name) != system->end()) continue;
-    // A broker makes these when the first message needs them.
+    // A broker creates retry and dead-letter topics on demand.
     if (protocol::is_retry_topic(name) || protocol::is_dlq_topic(name)) continue;
-    if (config.deduplicates()) continue;  // a second set would weaken its guarantee
+    // Duplicates are detected only within one broker set, so such a topic must not spread to
+    // another.
+    if (config.deduplicates()) continue;
     GANTRY_TRY(to.update_topic(config, attribute_changes(nullptr, config)));
   }
   return {};
@@ -82,19 +85,20 @@ Result<void> equip_quotas(client::Broker& from, client::Broker& to) {
 }  // namespace
 
 Result<void> equip(client::Broker& from, client::Broker& to) {
-  // Users and rules come first, because clients connect as soon as the topics exist.
+  // Copy users and ACL rules first, because clients connect as soon as the topics exist.
   GANTRY_TRY(equip_users(from, to));
   GANTRY_TRY(equip_rules(from, to));
   GANTRY_TRY(equip_topics(from, to));
   GANTRY_TRY(equip_groups(from, to));
-  return equip_quotas(from, to);  // last, or a lowered limit could refuse the copies
+  // Copy quotas last, because a low quota could reject the topics and groups being copied.
+  return equip_quotas(from, to);
 }
 
 bool NewSets::pass(const std::vector<BrokerSet>& sets) {
   std::erase_if(equipped_, [&sets](const std::string& name) {
     return std::ranges::find(sets, name, &BrokerSet::name) == sets.end();
   });
-  const bool all_new = equipped_.empty();  // a new release has no set to copy from
+  const bool all_new = equipped_.empty();  // a new cluster has no broker set to copy from
   const auto model = std::ranges::find_if(sets, [this](const BrokerSet& set) {
     return !set.leader.empty() && equipped_.contains(set.name);
   });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies the cluster's users, topics and consumer groups once to each new broker set, so that
-// clients can use it. ResourceReconciler keeps those that have a resource on every set anyway.
+// clients can use the set. This matters for those created without a custom resource, which
+// ResourceReconciler does not manage.
 #pragma once
 
 #include <string>
@@ -14,14 +15,15 @@
 
 namespace gantry::ops {
 
-// Copies the entries that `to` lacks. Existing entries are not changed.
+// Copies the users, ACL rules, topics, groups and quotas that `to` lacks. Overwrites nothing.
 Result<void> equip(client::Broker& from, client::Broker& to);
 
 class NewSets {
  public:
   explicit NewSets(client::Connections& connections) : connections_(connections) {}
 
-  // Restores the names of the sets that need no copy from the status of the GantryCluster.
+  // `equipped` names the broker sets that are already initialized, as saved in the GantryCluster's
+  // status.
   void restore(Names equipped) { equipped_ = std::move(equipped); }
   const Names& equipped() const { return equipped_; }
 

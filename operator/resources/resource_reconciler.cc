@@ -19,7 +19,8 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr Logger kLog("operator");
-constexpr const char* kBrokerSets = "brokerSets";  // status field: sets with the spec applied
+// The status field that lists the broker sets to which the spec has been applied.
+constexpr const char* kBrokerSets = "brokerSets";
 constexpr const char* kLastDrift = "lastDrift";
 constexpr std::int64_t kOldDefinitionMs = 60'000;
 constexpr const char* kNameTaken = "NameTaken";
@@ -49,7 +50,7 @@ bool needs_a_person(const Condition& ready) {
          ready.reason == kNameTaken || ready.reason == "AmbiguousCluster";
 }
 
-// Returns the additional status fields, for Judgement::more.
+// Returns `status` without the fields that new_status() generates.
 Json what_else(Json status) {
   status.erase("conditions");
   status.erase("observedGeneration");
@@ -88,7 +89,8 @@ bool ResourceReconciler::pass(const kube::CopyView& resources, const ClusterView
     const Claim* const holder =
         holder_among(std::ranges::equal_range(all, claim.name, {}, &Claim::name), cluster);
     Judgement& judgement = judgements.emplace_back(judge(claim, holder, cluster, stop));
-    // If the resource's cluster is deleted, the only other one serves it without rebinding it.
+    // A resource without spec.cluster keeps its first status.cluster, even if that cluster was
+    // deleted and the namespace's only remaining cluster manages the resource now.
     const std::string bound = text_at(claim.resource.status, "/cluster");
     if (!cluster.is_ambiguous(claim.resource))
       judgement.more["cluster"] =
@@ -127,7 +129,8 @@ Result<void> ResourceReconciler::write_owners() {
   return outcome;
 }
 
-// Returns this cluster's claims, sorted by their name on the brokers and then oldest first.
+// Returns the resources that this cluster manages, sorted by the name of their topic, group or
+// user, and then oldest first.
 std::vector<ResourceReconciler::Claim> ResourceReconciler::claims(
     const kube::CopyView& resources, const ClusterView& cluster) const {
   std::vector<Claim> found;
@@ -191,7 +194,7 @@ ResourceReconciler::Judgement ResourceReconciler::judge(const Claim& claim, cons
                     resource.paused ? "this resource" : "GantryCluster " + cluster.name));
   }
   if (holder != &claim) return no(kNameTaken, Cause::kNameTaken, why_taken(claim, holder, cluster));
-  // A user is disabled even if the rest of its spec is rejected.
+  // Apply `enabled: false` to a user even if the rest of the spec is rejected.
   if (kind_.grants_access() && flag_at(resource.spec, "/enabled") == false && is_owner(claim) &&
       !resource.dry_run && !cluster.dry_run)
     disable(claim.name);
@@ -246,7 +249,8 @@ bool ResourceReconciler::exists(const std::string& name) const {
 
 Result<void> ResourceReconciler::put(const Claim& claim, const BrokerSet& set, const Json& spec) {
   client::Broker leader(connections_, set.leader);
-  // Record the owner first, or a crash could leave a new user that is never disabled.
+  // Record which resource owns a new user before creating the user. Otherwise a crash could leave a
+  // user without an owner, who would not be disabled when the resource is deleted.
   if (kind_.grants_access() && !is_owner(claim) && !exists(claim.name)) {
     owners_.assign(claim.name, claim.resource, Owner::State::kPending);
     GANTRY_TRY(owners_.write(leader));
@@ -302,7 +306,8 @@ ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim
     }
     return judgement;
   };
-  // Without a recorded owner, this list decides who holds the name, so only serving may extend it.
+  // If no owner is recorded, status.brokerSets decides which of several resources with the same
+  // name wins. So a rejected spec or a dry run must not add to that list.
   if (!is_owner(claim) && (!impossible.empty() || resource.dry_run || cluster.dry_run))
     sets = array_at(resource.status, "/brokerSets");
   if (!impossible.empty())
@@ -363,7 +368,7 @@ void ResourceReconciler::tell(const CustomResource& resource, const Judgement& j
         .apply_status(resource.name, status_patch(kind, resource.name, *status), kFieldManager,
                       stop);
   };
-  // Helm does not upgrade CRDs, and those of earlier releases lack this field.
+  // Omit status.cluster while the installed CRD is too old to have it. Helm does not upgrade CRDs.
   if (now_ms < old_definition_until_ms_) status->erase("cluster");
   if (*status == resource.status) return;
   auto told = apply();
@@ -374,7 +379,7 @@ void ResourceReconciler::tell(const CustomResource& resource, const Judgement& j
     told = apply();
   }
   if (!told) {
-    if (told.error().is_status(404)) return;  // it has been deleted meanwhile
+    if (told.error().is_status(404)) return;  // the resource was deleted meanwhile
     kLog.warn("the status of {} {} cannot be updated: {}", kind.kind, resource.name,
               told.error().describe());
     settled_ = false;

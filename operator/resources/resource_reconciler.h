@@ -2,10 +2,11 @@
 // Makes the brokers match the custom resources of one kind. Each pass compares everything again and
 // updates the status of each resource.
 //
-// A resource overrides manual changes, but changes and deletes only what it owns according to
-// OwnerRecords. Deleting a resource keeps the topic or group, unless the operator saw the deletion
-// of a resource with the deletionPolicy Delete. There are no finalizers, so Gantry never blocks the
-// deletion of a namespace. After a missed deletion, topics and groups stay, and users are disabled.
+// The reconciler reverts manual changes, but touches only the topics, groups and users that a
+// resource owns according to OwnerRecords. It deletes them only if it sees the deletion of a
+// resource with the deletionPolicy Delete. There are no finalizers, so Gantry never blocks the
+// deletion of a namespace, but the operator can miss a deletion. In that case topics and groups
+// stay, and users are disabled.
 #pragma once
 
 #include <set>
@@ -28,7 +29,7 @@ namespace gantry::ops {
 
 // The state of the cluster at the start of a pass.
 struct ClusterView {
-  std::string name{};  // of its GantryCluster
+  std::string name{};  // the name of the GantryCluster resource
   std::string name_space{};
   std::string at_brokers{};             // the cluster name that the brokers use
   std::vector<std::string> clusters{};  // all GantryClusters in this namespace
@@ -36,14 +37,17 @@ struct ClusterView {
   std::string problem{};  // why `sets` is unknown; empty if it is known
   bool paused = false;
   bool dry_run = false;
-  std::string transfers{};  // KIND/NAME=NAMESPACE, separated by commas or blanks
+  // The annotation gantry.dev/transfer, which gives topics, groups or users to another namespace.
+  // Its entries are KIND/NAME=NAMESPACE, separated by commas or spaces.
+  std::string transfers{};
 
-  // Returns true if this cluster is responsible for the resource. An ambiguous resource belongs to
-  // the first cluster, which reports the ambiguity.
+  // Returns true if this cluster manages the resource. If is_ambiguous(resource), the namespace's
+  // first cluster takes the resource in order to report the error.
   bool serves(const CustomResource& resource) const;
-  // Returns true if the resource names none of several clusters, and none has served it yet.
+  // Returns true if the namespace has several clusters, spec.cluster is unset, and status.cluster
+  // does not name an existing cluster.
   bool is_ambiguous(const CustomResource& resource) const;
-  // Returns the namespace to which KIND/NAME is transferred, or an empty string.
+  // Returns the namespace that `transfers` lists for `subject` (KIND/NAME), or an empty string.
   std::string transferee(const std::string& subject) const;
 };
 
@@ -63,14 +67,15 @@ class ResourceReconciler {
   void note_deleted(const kube::Object& object, const ClusterView& cluster,
                     PendingDeletions& deletions);
 
-  // Drops the `deletions` that are complete, have a resource again, or were not owned. Returns
-  // false if work remains and the pass should be repeated soon.
+  // Reconciles all resources once. Removes an entry from `deletions` if it is done, if its resource
+  // was recreated, or if the resource did not own the name. Returns false if work remains and the
+  // call should be repeated soon.
   bool pass(const kube::CopyView& resources, const ClusterView& cluster,
             PendingDeletions& deletions, const std::stop_token& stop);
 
  private:
   struct Claim {
-    std::string name;  // at the brokers
+    std::string name;  // the name of the topic, group or user on the brokers
     CustomResource resource;
   };
   struct Judgement {
@@ -83,7 +88,8 @@ class ResourceReconciler {
   std::vector<Claim> claims(const kube::CopyView& resources, const ClusterView& cluster) const;
   void look(const ClusterView& cluster);
   Result<void> write_owners();
-  // Picks the claim that may manage a name. Returns null if none is in the right namespace.
+  // Of several resources that name the same topic, group or user, picks the one that may manage it.
+  // Returns null if no resource is in the namespace that owns the name.
   const Claim* holder_among(std::span<const Claim> rivals, const ClusterView& cluster) const;
   std::string why_taken(const Claim& claim, const Claim* holder, const ClusterView& cluster) const;
   bool is_owner(const Claim& claim) const;
@@ -100,7 +106,8 @@ class ResourceReconciler {
   void clean_up(std::span<const Claim> all, const ClusterView& cluster, PendingDeletions& deletions,
                 const std::stop_token& stop);
   bool has_vanished(const Owner& owner, const std::stop_token& stop);
-  bool disable(const std::string& name);  // returns true once all broker sets have done so
+  // Disables the user. Returns true once the user is disabled on all broker sets.
+  bool disable(const std::string& name);
   void repeat_missed_deletions();
   bool knows_all_sets() const;
   bool remove(const std::string& name, const ClusterView& cluster);
@@ -110,14 +117,18 @@ class ResourceReconciler {
   ManagedKind& kind_;
   ResourceQuotas quotas_{kind_.name_field()};
   OwnerRecords owners_{kind_.name_field()};
-  std::map<std::string, bool> was_retained_;  // by the uid of a resource whose deletion was seen
-  std::map<std::string, std::int64_t> forbidden_since_us_;  // by the uid of an owner
+  // Maps the uid of a deleted resource to whether its deletionPolicy keeps the user on the brokers.
+  std::map<std::string, bool> was_retained_;
+  // Maps a resource's uid to the time since which the API server has forbidden reading it.
+  std::map<std::string, std::int64_t> forbidden_since_us_;
   kube::Events& events_;
   client::Connections& connections_;
   client::NameServer& names_;
   kube::ApiClient& client_;
-  std::vector<BrokerSet> sets_;          // look() clears the leaders that are unreachable
-  std::vector<BrokerSet> checked_sets_;  // the sets when their owner records last agreed
+  // look() clears `leader` in each broker set whose leader is unreachable.
+  std::vector<BrokerSet> sets_;
+  // The value of sets_ when the owner records were last written to all broker sets.
+  std::vector<BrokerSet> checked_sets_;
   std::int64_t old_definition_until_ms_ = 0;
   bool settled_ = true;
 };

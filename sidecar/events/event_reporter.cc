@@ -19,8 +19,8 @@ using std::chrono::milliseconds;
 constexpr Logger kLog("sidecar");
 
 constexpr milliseconds kPollInterval{2000};
-// A broker whose event loop hangs responds after ten seconds. The timeout is longer, so that a
-// second request does not occupy another of its HTTP threads.
+// If a broker's event loop hangs, its readiness endpoint responds only after ten seconds. This
+// timeout is longer, so that a retry does not block a second HTTP thread of the broker.
 constexpr milliseconds kAnswerTimeout{12'000};
 constexpr milliseconds kAgainAfterFailure{15'000};
 
@@ -67,7 +67,7 @@ void EventReporter::run(const std::stop_token& stop) {
 
 void EventReporter::post(const kube::Event& event, const std::stop_token& stop) {
   pod_.uid = uid_();
-  if (pod_.uid.empty()) return;  // LabelLoop logs the reason
+  if (pod_.uid.empty()) return;  // LabelLoop logs why the pod's uid is unknown
   const auto posted = events_.post(pod_, event, system_clock().wall_ms(), stop);
   const std::int64_t now_us = system_clock().steady_us();
   if (posted) {

@@ -26,8 +26,8 @@ struct EventOptions {
 
 class EventReporter {
  public:
-  // `uid` runs on the reporter's thread and returns the pod's uid. No Event is posted while it is
-  // empty, which means that the pod is unknown or has been replaced.
+  // `uid` runs on the reporter's thread and returns the pod's uid, or an empty string if the pod is
+  // unknown or has been replaced. No Event is posted without a uid.
   EventReporter(kube::ApiClient client, BrokerClient broker, kube::ObjectReference pod,
                 std::function<std::string()> uid, EventOptions options,
                 metrics::Registry& registry);

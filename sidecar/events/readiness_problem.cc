@@ -11,7 +11,8 @@
 namespace gantry::sidecar {
 namespace {
 
-// Limits the bytes of the cause, so that the advice after it always fits into the Event.
+// The broker's error text is cut to this many bytes, so that the advice that follows it fits into
+// the Kubernetes Event.
 constexpr std::size_t kCauseMax = 700;
 
 constexpr std::array kPassing{reason::kStarting,   reason::kStopping, reason::kInMaintenance,

@@ -9,11 +9,12 @@
 
 namespace gantry::sidecar {
 
-inline constexpr const char* kBrokerNotReady = "BrokerNotReady";  // the fallback reason
+// The Event reason for a failed check that has no specific advice.
+inline constexpr const char* kBrokerNotReady = "BrokerNotReady";
 inline constexpr const char* kBrokerReady = "BrokerReady";
 
 struct ReadinessProblem {
-  std::string reason{};   // of the Event
+  std::string reason{};   // the `reason` field of the Kubernetes Event
   std::string message{};  // the cause, followed by advice
 };
 

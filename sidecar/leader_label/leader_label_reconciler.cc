@@ -45,7 +45,7 @@ std::expected<void, Step> LeaderLabelReconciler::look_at_pod(const std::stop_tok
 }
 
 Step LeaderLabelReconciler::fail(kube::ApiError error) {
-  // The cached pod is stale.
+  // A conflict or a missing pod shows that the cached pod is stale.
   if (error.is_conflict() || error.is_status(404)) pod_.reset();
   Step step{.result = error.is_status(404) ? StepResult::kLost : StepResult::kFailed,
             .obstacle = error.describe()};
@@ -53,7 +53,8 @@ Step LeaderLabelReconciler::fail(kube::ApiError error) {
   return step;
 }
 
-// Every new term is written, because another sidecar may have removed the label of an earlier one.
+// The label must carry the current term. A re-elected leader thus writes the label again, which is
+// needed because another pod's sidecar may have removed it in between.
 bool LeaderLabelReconciler::as_wanted(bool leads, std::int64_t term) const {
   return leads ? label_.term_of(*pod_) == term : !label_.is_on(*pod_);
 }

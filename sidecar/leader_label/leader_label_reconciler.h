@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the leader label of one pod match its broker's role. The pod is cached, so a step sends a
-// request only to change the label or to refresh the cache. Belongs to one thread.
+// Makes the leader label of one pod match its broker's role. The pod is cached, so step() calls the
+// API server only to change the label or to refresh the cache. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -30,19 +30,18 @@ struct Step {
   StepResult result = StepResult::kFailed;
   std::optional<bool> changed{};  // true if the step set the label, false if it removed it
   std::optional<kube::ApiError> error{};
-  std::string obstacle{};  // the human-readable reason; empty for kInStep
+  std::string obstacle{};  // why the label could not be reconciled; empty for kInStep
 };
 
 class LeaderLabelReconciler {
  public:
   LeaderLabelReconciler(kube::Pods pods, PodIdentity identity, LeaderLabel label);
 
-  // `term` is the broker's Raft term, if it leads. `look` refreshes the cached pod first. `stop`
-  // interrupts the pauses between attempts.
+  // Sets or removes the label according to `leads`. `term` is the leader's Raft term. If `look` is
+  // true, the pod is read again first. `stop` interrupts the waits between retries.
   Step step(std::optional<bool> leads, std::int64_t term, bool look,
             const std::stop_token& stop = {});
 
-  // Returns the cached pod, if any.
   const std::optional<kube::Pod>& pod() const { return pod_; }
   const std::string& uid() const { return identity_.uid; }
 

@@ -73,8 +73,8 @@ void MembershipReconciler::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "set-keeper");
   for (bool has_seen_it = false;;) {
     progress_.beat();
-    // Read the StatefulSet once early. Only after a successful read does a rejection during
-    // shutdown show that the permission was revoked.
+    // Read the StatefulSet until one read succeeds. If access is denied later, during shutdown, the
+    // sidecar then knows that its permission was revoked rather than never granted.
     has_seen_it = has_seen_it || wanted_.look().known != WantedSet::Known::kUnknown;
     std::string waiting;
     const auto set = broker_.own_state();
@@ -109,7 +109,7 @@ std::string MembershipReconciler::lead(const SetState& set, const std::stop_toke
   return carry_out(step, view, stop);
 }
 
-// Detects a paused broker set that was resumed with fewer replicas than a quorum of its voters.
+// Detects a broker set that was scaled to zero, and then to fewer pods than its quorum needs.
 std::string MembershipReconciler::too_few_pods(const SetState& set) {
   const WantedSet::Look look = wanted_.look();
   const auto voters = std::ranges::count_if(set.members, &SetMember::voter);
@@ -187,8 +187,9 @@ std::string MembershipReconciler::carry_out(const SetStep& step, const SetView& 
         return {"free-volume", step.waiting + ". The sidecar would do that", std::move(freed)};
       }
       case Act::kRestartPod:
-        // A surplus learner is never ready, so the PodDisruptionBudget would block every eviction.
-        // A deleted pod still waits for its stop permit.
+        // If there are more pods than voters, delete the pod instead of evicting it. The extra pod
+        // is a learner and never ready, so the PodDisruptionBudget would block every eviction. The
+        // deleted pod's preStop hook still waits for the leader's permission to stop.
         return {"restart-pod", pod + " is being restarted",
                 of_pod(wanted_voters(view.wanted.replicas) == view.wanted.replicas
                            ? pods_.evict(pod, uid, stop)
@@ -214,8 +215,8 @@ bool MembershipReconciler::broker_is_gone() {
   return now_us - broker_gone_since_us_ >= kGoneUs;
 }
 
-// The StatefulSet controller leaves updates to the sidecars. This one cannot wait for the leader's
-// sidecar, because the quorum may depend on this pod.
+// Deletes this pod, whose broker is not running, if its template is outdated. Normally the leader's
+// sidecar replaces outdated pods, but without this pod there may be no quorum and no leader.
 void MembershipReconciler::replace_own_pod(const std::stop_token& stop) {
   const WantedSet::Look look = wanted_.look();
   if (look.known != WantedSet::Known::kThere || !look.obstacle.empty()) return;

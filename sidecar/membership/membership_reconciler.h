@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that makes the membership match the StatefulSet, step by step (set_plan.h), while this
-// pod's broker leads. On any other pod, it only replaces that pod if its template is outdated and
-// its broker is not running.
+// A thread that makes the Raft membership match the StatefulSet, one change at a time, while this
+// pod's broker is the leader. Otherwise its only action is to replace its own pod, if the pod's
+// template is outdated and the broker is not running.
 //
-// Brokers serve without this thread. A blocked step is logged once, shown in the member list,
-// posted as an Event if it persists, and retried.
+// Brokers do not need this thread to serve clients. A blocked change is logged once, shown in the
+// member list, posted as an Event if it stays blocked, and retried.
 #pragma once
 
 #include <chrono>
@@ -47,7 +47,7 @@ class MembershipReconciler {
 
  private:
   void run(const std::stop_token& stop);
-  // These two describe the pending change, or return an empty string if there is none.
+  // lead() and too_few_pods() return what the broker set is waiting for, or an empty string.
   std::string lead(const SetState& set, const std::stop_token& stop);
   std::string too_few_pods(const SetState& set);
   // Fails only if permission is denied. Pods that cannot be read for another reason are omitted.
@@ -70,9 +70,10 @@ class MembershipReconciler {
   WaitingReport& report_;
   SetMetrics metrics_;
   ProgressMonitor progress_;
-  std::map<int, std::int64_t> missing_since_us_;  // pods that are not there, by ordinal
-  std::int64_t broker_gone_since_us_ = 0;         // 0 while the broker is running
-  std::string told_;                              // the pending change last sent to the broker
+  // Maps the ordinal of a missing pod to the time when it was first found missing.
+  std::map<int, std::int64_t> missing_since_us_;
+  std::int64_t broker_gone_since_us_ = 0;  // 0 while the broker is running
+  std::string told_;                       // the text last sent with tell_waiting()
   std::jthread thread_;
 };
 

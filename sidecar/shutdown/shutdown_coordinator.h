@@ -30,7 +30,7 @@ class ShutdownCoordinator {
   WantedSet& wanted_;
   BrokerOverHttp broker_;
   std::mutex mutex_;
-  WaitingReport& report_;  // guarded by mutex_, as are the rules
+  WaitingReport& report_;  // mutex_ guards report_ and rules_
   ShutdownRules rules_;
 };
 

@@ -11,12 +11,15 @@ namespace gantry::sidecar {
 namespace {
 
 constexpr Logger kLog("sidecar");
-// This is enough time to transfer leadership and stop cleanly.
+// With less than this left of the pod's grace period, the broker no longer waits for other members.
+// The time suffices to transfer leadership and stop cleanly.
 constexpr std::chrono::seconds kHurry{90};
-// This outlasts any election, and the stale DNS record of a restarted leader. A broker set without
-// a leader serves no clients, so after this time a restart can only help.
+// How long a terminating broker waits for its set to have a leader. It outlasts any election, and
+// the stale DNS record of a restarted leader. A set without a leader serves no clients, so stopping
+// after this time does no harm.
 constexpr std::int64_t kNoLeaderMaxUs = 45'000'000;
-// This is enough time for another member to restart and catch up.
+// How long a terminating broker waits if the StatefulSet cannot be read. The time suffices for
+// another member to restart and catch up.
 constexpr std::int64_t kInDoubtMaxUs = 300'000'000;
 
 }  // namespace
@@ -42,7 +45,8 @@ ShutdownDecision ShutdownRules::judge(const WantedSet::Look& look, Leaving leavi
 ShutdownDecision ShutdownRules::judge_restart(Leaving leaving, std::chrono::seconds left) {
   const auto own = broker_.own_state();
   if (!own) return {.why = own.error().message};
-  // A member that holds a stop permit already counts as unavailable, so it does not ask again.
+  // Once the leader has permitted this member to stop, it counts the member as unavailable, so
+  // there is no need to ask again.
   if (leaving == Leaving::kStops && spared_)
     return {.why = "the broker has transferred leadership"};
   return judge_stop(*own, left < kHurry);
@@ -76,12 +80,13 @@ ShutdownDecision ShutdownRules::judge_stop(const SetState& own, bool hurry) {
       if (now_us - no_leader_us_ < kNoLeaderMaxUs) return {.go = false, .why = may.error().message};
       return {.why = may.error().message};
     }
-    default:  // not a member, or an earlier release
+    default:  // this broker is not a member, or the release is too old to support may_stop()
       return {.why = may.error().message};
   }
 }
 
-// Also asks other members, because a removed member is not notified: it only loses its leader.
+// Returns the leader's view of the broker set. It also asks through other members, because the
+// local broker no longer knows the leader once it has been removed from the set.
 Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas) {
   auto set = broker_.state();
   for (const SetMember& member : own.members) {
@@ -89,7 +94,7 @@ Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas)
     if (member.self || !member.connected) continue;
     if (auto told = broker_.state_at(member)) set = std::move(told);
   }
-  // All known members may have been replaced, but their successors have the same pod names.
+  // Try disconnected members too: a new member may have replaced one under the same pod name.
   for (const SetMember& member : own.members) {
     if (set) break;
     const auto ordinal = ordinal_at(member.address, pod_.stateful_set);
@@ -101,7 +106,7 @@ Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas)
 
 ShutdownDecision ShutdownRules::judge_leaving(const SetState& own, int replicas, Leaving leaving,
                                               bool hurry) {
-  spared_ = false;  // its permit may end while it waits here
+  spared_ = false;  // an earlier permission to stop may expire while this member waits
   const auto set = leaders_state(own, replicas);
   if (!set && own.members.empty()) return {.why = "this member has never joined the broker set"};
   if (!set) return {.go = hurry, .why = set.error().message};
@@ -110,7 +115,8 @@ ShutdownDecision ShutdownRules::judge_leaving(const SetState& own, int replicas,
   }
   const std::string obstacle = staying_obstacle(*set, pod_.stateful_set, replicas);
   if (!obstacle.empty() && !hurry) {
-    // The leader may need its vote to replace a member that has lost its disk.
+    // Tell the leader that this member is still running. The leader may need this member's vote to
+    // replace another member that has lost its disk.
     if (leaving == Leaving::kStops) ignore_result(broker_.waits(own.self), "it is said again");
     return {.go = false,
             .why = "this member leaves the broker set when all remaining members are healthy: " +

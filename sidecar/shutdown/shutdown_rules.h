@@ -55,8 +55,8 @@ class ShutdownRules {
   // `left` is the time until Kubernetes kills the pod.
   ShutdownDecision judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
   ShutdownDecision judge_restart(Leaving leaving, std::chrono::seconds left);
-  // Applies when the StatefulSet cannot be read. The wait is limited, because no stop permit will
-  // be granted if the whole broker set is terminating.
+  // Decides when the StatefulSet cannot be read. The wait is limited, because the whole broker set
+  // may be terminating, and then the leader would never permit this member to stop.
   ShutdownDecision judge_in_doubt(Leaving leaving, std::chrono::seconds left);
 
  private:
@@ -69,7 +69,7 @@ class ShutdownRules {
   const Clock& clock_;
   std::int64_t no_leader_us_ = 0;  // steady time since which there is no leader, or 0
   std::int64_t in_doubt_us_ = 0;   // steady time of the first judge_in_doubt(), or 0
-  bool spared_ = false;            // this member holds a stop permit
+  bool spared_ = false;            // the leader has permitted this member to stop
 };
 
 }  // namespace gantry::sidecar

@@ -16,11 +16,12 @@ namespace {
 using Json = nlohmann::json;
 using std::chrono::milliseconds;
 
-// The sidecar queries the API server and the leader before it responds.
+// The timeout is long because the sidecar queries the API server and the leader before it responds.
 constexpr milliseconds kAnswerMax{30'000};
 constexpr milliseconds kAskAgain{500};
-// Consecutive failures add up to kFailuresMax. A failed connection (the sidecar has exited or is
-// restarting) costs more than a timeout, so a hanging sidecar is retried for longer.
+// Each consecutive failure adds a cost, and the hook gives up on the sidecar when the sum reaches
+// kFailuresMax. A failed connection (kGoneCosts) costs more than a timeout (kSilenceCosts), so a
+// slow sidecar gets more retries than one that has exited.
 constexpr int kGoneCosts = 10, kSilenceCosts = 5;
 constexpr int kFailuresMax = 60;
 

@@ -13,12 +13,13 @@ namespace gantry::sidecar {
 
 class StopPermitWaiter {
  public:
-  // `host_port` is the sidecar's HTTP address; if it is empty, every step is permitted. `wait`
-  // limits the total time of both steps.
+  // `host_port` is the sidecar's HTTP address; if it is empty, wait_for() permits everything at
+  // once. `wait` limits the total time of all calls to wait_for().
   StopPermitWaiter(std::string host_port, SetClient broker, std::chrono::seconds wait,
                    const Clock& clock = system_clock());
 
-  // Returns the last decision. If the sidecar stays unreachable, asks the broker set directly.
+  // Blocks until the broker may proceed or the time is up, and returns the last decision. If the
+  // sidecar stays unreachable, it asks the broker set instead.
   ShutdownDecision wait_for(Leaving leaving);
 
  private:
@@ -33,8 +34,9 @@ class StopPermitWaiter {
   bool set_goes_on_ = false;  // the sidecar reported that the broker set keeps running
 };
 
-// These encode the response body and the `broker` parameter of GET /v1/departure.
+// Encodes the response body of GET /v1/departure.
 std::string to_json(const ShutdownDecision& answer);
-std::string_view to_string(Leaving leaving);  // "drains", "stops"
+// Returns "drains" or "stops", for the `broker` parameter of GET /v1/departure.
+std::string_view to_string(Leaving leaving);
 
 }  // namespace gantry::sidecar
