@@ -36,7 +36,7 @@ Log::~Log() {
   loop_.unschedule(*this);
 }
 
-void Log::die(std::string_view what, const Error& error) {
+void Log::die(std::string_view what, const Error& error) const {
   const std::string words = fmt::format("{}, ending the process: {}", what, error.message);
   if (options_.fatal) options_.fatal(words);
   kLog.error("{}", words);

@@ -180,7 +180,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   HardStateFile& hard_state() { return *hard_state_; }
   const LogFiles& files() const { return *files_; }
   runtime::Loop& loop() { return loop_; }
-  [[noreturn]] void die(std::string_view what, const Error& error);
+  [[noreturn]] void die(std::string_view what, const Error& error) const;
 
   // --- positions --------------------------------------------------------------------------------
   LogPosition begin() const { return files_->begin(); }
