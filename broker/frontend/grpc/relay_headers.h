@@ -10,7 +10,8 @@
 
 namespace gantry::broker::grpc {
 
-// A gRPC call gets one more hop than a remoting request, as it may start at another broker set.
+// How often a gRPC call can be forwarded. This is once more than for a remoting request, because
+// the call may first arrive at a broker of the wrong broker set.
 inline constexpr std::int32_t kHopsMax = LeaderRoute::kHopsMax + 1;
 
 // The header of a forwarded gRPC call. The request's body is the protobuf request. The response has
@@ -20,7 +21,8 @@ struct CallHeader {
   std::int32_t queue_id = -1;
   std::int32_t hops = 0;
   std::int32_t age_ms = 0, left_ms = 0;
-  std::string_view token{};  // the fencing token, which the leader checks
+  // Lets the leader reject a call that the forwarding broker has already given up on.
+  std::string_view token{};
 
   static void fields(auto& f, auto& t) {
     f.given("method", t.method);

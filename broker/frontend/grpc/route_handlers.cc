@@ -85,7 +85,7 @@ void on_route(Service& service, const CallPtr& call, wire::RouteRequest& request
   call->answer(response);
 }
 
-// All consumers of a group get the same assignment, because POP queues have no owners.
+// All consumers of a group get the same assignment, because with POP each can read any queue.
 void on_assignment(Service& service, const CallPtr& call, wire::AssignmentRequest& request) {
   const Route* const route = service.relay.route_for(call, request.topic().name());
   const auto pattern =

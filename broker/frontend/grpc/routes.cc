@@ -15,7 +15,8 @@ constexpr std::int64_t kGoodForUs = 5'000'000;
 // being created on one broker set after the other.
 constexpr std::int64_t kDoubtedForUs = 200'000;
 // A broker set stays in a route this long after the NameServer stops listing it. A restarted
-// NameServer knows only some sets at first, which must not move message groups to other queues.
+// NameServer lists only some sets at first, and dropping the others would change the queue to which
+// an ordered message is hashed.
 constexpr std::int64_t kMissingForUs = 30'000'000;
 constexpr std::chrono::minutes kUnusedMax{2};
 
@@ -94,7 +95,8 @@ void Routes::doubt(const std::string& topic) {
   until_us = std::min(until_us, context_.clock.steady_us() + kDoubtedForUs);
 }
 
-// Posted, because the registrar may call back at once, while the caller still uses `entry`.
+// Asks a NameServer for the route. The lookup is posted to the event loop, because its callback
+// could otherwise run at once, while the caller still uses `entry`.
 void Routes::ask(const std::string& topic, Entry& entry) {
   if (std::exchange(entry.is_asking, true)) return;
   context_.loop.post(lifetime_.guard([this, topic] {
@@ -124,7 +126,8 @@ void Routes::take(const std::string& topic, const Result<protocol::Command>& ans
   if (entry.route->sets.empty()) topics_.erase(topic);
 }
 
-// This broker knows its own topics better than a NameServer does.
+// Updates this broker set's entry in `route` from the local topic configuration, because the
+// NameServer's copy may be out of date.
 void Routes::put_own_set(const std::string& topic, Route& route) const {
   const std::string& name = context_.config.broker_name;
   auto own = std::ranges::lower_bound(route.sets, name, {}, &Route::Set::name);
@@ -140,7 +143,8 @@ void Routes::put_own_set(const std::string& topic, Route& route) const {
   own->missing_since_us = 0;
   own->deduplicates = queue->config.deduplicates();
   set_queues(*own, queue->config, queue->config.perm & context_.config.broker_permission);
-  // Here the NameServer's view wins, so that all brokers map a message group to the same queue.
+  // If the NameServer lists this set as not writable, treat it so, as the other brokers do.
+  // Otherwise brokers would hash the same message group to different queues.
   if (own->is_closed) own->writable = 0;
 }
 

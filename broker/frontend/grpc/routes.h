@@ -40,7 +40,8 @@ class Routes {
   const Route* find(const std::string& topic);
   // Runs `then`, at once or later, at a moment when find() knows the topic.
   void when_known(const std::string& topic, std::move_only_function<void()> then);
-  // Refreshes the route soon, because an unreachable set may have a new address.
+  // Refreshes the route soon. Call it when a broker set is unreachable, because the set's address
+  // may have changed.
   void doubt(const std::string& topic);
 
  private:

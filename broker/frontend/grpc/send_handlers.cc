@@ -32,8 +32,8 @@ const std::string& order_key(const wire::Message& message) {
   return system.message_group().empty() ? system.lite() : system.message_group();
 }
 
-// Messages with the same key go to the same queue, so all attempts reach one broker set. The key is
-// empty if any queue will do.
+// Returns the key that is hashed to choose the queue, or an empty key if any queue will do. A
+// retried send has the same key, so it reaches the broker set that can detect the duplicate.
 std::string_view placement_key(const Route& route, const wire::Message& message) {
   if (!order_key(message).empty() || std::ranges::none_of(route.sets, &Route::Set::deduplicates)) {
     return order_key(message);
@@ -117,8 +117,8 @@ std::expected<void, Problem> check_all(const config::BrokerConfig& config,
   return {};
 }
 
-// Runs the leader's checks. Also decompresses bodies as far as maxMessageSize allows, because
-// remoting clients cannot read gzip.
+// Checks the messages against the topic's and the broker's configuration. Also decompresses bodies,
+// up to maxMessageSize in total, because remoting clients cannot read gzip.
 std::expected<void, Problem> prepare(const HandlerContext& context, wire::SendRequest& request) {
   const config::BrokerConfig& config = context.config;
   const std::string& name = request.messages(0).topic().name();

@@ -107,7 +107,8 @@ CallPtr Service::make_own_call(std::string_view method, std::string set, Caller 
 }
 
 void Service::start(const CallPtr& call) {
-  // Long polls leave a quarter of the memory budget for sends and acks.
+  // Long polls are rejected once 3/4 of the memory budget is used, to leave room for sends and
+  // acks.
   const bool waits = call->method.name == "ReceiveMessage";
   const std::size_t of_others = *call_bytes_ - call->request.size();
   if (of_others <= pressure_limit_.of(waits ? call_bytes_max_ / 4 * 3 : call_bytes_max_, of_others))

@@ -39,7 +39,8 @@ class Service {
   void fail(const CallPtr& call, const Refusal& refusal);
   // Returns a callback that responds to the call with a status.
   WhenDone answer_later(const CallPtr& call);
-  // Guards a callback for the messaging layer, which outlives this service.
+  // Wraps a callback so that it does nothing once this service is destroyed. Use it for callbacks
+  // given to broker/messaging, which outlives this service.
   auto guard(auto function) const { return lifetime_.guard(std::move(function)); }
 
   // Whether client calls other than long polls are in flight. Draining waits for them.
@@ -59,7 +60,8 @@ class Service {
   Leases leases{*this};
   Relay relay;
   std::minstd_rand random{std::random_device()()};
-  // For each consumer that names no known broker set, the index of the set to receive from next.
+  // A consumer whose request names no known broker set receives from all sets in turn. This table
+  // holds the index of each such consumer's next set.
   RecentTable<std::size_t> next_sets;
 
  private:

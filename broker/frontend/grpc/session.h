@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A gRPC client that is online. Commands reach it through its Telemetry stream, which ends at this
-// broker or at one that has announced the client. Log shard only.
+// A gRPC client that is online. Commands reach it through its Telemetry stream. If that stream is
+// connected to another broker, that broker relays the commands. Log shard only.
 #pragma once
 
 #include <map>

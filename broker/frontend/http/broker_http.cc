@@ -27,7 +27,7 @@
 namespace gantry::broker {
 namespace {
 
-// These threads serve scrapes and tools. Probes do not use them.
+// These threads serve metric scrapes and administrative requests, but not health probes.
 constexpr std::size_t kHttpThreads = 2;
 
 constexpr std::chrono::milliseconds kTickPeriod{1000};
@@ -100,8 +100,9 @@ class BrokerHttp::Impl {
           kShardTimeout);
       return *why;
     });
-    // A broker is not ready until its first registration, because clients cannot find it. A later
-    // NameServer outage does not affect readiness, because clients keep their routes.
+    // A broker is not ready until it has registered with a NameServer, because clients cannot find
+    // it before. A later NameServer outage does not affect readiness, because clients keep their
+    // routes.
     health_.add(http::Probe::kReady, "namesrv", [this]() -> http::CheckResult {
       if (phase_ != BrokerPhase::kRunning) return std::nullopt;
       auto why = std::make_shared<http::CheckResult>();

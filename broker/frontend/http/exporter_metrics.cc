@@ -19,8 +19,8 @@ namespace {
 using metrics::Labels;
 using metrics::MetricSpec;
 
-// Limits the label in which, as in rocketmq-exporter, the addresses of a group's clients are
-// joined. Without a limit, the label of a large group would take many kilobytes.
+// As in rocketmq-exporter, one label lists the addresses of a group's clients. This limits that
+// list, which would otherwise take many kilobytes for a large group.
 constexpr std::size_t kJoinedMax = 1000;
 
 // Adds the `cluster` and `broker` labels even where rocketmq-exporter omits them. Each broker

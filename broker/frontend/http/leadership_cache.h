@@ -21,7 +21,7 @@ struct Leadership {
   std::string leader{};
   bool operator==(const Leadership&) const = default;
 
-  // Returns an opaque token that is unique to this state.
+  // Encodes all three fields in one string, which callers compare to detect a change.
   std::string state() const;
 };
 

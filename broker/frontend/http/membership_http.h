@@ -6,7 +6,7 @@
 //   PUT    /v1/members                 {"uuid": …, "address": …}: joins as a learner
 //   POST   /v1/members/{uuid}/promote  learner to voter
 //   POST   /v1/members/{uuid}/demote   voter to learner
-//   POST   /v1/members/{uuid}/stop     requests a stop permit
+//   POST   /v1/members/{uuid}/stop     asks to stop; denied if no quorum would remain
 //   POST   /v1/members/{uuid}/wait     the member has drained, but does not stop yet
 //   DELETE /v1/members/{uuid}
 //   PUT    /v1/members/waiting         {"text": …}: why a membership change is delayed

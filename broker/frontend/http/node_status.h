@@ -15,7 +15,8 @@ class NodeStatus {
   std::string json(HandlerContext& context, std::string_view version);
 
  private:
-  // Returns nullopt if the cached digest is stale and it is too early to compute another.
+  // Returns a hash of the replicated state. Hashing is rate-limited, so the result is nullopt if
+  // the state has changed and the last hash was computed too recently.
   std::optional<std::uint64_t> state_digest(HandlerContext& context);
 
   std::optional<state::StateDigest> digest_;

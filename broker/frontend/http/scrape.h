@@ -49,7 +49,7 @@ class Scrape {
     std::string name;
     // The group's topics whose metrics have not been collected yet.
     std::vector<std::string> topics;
-    // Whether topics_of() has already added all of the group's topics to `topics`.
+    // Whether `topics` has been filled with all of the group's topics.
     bool begun = false;
   };
   // What the shard has collected in one event loop iteration.

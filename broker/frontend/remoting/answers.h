@@ -37,8 +37,9 @@ protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
   return response_of(result.error());
 }
 
-// Calls `answer` repeatedly until its LogLookup has all the data it needs, and sends the last
-// response. `answer` may outlive the request, so it must not refer to the request.
+// Responds with the result of `answer`. If `answer` needed log records that were not in memory,
+// they are loaded and it is called again. It can run after the request is destroyed, so it must not
+// refer to the request.
 inline void answer_from_log(BrokerContext& context, remoting::Exchange& exchange,
                             std::move_only_function<protocol::Command(LogLookup&)> answer,
                             HistoryUse use = HistoryUse::kIfAvailable) {

@@ -22,7 +22,8 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// Consumers beyond the connection quota cannot pull, so they must not own queues (ADR 0044).
+// Removes a connection's consumers from their groups. A connection that exceeds its user's
+// connection quota cannot pull, so queues assigned to it would go unread (ADR 0044).
 void suspend_consumers(ClientManager& clients, SessionId session, protocol::HeartbeatData& data) {
   for (const protocol::ConsumerData& consumer : data.consumers) {
     const ConsumerGroup* const group = clients.consumers(consumer.group_name);

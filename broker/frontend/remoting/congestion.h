@@ -13,7 +13,8 @@ namespace gantry::broker {
 // Pulls wait while their connection has more unsent bytes than this. The amount is enough to keep
 // the socket busy until the next response is ready.
 inline constexpr std::size_t kOutputForPulls = 128U << 10;
-// Pops have a higher limit, because they would expire while pulls keep the connection congested.
+// The same limit for POP requests. It is higher, because pulls on the same connection could
+// otherwise keep POP requests waiting until they expire.
 inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;
 
 template <std::size_t kOutputMax>

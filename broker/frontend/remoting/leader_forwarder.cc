@@ -74,7 +74,8 @@ bool fits_into_a_frame(const protocol::Command& request) {
   return request.body.size() + kEscapeBytes * header + kAddedBytes <= protocol::kFrameBytesMax;
 }
 
-// The copy names the original client and its user, over any number of hops.
+// Copies a request for forwarding. The copy carries the original client's address and user name,
+// even if the request has been forwarded before.
 protocol::Command copy_to_forward(const Exchange& exchange, const access::LiveCredentials& member) {
   protocol::Command copy = protocol::to_command(exchange.request());
   if (!copy.find(kForwardHops)) {
@@ -125,8 +126,8 @@ void LeaderForwarder::on_raft_changed() {
   context_.loop.post(lifetime_.guard([this] { settle_waiting(); }));
 }
 
-// Long-polling consumers send few requests that are forwarded, so close_if_forwarded() may never
-// close their connections.
+// After a delay, makes long-polling consumers reconnect, so that they reach the new leader. Other
+// clients are disconnected after a forwarded request, but these consumers rarely send one.
 void LeaderForwarder::move_consumers_later() {
   move_timer_.reset();
   if (context_.storage.raft().is_elected() || !leader_has_address()) return;
@@ -200,7 +201,8 @@ bool LeaderForwarder::may_forward(const std::string& leader, std::int64_t hops) 
          in_flight_bytes_ < kWaitingBytesMax;
 }
 
-// Access control lets only members send kForwardHops.
+// Rejects a forwarded request that the forwarding member has given up on. The header field
+// kForwardHops marks a request as forwarded; access control keeps clients from setting it.
 std::expected<void, protocol::Command> LeaderForwarder::check_fence(
     const protocol::CommandView& request) {
   if (!request.ext.find(kForwardHops)) return {};
@@ -324,7 +326,8 @@ void LeaderForwarder::on_forwarded(const std::string& address, Waiting entry,
   const bool is_first_forwarder = !entry.request.find(kFencingToken);
   if (is_first_forwarder && reply->code == protocol::to_int(ResponseCode::kServiceNotAvailable)) {
     if (!tokens_.learn_from({}, *reply)) {
-      // The receiver may have forwarded the request again and timed out, leaving it in flight.
+      // The receiver may have passed the request on and then timed out. Invalidate the request's
+      // token, so that the leader does not serve it after newer requests.
       tokens_.abandon();
     } else if (context_.clock.steady_us() < entry.until_us && late.connection() != nullptr) {
       wait(std::move(entry));

@@ -9,10 +9,12 @@
 // - Otherwise it is rejected, with a code that makes the client try elsewhere.
 //
 // Special cases:
-// - The one-minute limit does not apply to administration and to reads that prefer the leader.
-// - Nor does it apply if the leader has an address of its own, because clients then have
+// - The one-minute limit does not apply to administrative requests, or to reads that a follower
+//   serves only when there is no leader.
+// - Nor does it apply if clients use one address that moves with the leadership, as they then have
 //   nowhere else to try (see ForwardedConnections).
-// - Just after a stall, writes are rejected (see LeaderRoute::is_after_stall).
+// - Just after this member's event loop has stalled, writes are rejected instead of forwarded,
+//   because their clients may already have retried elsewhere.
 //
 // Log shard only.
 #pragma once
@@ -52,7 +54,7 @@ class LeaderForwarder final : private LifecycleListener {
   // Serves a request that passed admit() earlier and was then deferred by its handler. Returns
   // false, without responding, if this member no longer accepts appends.
   bool serve_again(protocol::Command request, const LateReply& late);
-  // The store is closed: from now on the leader also serves pulls and other reads.
+  // Call this when the store closes. From then on, pulls and other reads are forwarded too.
   void forward_everything() { forwards_everything_ = true; }
 
   struct Stats {

@@ -49,8 +49,8 @@ PopRequest pop_request(const protocol::NotificationHeader& wanted, const Exchang
   return request;
 }
 
-// Formats one entry per queue: the PopTopic number, the queue id and value(queue). Entries are
-// separated by ';'.
+// Formats one entry per queue: the kind of topic (0 for the topic itself, 1 or 2 for a retry
+// topic), the queue id and value(queue). Entries are separated by ';'.
 template <class Value>
 std::string by_queue(const PopBatch& batch, Value&& value) {
   std::string text;
@@ -128,7 +128,8 @@ bool write_pop(const LateReply& late, const Asked& asked, const PopResponse& ans
   return true;
 }
 
-// A batch with a message that the user may not read is rejected, and stays for other consumers.
+// Rejects the pop if the user lacks permission to read one of its messages. The messages remain
+// available to other consumers.
 OnPopped if_readable(const RemotingContext& context, Exchange& exchange, std::string_view topic,
                      OnPopped popped) {
   MessageCheck may_read = context.access.message_check(exchange, topic);

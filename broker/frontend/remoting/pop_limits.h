@@ -15,7 +15,7 @@ inline constexpr std::int64_t kInvisibleMaxMs = std::int64_t{1} << 42;
 inline constexpr std::int64_t kReviveQueue = 0;
 inline constexpr std::int64_t kReviveQueueInOrder = 999;
 
-// A born time of 0, which Apache's proxy sends, means now.
+// `born_ms` is when the client created the request. Apache's proxy sends 0, which counts as now.
 inline bool has_client_given_up(std::int64_t now_ms, std::int64_t born_ms, std::int64_t poll_ms) {
   return born_ms != 0 && now_ms - kPopLateMs > saturating_add(born_ms, poll_ms);
 }

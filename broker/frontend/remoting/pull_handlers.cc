@@ -18,7 +18,7 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// Clients above this version know GO_AWAY.
+// Clients above this version understand the response code GO_AWAY, which asks them to reconnect.
 constexpr std::int32_t kVersionBeforeGoAway = 475;
 
 PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exchange) {
@@ -61,9 +61,9 @@ void write_pull(const LateReply& late, const PullResponse& answer) {
   connection->touch();
 }
 
-// Rejects a consumer's pull if the user may not read one of its messages, because omitting the
-// message would let the consumer commit past it. Tools commit nothing and get the readable
-// messages.
+// Rejects a consumer's pull if the user lacks permission to read one of its messages, because
+// omitting the message would let the consumer commit past it. Admin tools commit no offsets, so
+// they get just the permitted messages.
 OnPulled with_message_check(OnPulled pulled, const LateReply& late, MessageCheck may_read,
                             bool is_tool) {
   return [pulled = std::move(pulled), late, may_read = std::move(may_read),

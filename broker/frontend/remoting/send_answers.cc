@@ -66,7 +66,7 @@ void SendAnswers::on_committed(LogPosition position) {
       delay_first(now_us);
       continue;
     }
-    // A connection's requests come in batches, so its consecutive responses are copied at once.
+    // Consecutive responses often go to the same connection, so they are copied in one call.
     const net::ConnectionId id = waiting_.front().connection;
     const bool wanted = !waiting_.front().flush_timeout_sent;
     std::size_t bytes = 0;

@@ -14,8 +14,8 @@ namespace gantry::broker {
 // From this version (V3_4_9) on, the client's own maxReconsumeTimes applies.
 inline constexpr std::int32_t kVersionMaxReconsume = 121;
 
-// The caller sets born_host, user and check. kInvalidArgument names the first field that is missing
-// or not a number.
+// Leaves the result's fields `born_host`, `user` and `check` for the caller to set. Fails with
+// kInvalidArgument, naming the first header field that is missing or not a number.
 Result<SendRequest> read_send(const protocol::CommandView& request);
 
 }  // namespace gantry::broker

@@ -31,7 +31,8 @@ std::expected<std::ranges::subrange<typename Order::const_iterator>, Refusal> ta
   for (std::size_t bytes = 0; end != all.end() && bytes < bytes_max; ++end) {
     bytes += bytes_of(**end);
   }
-  // A single remaining entry joins this page, because Apache's tools would never request it.
+  // If only one entry remains, add it to this page, because Apache's admin tools do not request a
+  // last page that has just one entry.
   if (end != all.end() && std::next(end) == all.end()) ++end;
   if (first || end == all.end()) return std::ranges::subrange(begin, end);
   return refuse(protocol::ResponseCode::kSystemError, Cause::kRequestTooLarge,

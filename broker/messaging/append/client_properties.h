@@ -44,7 +44,8 @@ struct ClientProperties {
   bool transaction = false;  // TRAN_MSG is "true"
   TimerProperties timer;     // points into the client's property text
   bool sharding = false;     // __SHARDINGKEY is set, so the message is ordered by key
-  // _SYS_MSG_PRIORITY_. Unset if negative, or with a delay, timer, transaction or sharding key.
+  // The value of _SYS_MSG_PRIORITY_. It is nullopt if the value is negative, or if the message also
+  // has a delay, timer, transaction or sharding key.
   std::optional<std::int32_t> priority{};
   // The value of __LITE_TOPIC. It points into the client's property text.
   std::string_view lite{};

@@ -167,7 +167,8 @@ Result<std::size_t> MessageAppender::check(const OutgoingMessage& message) {
   if (!message.light_queues.empty() || !message.lite.empty()) {
     constexpr std::size_t kNameBytes = 70;  // room for the names of the added properties
     constexpr std::int64_t kBatchBytesMax = 64 << 20;
-    // Each queue has an offset and a position, and neither exceeds the end of the log.
+    // The added properties hold offsets and log positions as decimal text. None has more digits
+    // than the furthest position that the log can reach with this append.
     const std::size_t number_bytes =
         std::to_string(log.end().v + log.file_bytes() + kBatchBytesMax).size() + 1;
     added = kNameBytes +
