@@ -59,7 +59,8 @@ class BrokerApp::Impl {
   runtime::Shard shard_;
   std::unique_ptr<BrokerHttp> http_;
   std::unique_ptr<RunningBroker> running_;  // null unless the broker is running
-  // If this path is not empty, the store directory is renamed to it after the stop.
+  // Set when this broker is removed from its broker set. stop() then renames the store directory to
+  // this path, so that the next start has an empty store.
   std::string aside_path_;
 };
 

@@ -41,7 +41,7 @@ class BrokerApp {
  public:
   // The peak thread count, excluding optional_threads() and one thread per DNS lookup.
   static constexpr int kThreads = 26;
-  // The time limit for stopping. Acknowledged data is durable by then, even if the stop hangs.
+  // The time limit for stopping. Ending the process after this time loses no acknowledged data.
   static constexpr std::chrono::seconds kStopMax{120};
 
   explicit BrokerApp(config::BrokerConfig config, BrokerEnvironment environment = {});
@@ -53,12 +53,14 @@ class BrokerApp {
   int optional_threads() const;
   // Blocks until the broker serves or has failed to start. Any thread.
   Result<void> start();
-  // Waits for the given time. Returns true if the stop should end early.
+  // A callback that sleeps for up to the given time. It returns true to make stop() quit forwarding
+  // requests early, for example after a second signal.
   using Interrupted = std::function<bool(std::chrono::milliseconds)>;
   // Stops the broker cleanly. If `interrupted` is given, a former leader may keep forwarding
   // requests to the new leader for forwardAfterStopMillis. Idempotent; callable from any thread.
   void stop(const Interrupted& interrupted = {});
-  // Applies the settings of `read` that can change at run time. Call it after start().
+  // Takes a freshly loaded configuration and applies those settings that can change at run time.
+  // Call it after start().
   Result<config::Reread> reread(config::BrokerConfig read);
 
   // These return the ports that start() has bound, even if the configuration asked for port 0.

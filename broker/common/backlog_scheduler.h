@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Schedules the pulls or pops of consumers with a backlog. Their responses are large and their
-// latency matters little, so they run in short slices between other requests. Sessions are served
-// round-robin, and skipped while they do not read their earlier responses. Log shard only.
+// latency matters little, so they run in short time slices between other requests. Sessions (client
+// connections) are served round-robin, and skipped while the client is not reading its earlier
+// responses. Log shard only.
 #pragma once
 
 #include <algorithm>
@@ -27,12 +28,12 @@ namespace gantry::broker {
 // Whether the client has many unread response bytes. An empty function means false.
 using Congested = std::function<bool()>;
 
-// `Held` is a HeldPull or a HeldPop.
+// `Held` is a pull or pop request that awaits its response: HeldPull or HeldPop.
 template <class Held>
 class BacklogScheduler {
  public:
-  // The bounds of a time slice for serving consumers. A slice lasts as long as other work delayed
-  // its start, so consumers catch up even while producers keep the shard busy.
+  // The bounds of a time slice for serving consumers. A slice that waited N us for other work runs
+  // for N us, so consumers catch up even while producers keep the shard busy.
   static constexpr std::int64_t kSliceUsMin = 250, kSliceUsMax = 5000;
   static constexpr std::size_t kPerSessionMax = 256;
   static constexpr std::size_t kBytesMax = 2U << 20;
@@ -49,7 +50,8 @@ class BacklogScheduler {
   bool has(SessionId session) const { return lines_.contains(session); }
 
  private:
-  // How often congested sessions are rechecked. A new request also triggers a check.
+  // How often to check whether clients with many unread responses can be served again. A new
+  // request also triggers a check.
   static constexpr std::chrono::milliseconds kCongestedPeriod{5};
 
   struct Waiting {

@@ -40,9 +40,9 @@ void Lifecycle::session_ended(SessionId session) {
   notify(reverse(stages_), &Listener::on_session_ended, session);
 }
 
-// The stages between kReplication and kFrontend stop when leadership ends, so they are notified in
-// reverse order. kReplication still comes first. kFrontend comes last, because it announces the
-// broker's new role.
+// Notifies kReplication first and kFrontend last, because the front end announces the broker's new
+// role. The stages in between stop their work when leadership ends, so they are notified in reverse
+// order, as at shutdown.
 void Lifecycle::on_following() {
   const std::span all(stages_);
   notify(all.first(1), &Listener::on_following);

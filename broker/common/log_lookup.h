@@ -24,10 +24,11 @@
 
 namespace gantry::broker {
 
-// A LogLookup keeps a copy of each record that it reads. Callers must stop at this many bytes.
+// A LogLookup keeps a copy of each record that it reads, so a caller must stop reading once the
+// records total this many bytes.
 inline constexpr std::size_t kLookupBytesMax = 1U << 20;
 
-// Whether a lookup waits for offloaded messages.
+// Whether a lookup fetches messages that have been offloaded to the bucket.
 enum class HistoryUse : std::uint8_t {
   kNever,
   kIfAvailable,  // after a bucket error, offloaded messages count as not found
@@ -55,7 +56,8 @@ class LogLookup {
   }
   void forbid_deferrals() { deferrals_left_ = 0; }
 
-  // Requests a fetch of `piece`. Returns false if this lookup does not wait for it.
+  // Requests that `piece`, a part of a segment, be fetched from the bucket. Returns false, and
+  // requests nothing, if this lookup is to continue without that data.
   bool need(const tier::Piece& piece);
   // find_offloaded() runs `search` and caches the message it finds under the key `question`. It
   // returns nullopt if no message matches, if this lookup skips the bucket, or if data must be
@@ -71,9 +73,10 @@ class LogLookup {
   // record is not fetched yet. Replicated commands yield kNotFound, because clients can ask for any
   // position and some commands contain passwords.
   Result<std::string> record(LogPosition position);
-  // link() uses `read` to extract a link to another record from the record at `position`, without
-  // copying it. It returns nullopt if the link is absent, unreadable or not fetched yet. All calls
-  // on one lookup must pass the same `queue`.
+  // link() calls `read` on the record at `position` to get the position of another record that it
+  // points to. No record is kept. Returns nullopt if there is no such pointer, or the record is
+  // unreadable or not fetched yet. Results are cached by position alone, so all calls on one lookup
+  // must pass the same `queue`.
   using ReadLink = std::optional<LogPosition> (*)(std::string_view queue,
                                                   const protocol::RecordView&);
   std::optional<LogPosition> link(LogPosition position, std::string_view queue, ReadLink read);

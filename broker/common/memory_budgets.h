@@ -63,7 +63,8 @@ inline std::size_t setting_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 64);
 }
 
-// Users, topics and groups may each have this many quota accounts, of about 400 bytes apiece.
+// Quota usage is tracked for at most this many users, and as many topics and groups. Each entry
+// takes about 400 bytes.
 inline std::size_t quota_accounts_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 128 / 400);
 }

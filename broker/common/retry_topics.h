@@ -14,13 +14,14 @@ namespace gantry::broker {
 // records the topic that the message was sent to, for permission checks.
 inline constexpr std::string_view kSourceTopicProperty = "__GANTRY_SOURCE_TOPIC";
 
-// Whether any existing group may own `retry_topic`.
+// Whether the name `retry_topic` can be parsed as a retry topic of some existing group.
 bool retry_topic_has_group(const state::Proposals& tables, std::string_view retry_topic);
-// Whether another existing group may own %RETRY%group_topic.
+// Whether the name %RETRY%group_topic can also be parsed as a retry topic of another group.
 bool is_pop_retry_name_shared(const state::Proposals& tables, std::string_view group,
                               std::string_view topic);
 // Returns the topic for the group's POP retries. It prefers %RETRY%group_topic, which all clients
-// support. If another group may own that name, it returns %RETRY%group+topic.
+// support. If that name could also denote another group's retry topic, it returns
+// %RETRY%group+topic.
 std::string own_pop_retry_topic(const state::Proposals& tables, std::string_view group,
                                 std::string_view topic);
 

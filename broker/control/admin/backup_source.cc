@@ -16,7 +16,8 @@ namespace {
 
 constexpr int kReadsMax = 4;
 constexpr std::chrono::seconds kSnapshotKept{60};
-// Encoding the state blocks the shard, so it may use at most a tenth of the shard's time.
+// Taking a snapshot blocks the shard. If one took time T, the next starts at least kPauseFactor * T
+// after that one began.
 constexpr std::int64_t kPauseFactor = 10;
 
 Result<std::string> read_file_part(io::FileSystem& files, const std::string& path,

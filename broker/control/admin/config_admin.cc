@@ -126,8 +126,9 @@ std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
   return remark;
 }
 
-// Applies the change after the attempt to save it; an unsaved change lasts until the next start. It
-// is validated again, because the configuration may have changed meanwhile.
+// Applies the entries in memory; `stored` is the result of saving them to the file. Unsaved entries
+// last until a restart. The entries are validated again, because the configuration may have changed
+// during the save.
 std::expected<std::string, Refusal> finish_update(HandlerContext& context,
                                                   const std::vector<config::Entry>& entries,
                                                   const Result<void>& stored) {

@@ -92,8 +92,8 @@ void add_log(HandlerContext& context, LogLookup& lookup, Table& t) {
   }
 }
 
-// Placeholders for RocketMQ's thread pools. Gantry handles requests as they arrive; only held pulls
-// and uncommitted sends wait.
+// Adds placeholders for the queues of RocketMQ's thread pools. Gantry handles requests as they
+// arrive; only long-polling pulls and uncommitted sends wait.
 void add_queues(const HandlerContext& context, Table& t) {
   const auto pool = [&](const std::string& name, std::size_t size, std::size_t capacity) {
     t[name + "ThreadPoolQueueSize"] = std::to_string(size);

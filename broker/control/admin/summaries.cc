@@ -13,7 +13,8 @@
 namespace gantry::broker {
 namespace {
 
-// A summary blocks the shard, so it starts no further topic or group after this many queues.
+// Building a summary blocks the shard. Once the summary covers this many queues, no further topic
+// or group is added.
 constexpr std::size_t kSummarizedQueuesMax = 4096;
 
 protocol::TopicSummary summary_of(const NamedQueue& topic) {

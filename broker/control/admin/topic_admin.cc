@@ -195,7 +195,8 @@ void put_topics(HandlerContext& context, std::string_view user, std::vector<Topi
     const std::string name = change.config.topic_name;
     if (const auto queue = resolve_queue(context, name); queue && queue->is_linked()) {
       const bool is_restricted = (queue->config.perm & ~change.config.perm) != 0;
-      // The request asks for no settings that the queue lacks, so there is nothing to store.
+      // This kind of queue has no settings of its own. A request that removes no permission and
+      // changes no attribute succeeds without effect.
       if (!is_restricted && change.attributes.empty()) continue;
       return done(refuse(ResponseCode::kInvalidParameter, Cause::kBadSettings,
                          fmt::format("{} has no settings of its own", name)));

@@ -19,7 +19,8 @@ constexpr Logger kLog("registrar");
 constexpr std::chrono::milliseconds kUnregisterTimeout{1000};
 constexpr std::chrono::milliseconds kRetryPeriod{2000};
 constexpr std::chrono::milliseconds kAskTimeout{1000};
-// A response waits at most this long for registrations, which is less than any tool's timeout.
+// The response to an admin request waits at most this long for the NameServers to be updated. The
+// limit is below every tool's timeout.
 constexpr std::chrono::milliseconds kWaitMax{1000};
 // A former leader waits this long before it registers as a follower, so that its successor has time
 // to register as master.
@@ -147,7 +148,8 @@ void NamesrvRegistrar::on_iteration_end() {
       if (namesrv.in_flight && !namesrv.warned) responses.insert(address);
     }
   };
-  // A registration in flight delays the one that carries the changes, so both are awaited.
+  // The changes cannot be sent to a NameServer until it has answered the previous registration, so
+  // wait for the responses to both.
   add_those_in_flight();
   send_changes();
   add_those_in_flight();
@@ -214,7 +216,7 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
               "multi-part registration receives several; it must not enable "
               "deleteTopicWithBrokerRegistration topics={}",
               table.size());
-    // A NameServer ignores known topics unless the version is new.
+    // A NameServer ignores updates to topics that it already has, unless the data version changes.
     part.version.counter += ++parts_as_whole_;
     return registration(part.topics, part.version, false);
   }
@@ -434,7 +436,7 @@ void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
     });
     return;
   }
-  // A member without a brokerId must not remove another member from the route.
+  // Without a brokerId, nothing is sent: the request could remove another member from the route.
   const auto id = broker_id();
   if (namesrvs_.empty() || !id) return done();
   auto left = std::make_shared<std::size_t>(namesrvs_.size());

@@ -88,7 +88,7 @@ class NamesrvRegistrar final : private LifecycleListener,
     // Whether `last_error` is a rejection by the NameServer rather than a network error.
     bool refused = false;
     bool warned = false;
-    // Whether a registration or the request of forget_follower() awaits its response.
+    // Whether a request to register, or to unregister an old follower address, awaits its response.
     bool in_flight = false;
     RegistrationParts unsent;
     // Multi-part registration is assumed to be supported until the NameServer rejects it.
@@ -123,7 +123,7 @@ class NamesrvRegistrar final : private LifecycleListener,
                      const Result<protocol::Command>& reply);
   // Handles a lost connection. The NameServer may have restarted, so the broker registers again.
   void on_lost(const std::string& address);
-  // Clears `in_flight`, sends pending changes and releases waiters.
+  // Clears `in_flight`, sends pending changes, and runs the callbacks that await no more responses.
   void on_request_done(const std::string& address);
   void send_changes();
   void wait_for(std::multiset<std::string> addresses, std::move_only_function<void()> done);
@@ -142,7 +142,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   // Returns the topic's permission for routes, which is limited by the broker's own permission.
   std::int32_t visible_perm(const protocol::TopicConfig& topic) const;
   std::string own_address() const;
-  // Returns the readiness reason for a NameServer that has accepted no registration.
+  // Returns why this NameServer has accepted no registration, as a code for the readiness probe.
   std::string_view not_ready_reason(const std::string& address, const Namesrv& namesrv) const;
 
   BrokerContext& context_;
@@ -156,8 +156,8 @@ class NamesrvRegistrar final : private LifecycleListener,
   bool all_changed_ = false;
   std::optional<std::int64_t> registered_id_;
   Term registered_term_;
-  // Counts the parts that were sent as plain REGISTER_BROKER requests, to NameServers without
-  // multi-part support. The count gives each such part a new data version.
+  // A NameServer without multi-part registration receives a large topic table in several plain
+  // REGISTER_BROKER requests. This counts those requests, to give each a new data version.
   std::int64_t parts_as_whole_ = 0;
   bool read_only_ = false;
   bool running_ = false;

@@ -12,9 +12,9 @@ namespace {
 constexpr Logger kLog("group");
 
 constexpr std::chrono::seconds kDrivePeriod{1};
-// A leader in maintenance waits this long for a voter that can take over before it rejects
-// messages. Waiting is cheaper, because producers need up to 30 s to notice that a read-only route
-// is writable again.
+// A leader that is being drained tries this long to transfer leadership before it rejects messages
+// and makes its routes read-only. Giving up is costly, because producers need up to 30 s to notice
+// that a route is writable again.
 constexpr std::chrono::microseconds kSuccessorWaitMax{std::chrono::seconds(10)};
 
 }  // namespace

@@ -14,9 +14,9 @@ namespace gantry::broker {
 Result<void> check_promotion(const raft::Core& leader, const StopPermits& permits,
                              const raft::Member& learner);
 
-// Fails with kConflict if the remaining voters would have no quorum. Unlike check_removal(), it
-// does not mark the member as waiting: another party requests the demotion, so the member may stop
-// despite a rejection.
+// Fails with kConflict if the remaining voters would have no quorum. Unlike check_removal(), a
+// rejection does not record that the member keeps running: the member did not request its demotion,
+// so it might stop anyway.
 Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits,
                             const raft::Member& member);
 

@@ -73,7 +73,8 @@ Result<raft_transport::Hello> MembershipManager::candidate(const raft::MemberId&
                   who));
 }
 
-// Checks the feature level, the clock, and that the store is empty or shares this set's history.
+// Checks a joining broker's feature level and clock, and that its store is empty or shares this
+// broker set's log history.
 Result<void> MembershipManager::check_candidate(const raft_transport::Hello& hello) const {
   const raft::Membership& ours = core().membership();
   const std::uint32_t level = static_cast<std::uint32_t>(storage_.state().feature_level());
@@ -260,7 +261,8 @@ void MembershipManager::refused(const std::string& request, const Error& why) {
   kLog.warn("membership change rejected request={} reason=\"{}\"", request, why.message);
 }
 
-// Detects a repeated request: an earlier forced recovery has removed all members in `given_up`.
+// Whether this request is a repeat, that is, an earlier recover() has already removed all members
+// in `recovery.given_up`.
 bool MembershipManager::recovered_already(const Recovery& recovery) const {
   const raft::Membership& membership = core().membership();
   return !core().given_up() && !recovery.given_up.empty() && membership.is_voter(core().self()) &&

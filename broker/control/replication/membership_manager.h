@@ -37,7 +37,8 @@ class RaftPeers;
 class MembershipManager final : private LifecycleListener {
  public:
   using Done = replog::Replica::Done;
-  // Every voter except this member must be in exactly one of the lists.
+  // The input of recover(): the voters that still exist, and those that are lost for good. Every
+  // voter except this member must be in exactly one of the lists.
   struct Recovery {
     std::vector<raft::MemberId> survivors, given_up;
   };
@@ -53,13 +54,15 @@ class MembershipManager final : private LifecycleListener {
   void remove(const raft::MemberId& uuid, Done done);
   // Grants the member permission to stop, unless the other voters would be left without a quorum.
   Result<void> may_stop(const raft::MemberId& uuid);
-  // Records that the member is in maintenance, but will call may_stop() again before it stops.
+  // Records that a draining member keeps running for now, and so still counts toward the quorum.
+  // The member loses any permission to stop, and must call may_stop() again.
   Result<void> waits(const raft::MemberId& uuid);
   // Starts a leadership transfer. An empty `target` selects the voter that is furthest ahead.
   Result<void> transfer(const raft::MemberId& target);
   // Like transfer(), but `done` receives the resulting leader or an error within a few seconds.
   void hand_over(const raft::MemberId& target, HandedOver done);
-  // Like hand_over(), for a member that stops. As a last resort, it picks a voter in maintenance.
+  // Transfers leadership because this member is stopping. Unlike hand_over(), it picks a voter that
+  // is itself being drained if no other can take over.
   void leave(HandedOver done);
   // Forces the broker set to continue with this member as its only voter. The call is idempotent,
   // and the change is durable on return.

@@ -160,8 +160,8 @@ Result<void> RaftPeers::set_address(std::uint16_t port) {
 
 Result<void> RaftPeers::start() {
   // The Raft port may be needed although listen() left it closed: replaying the log may have added
-  // members, and members that a forced recovery removed must be able to connect and learn of their
-  // removal.
+  // members. Also, members that were removed by force after a loss of quorum must be able to
+  // connect and learn of their removal.
   const raft::Membership& membership = storage_.replica().core().membership();
   if (membership.members.size() != 1 || !membership.recoveries.empty()) GANTRY_TRY(open());
   started_ = true;
@@ -241,9 +241,10 @@ void RaftPeers::log_given_up(const raft::Membership& newer) const {
       newer.recoveries.back().id, fmt::join(voters, ", "), storage_.log().end().v);
 }
 
-// Introduces peers to the Raft core, which otherwise ignores non-members. Any peer could dial in
-// and claim to be a broker set. Without a secret, a joining store therefore trusts only the peers
-// that it has dialled (raftInitialMembers) and the members of their set.
+// Tells the Raft core which broker set each connected peer claims to be in; the core otherwise
+// ignores non-members. Anyone could connect and make such a claim. Without the Raft secret, a
+// joining broker therefore trusts only the peers that it has dialled (raftInitialMembers) and the
+// members of their set.
 void RaftPeers::introduce_peers() {
   const bool joining = !storage_.replica().formed();
   std::vector<raft::Introduction> introductions;
