@@ -361,8 +361,8 @@ void BrokerParts::hand_over(std::function<void()> done) {
 
 }  // namespace
 
-// One event loop is the broker's shard, and the others are socket threads. With two CPUs, the
-// default is no socket threads, because they would only compete with the shard for CPU time.
+// One event loop runs the broker's logic; the others (socket threads) read and write sockets. With
+// up to two CPUs, the default is no socket threads, since they would only compete for CPU time.
 int count_socket_threads(const config::BrokerConfig& config) {
   const int loops = config.shards > 0
                         ? config.shards

@@ -46,7 +46,7 @@ struct UpOptions {
 
 std::string key_of(std::string_view pair) { return std::string(pair.substr(0, pair.find('='))); }
 
-// Merges the settings. A key that the user has set overrides the same key in `own`.
+// Merges the settings that `gantry up` chooses (`own`) with the user's, which take precedence.
 std::vector<std::string> merged(std::vector<std::string> own,
                                 const std::vector<std::string>& user) {
   std::erase_if(own, [&](const std::string& pair) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lets one of several processes act at a time: the one that holds a Lease (coordination.k8s.io/v1)
-// and renews it. Another process takes the Lease over when it has not been renewed for its whole
-// duration, measured by its own clock: the clocks of other machines are not trusted.
+// and renews it. Another process takes over once it has seen no renewal for the lease duration.
+// That process measures the time itself, because the clocks of other machines are not trusted.
 #pragma once
 
 #include <atomic>

@@ -64,7 +64,8 @@ void CrossThreadStream::close() {
   lane_->order({id_, SocketOrders::Kind::kClose});
   lane_->forget(id_);
   lane_ = nullptr;
-  // These callbacks keep the stream's owner alive, so they must not be destroyed inside close().
+  // These callbacks can hold the last reference to the stream's owner. Post them to the loop,
+  // because destroying them here could destroy this stream in the middle of close().
   if (readable_) shard.post(std::exchange(readable_, nullptr));
   if (writable_) shard.post(std::exchange(writable_, nullptr));
 }

@@ -39,7 +39,8 @@ class CrossThreadStream final : public ByteStream {
   };
   Commands take_commands();
 
-  // Called by the SocketLane. `arrived` is valid during the call.
+  // Handles the socket thread's report on this stream. `arrived` is the received data, and is valid
+  // only during the call.
   void on_answer(const SocketNews::Answer& answer, std::string_view arrived);
 
  private:

@@ -39,8 +39,8 @@ class StoreView {
   bool leading() const { return member_ && member_->replica().leading(); }
   // Like leading(), but false during a leadership transfer.
   bool accepting() const { return member_ && member_->replica().accepting(); }
-  // True while the command that records a fork is uncommitted. The fork marks the current queue
-  // ends as the place from which offsets of lost messages are reused (ADR 0045).
+  // After a loss of messages, the leader writes a command with the current end of each queue, from
+  // which the lost offsets are reused (ADR 0045). True until that command is committed.
   bool is_recording_fork() const { return member_ && member_->is_recording_fork(); }
   // True while the topics and groups of an Apache RocketMQ store are still being imported.
   bool is_importing() const {

@@ -63,8 +63,8 @@ class ManagedKind {
                            const nlohmann::json& spec) = 0;
   // Deletes the topic, group or user with its data. Also succeeds if it does not exist.
   virtual Result<void> remove(client::Broker& leader, const std::string& name) = 0;
-  // True for users, which must lose access when their custom resource vanishes. The reconciler then
-  // calls disable(), which also succeeds if the user does not exist.
+  // True if this kind is "user". When a user's custom resource vanishes, the reconciler revokes
+  // access by calling disable(), which also succeeds if the user does not exist.
   virtual bool grants_access() const { return false; }
   virtual Result<void> disable(client::Broker& /*leader*/, const std::string& /*set*/,
                                const std::string& /*name*/) {

@@ -50,8 +50,8 @@ Result<void> equip_topics(client::Broker& from, client::Broker& to) {
     if (there->contains(name) || std::ranges::find(*system, name) != system->end()) continue;
     // A broker creates retry and dead-letter topics on demand.
     if (protocol::is_retry_topic(name) || protocol::is_dlq_topic(name)) continue;
-    // Duplicates are detected only within one broker set, so such a topic must not spread to
-    // another.
+    // Skip topics with deduplication, which works only within one broker set: a resend to a second
+    // set would be stored again.
     if (config.deduplicates()) continue;
     GANTRY_TRY(to.update_topic(config, attribute_changes(nullptr, config)));
   }

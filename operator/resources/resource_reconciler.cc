@@ -306,8 +306,9 @@ ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim
     }
     return judgement;
   };
-  // If no owner is recorded, status.brokerSets decides which of several resources with the same
-  // name wins. So a rejected spec or a dry run must not add to that list.
+  // If several resources name the same topic, group or user and none is its recorded owner,
+  // status.brokerSets (where a spec was applied) decides which one manages it. So a rejected spec
+  // or a dry run must not add to that list.
   if (!is_owner(claim) && (!impossible.empty() || resource.dry_run || cluster.dry_run))
     sets = array_at(resource.status, "/brokerSets");
   if (!impossible.empty())

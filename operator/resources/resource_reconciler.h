@@ -37,12 +37,12 @@ struct ClusterView {
   std::string problem{};  // why `sets` is unknown; empty if it is known
   bool paused = false;
   bool dry_run = false;
-  // The annotation gantry.dev/transfer, which gives topics, groups or users to another namespace.
-  // Its entries are KIND/NAME=NAMESPACE, separated by commas or spaces.
+  // The annotation gantry.dev/transfer, which passes the right to manage a topic, group or user to
+  // another Kubernetes namespace. Entries are KIND/NAME=NAMESPACE, separated by commas or spaces.
   std::string transfers{};
 
-  // Returns true if this cluster manages the resource. If is_ambiguous(resource), the namespace's
-  // first cluster takes the resource in order to report the error.
+  // Returns true if this cluster manages the resource. If it is unclear which cluster the resource
+  // belongs to, the namespace's first cluster takes it in order to report that error.
   bool serves(const CustomResource& resource) const;
   // Returns true if the namespace has several clusters, spec.cluster is unset, and status.cluster
   // does not name an existing cluster.
@@ -67,9 +67,9 @@ class ResourceReconciler {
   void note_deleted(const kube::Object& object, const ClusterView& cluster,
                     PendingDeletions& deletions);
 
-  // Reconciles all resources once. Removes an entry from `deletions` if it is done, if its resource
-  // was recreated, or if the resource did not own the name. Returns false if work remains and the
-  // call should be repeated soon.
+  // Reconciles all resources once. Removes an entry from `deletions` once its topic, group or user
+  // is deleted, or if its resource was recreated or was not the owner. Returns false if work
+  // remains and the call should be repeated soon.
   bool pass(const kube::CopyView& resources, const ClusterView& cluster,
             PendingDeletions& deletions, const std::stop_token& stop);
 
@@ -88,8 +88,8 @@ class ResourceReconciler {
   std::vector<Claim> claims(const kube::CopyView& resources, const ClusterView& cluster) const;
   void look(const ClusterView& cluster);
   Result<void> write_owners();
-  // Of several resources that name the same topic, group or user, picks the one that may manage it.
-  // Returns null if no resource is in the namespace that owns the name.
+  // Of several resources that name the same topic, group or user, picks the one to manage it.
+  // Returns null if it is reserved for a Kubernetes namespace that contains none of `rivals`.
   const Claim* holder_among(std::span<const Claim> rivals, const ClusterView& cluster) const;
   std::string why_taken(const Claim& claim, const Claim* holder, const ClusterView& cluster) const;
   bool is_owner(const Claim& claim) const;

@@ -109,7 +109,8 @@ std::string MembershipReconciler::lead(const SetState& set, const std::stop_toke
   return carry_out(step, view, stop);
 }
 
-// Detects a broker set that was scaled to zero, and then to fewer pods than its quorum needs.
+// Returns advice if the StatefulSet has too few replicas for a quorum of the voters, or else an
+// empty string. This happens if it is scaled to zero and then only partly back up.
 std::string MembershipReconciler::too_few_pods(const SetState& set) {
   const WantedSet::Look look = wanted_.look();
   const auto voters = std::ranges::count_if(set.members, &SetMember::voter);

@@ -73,7 +73,8 @@ class MembershipReconciler {
   // Maps the ordinal of a missing pod to the time when it was first found missing.
   std::map<int, std::int64_t> missing_since_us_;
   std::int64_t broker_gone_since_us_ = 0;  // 0 while the broker is running
-  std::string told_;                       // the text last sent with tell_waiting()
+  // What the broker set is waiting for, as last reported to the broker.
+  std::string told_;
   std::jthread thread_;
 };
 

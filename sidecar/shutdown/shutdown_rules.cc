@@ -14,9 +14,9 @@ constexpr Logger kLog("sidecar");
 // With less than this left of the pod's grace period, the broker no longer waits for other members.
 // The time suffices to transfer leadership and stop cleanly.
 constexpr std::chrono::seconds kHurry{90};
-// How long a terminating broker waits for its set to have a leader. It outlasts any election, and
-// the stale DNS record of a restarted leader. A set without a leader serves no clients, so stopping
-// after this time does no harm.
+// How long a terminating broker waits for its set to have a leader. This is longer than an election
+// or the DNS update for a restarted leader takes. A set without a leader serves no clients, so
+// stopping after this time does no harm.
 constexpr std::int64_t kNoLeaderMaxUs = 45'000'000;
 // How long a terminating broker waits if the StatefulSet cannot be read. The time suffices for
 // another member to restart and catch up.

@@ -40,7 +40,8 @@ class OwnBroker {
   virtual ~OwnBroker() = default;
   virtual Result<SetState> state() = 0;
   virtual Result<SetState> own_state() = 0;
-  // Requests state() from `member` or, if it is not connected, from the broker now in its pod.
+  // Asks `member` for the leader's view of the broker set. If `member` is not connected, asks
+  // whichever broker now runs in its pod.
   virtual Result<SetState> state_at(const SetMember& member) = 0;
   virtual Result<void> remove(const std::string& uuid) = 0;
   virtual Result<void> may_stop(const std::string& uuid) = 0;
@@ -55,8 +56,8 @@ class ShutdownRules {
   // `left` is the time until Kubernetes kills the pod.
   ShutdownDecision judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
   ShutdownDecision judge_restart(Leaving leaving, std::chrono::seconds left);
-  // Decides when the StatefulSet cannot be read. The wait is limited, because the whole broker set
-  // may be terminating, and then the leader would never permit this member to stop.
+  // Used instead of judge() if the StatefulSet cannot be read. The wait is limited, because if the
+  // whole broker set is terminating, the leader never permits this member to stop.
   ShutdownDecision judge_in_doubt(Leaving leaving, std::chrono::seconds left);
 
  private:
@@ -68,8 +69,9 @@ class ShutdownRules {
   OwnBroker& broker_;
   const Clock& clock_;
   std::int64_t no_leader_us_ = 0;  // steady time since which there is no leader, or 0
-  std::int64_t in_doubt_us_ = 0;   // steady time of the first judge_in_doubt(), or 0
-  bool spared_ = false;            // the leader has permitted this member to stop
+  // Steady time of the first decision that was made without knowing the StatefulSet, or 0.
+  std::int64_t in_doubt_us_ = 0;
+  bool spared_ = false;  // the leader has permitted this member to stop
 };
 
 }  // namespace gantry::sidecar

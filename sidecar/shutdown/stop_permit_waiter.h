@@ -18,8 +18,8 @@ class StopPermitWaiter {
   StopPermitWaiter(std::string host_port, SetClient broker, std::chrono::seconds wait,
                    const Clock& clock = system_clock());
 
-  // Blocks until the broker may proceed or the time is up, and returns the last decision. If the
-  // sidecar stays unreachable, it asks the broker set instead.
+  // Blocks until the broker is permitted to proceed or the time is up, and returns the last
+  // decision. Asks the sidecar or, if the sidecar stays unreachable, the brokers directly.
   ShutdownDecision wait_for(Leaving leaving);
 
  private:

@@ -8,8 +8,8 @@
 
 namespace gantry::broker {
 
-// Call before a clean stop. Does nothing if the broker has replicas. The log's last sync commits
-// the appended records.
+// Call before a clean stop. Does nothing unless this broker is the leader and the only voter. The
+// records that it appends are committed when the log is synced at shutdown.
 void leave_transactions(MessagingContext& context, MessageAppender& appender,
                         const TransactionEnder& ender);
 

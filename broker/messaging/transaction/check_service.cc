@@ -16,7 +16,8 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("transaction");
-// Limits the half messages that are in memory at once, and the checks counted in one command.
+// The most transactions in one batch. A batch's half messages are in memory together, and one
+// replicated command increments their check counts.
 constexpr std::size_t kSliceMax = 64;
 constexpr std::size_t kLooksMax = 10000;  // open transactions examined per run()
 constexpr std::int64_t kHourMs = 3600 * 1000;
@@ -31,7 +32,8 @@ CheckLimits CheckService::limits() const {
 
 Scheduler::Source::Next CheckService::begin() { return end_round(); }
 
-// Rounds begin at multiples of the interval, so that frequent leader changes do not delay them.
+// A round (one scan of all open transactions) begins when the time is a multiple of the check
+// interval. If each new leader waited a full interval, frequent elections would prevent checks.
 Scheduler::Source::Next CheckService::end_round() {
   next_ = LogPosition(0);
   const std::int64_t interval_ms = context_.config.transaction_check_interval_ms;
@@ -106,7 +108,8 @@ void CheckService::relocate_from(LogPosition from, LogPosition limit,
   if (slice.empty()) {
     const replog::Log& log = context_.storage.log();
     if (!relocates || !context_.storage.leading() || log.committed() == log.end()) return done();
-    // The transaction table shows the half messages' new positions only once their copies commit.
+    // The half messages were copied to the end of the log. Wait until the copies are committed,
+    // because until then the open transactions still refer to the old positions.
     return appender_.when_committed(
         log.end(), [done = std::move(done)](MessageAppender::Outcome) mutable { done(); });
   }
@@ -149,7 +152,8 @@ void CheckService::act(const std::shared_ptr<Slice>& slice) {
       }));
 }
 
-// May span several loop iterations, because each message for a gRPC producer must be unpacked.
+// Sends the checks, starting at index `first`. Converting messages for gRPC producers is slow, so
+// after kIterationUs the rest is left for a later loop iteration.
 void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
   constexpr std::int64_t kIterationUs = 5000;
   const std::int64_t end_us = context_.clock.steady_us() + kIterationUs;

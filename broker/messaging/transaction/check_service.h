@@ -32,12 +32,14 @@ class CheckService final : private Scheduler::Source {
         clients_(clients),
         ender_(ender) {}
 
-  // Relocates the half messages before `limit` if tiered storage is enabled, and otherwise discards
-  // their transactions. Calls `done` when all have been tried.
+  // Frees the log before `limit` of open transactions: copies their half messages to the end of the
+  // log if tiered storage is enabled, and otherwise discards the transactions. Best effort; calls
+  // `done` even if some remain.
   void relocate(LogPosition limit, std::move_only_function<void()> done);
 
  private:
-  // A due transaction. `bytes` is a copy of its record, so it stays valid across appends.
+  // A transaction to check, discard or relocate. `bytes` is a copy of its half message's record, so
+  // it stays valid across appends.
   struct Due {
     LogPosition half;
     CheckVerdict verdict;

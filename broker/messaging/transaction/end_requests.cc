@@ -79,7 +79,8 @@ Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView
                   "the message is for a topic to which this user may not send");
   }
   const state::OpenTransaction* const open = ender_.find(half.position);
-  // After the immunity time that the producer asked for, only responses to checks are accepted.
+  // If the half message is older than its CHECK_IMMUNITY_TIME_IN_SECONDS and was not resent
+  // recently, the producer can end the transaction only in response to a check.
   const std::int64_t immunity = storage::immunity_ms(half.properties);
   const std::int64_t age_ms =
       saturating_sub(context_.storage.store_time().now_ms(half.position),
@@ -106,7 +107,8 @@ Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView
   if (!has_moved && half.position != request.half) {
     return refuse(ResponseCode::kSystemError, Cause::kNoTransaction, "The commit log offset wrong");
   }
-  // After a fork, the request may be for a lost half message whose position has been reused.
+  // If the log has ever lost messages (a fork), the request could be for a lost half message whose
+  // position now holds a different one.
   if (!context_.storage.state().forks().forks().empty() && names_another_message(request, half)) {
     return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
                   fmt::format("{}: the message at this position has another id", kNotFound));

@@ -63,8 +63,9 @@ bool TransactionEnder::awaits_retry(LogPosition half) const {
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
   const auto retried = retried_ms_.find(open->first_position());
   if (retried != retried_ms_.end()) return now_ms - retried->second <= time_ms;
-  // Only the leader knows that a half message was resent. Assume that the previous leader
-  // acknowledged a resend just before this term, unless the deduplication window had passed.
+  // Resends are not replicated, so a new leader does not know of earlier ones. To be safe, assume
+  // that the half message was resent just before this term, unless it was older than the
+  // deduplication window by then.
   if (open->first_position() >= term_begin_ || now_ms - term_begin_ms_ > time_ms) return false;
   const auto* const topic = context_.storage.proposals().find_topic(open->topic);
   const std::int64_t age_ms =

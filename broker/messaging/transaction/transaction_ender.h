@@ -32,12 +32,14 @@ class TransactionEnder final : private storage::CommitObserver {
   TransactionEnder(MessagingContext& context, MessageAppender& appender);
   ~TransactionEnder() override;
 
-  // Returns null if no transaction is open at `half`, or if its end is in flight.
+  // Returns null if no transaction is open at `half`, or if the record that ends it has been
+  // appended but is not committed yet.
   const state::OpenTransaction* find(LogPosition half) const;
   // `half` must be a copy of an open transaction's record, since an append may invalidate views of
   // the log. Fails like an append, or with kNotFound if the topic has been deleted.
   Result<Appended> end(const protocol::RecordView& half, TransactionEnd how);
-  // Rewrites the half message so that its old log file can be deleted. The transaction stays open.
+  // Copies the half message to the end of the log, so that its old log file can be deleted. The
+  // transaction stays open.
   Result<Appended> relocate(const protocol::RecordView& half);
   // Call when leadership begins or ends, because uncommitted records may be truncated.
   void forget_pending();
@@ -72,7 +74,8 @@ class TransactionEnder final : private storage::CommitObserver {
   replog::CommitQueue<Pending> pending_;
   // The original half message position of each transaction in pending_.
   std::set<LogPosition> ending_;
-  // Maps a half message's position to the time (by passed_ms()) when its producer last resent it.
+  // Maps a half message's original position to the time when its producer last resent it, on the
+  // broker set's monotonic clock.
   std::map<LogPosition, std::int64_t> retried_ms_;
   LogPosition term_begin_;
   std::int64_t term_begin_ms_ = 0;
