@@ -35,13 +35,15 @@ LiteConsumer consumer_of(const PopRequest& request) {
   return {request.group, request.lite_consumer};
 }
 
-// Two groups may share a retry topic's name. A message's original topic tells them apart.
+// Different (group, topic) pairs can produce the same retry topic name, so check which topic the
+// message originally came from.
 bool is_retry_of(std::string_view topic, const protocol::RecordView& record) {
   return protocol::find_property(record.properties, protocol::property::kRetryTopic)
              .value_or(topic) == topic;
 }
 
-// Adds `returns` to the reconsume count of the last record in `records`, whose size is `bytes`.
+// Adds `returns` redeliveries to the reconsume count of the last record in `records`. That record
+// is `bytes` long.
 void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) {
   char* const begin = records.data() + records.size() - bytes;
   const auto record = protocol::decode_record({begin, bytes});
@@ -62,13 +64,14 @@ void show_in_light_queue(std::string& records, std::size_t bytes, QueueOffset of
 
 }  // namespace
 
-// The state of one read(). A queue's "turn" is its time at the front of the PopRotation.
+// The state of one call to read().
 struct PopReader::Pass {
   const PopRequest& request;
   const MessageFilter& filter;
   PopBatch& batch;
   Outcome outcome;
-  std::int64_t now_ms;  // by passed_ms(), which ignores steps of the wall clock
+  // The current time on a clock that does not jump when the system time is set.
+  std::int64_t now_ms;
   std::int64_t bytes_max;
   bool skips_cold = request.skips_cold;
   bool has_skipped_cold = false;
@@ -76,7 +79,7 @@ struct PopReader::Pass {
   bool has_displaced_new = false;
   // The first queue that yielded messages, or else the queue that was read last.
   const Source* served = nullptr;
-  // The data for which a queue was skipped, because requests to the bucket are failing.
+  // Set if a queue was skipped because downloads are failing: the data that the queue needed.
   std::optional<Missing> failing{};
   bool missed = false;           // The queue that was read last needs data that is not in memory.
   const Source* last = nullptr;  // the queue that was read last
@@ -96,10 +99,9 @@ struct PopReader::Pass {
   bool full() const {
     return messages_left() == 0 || bytes_left() <= 0 || (keeps_turn && batch.messages > 0);
   }
-  // Decides whether the next pop begins at the same offloaded queue. If the cache cannot hold a
-  // block of every queue, pops stay on one queue until its block is consumed; otherwise each block
-  // would be downloaded many times. A queue that only filled the rest of a response also goes
-  // first.
+  // Decides whether the next pop begins at this offloaded queue again, to finish its current block.
+  // It does if the block must still be fetched, if this queue only topped up a response, or if the
+  // cache is too small for one block per queue, so that moving on would evict the block.
   void note_replay(const PullResult& read, bool is_first_read, tier::FetchCache& cache) {
     if (!read.is_offloaded || (read.missing && !missed)) return;
     const bool exceeds_cache = queues * read.offloaded_block_bytes > cache.windows().share();
@@ -232,7 +234,7 @@ void PopReader::read_topic(Pass& pass) {
     if (pass.served == nullptr) return;
     if (pass.replayed != nullptr) read_ahead(sources, rotation.next, key, pass);
   }
-  // Without resumes_at, the pop is counted when it reads again after its fetch.
+  // If resumes_at is unset, this pop will be counted when it runs again after loading its data.
   if (pass.outcome.resumes_at) rotation.count_pop();
   if (pass.batch.messages > 0 || pass.missed || pass.budget.is_spent())
     pass.outcome.rotation_key = key;
@@ -304,8 +306,8 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
   until = static_cast<std::uint8_t>(std::min<std::size_t>(covered / 4, UINT8_MAX));
 }
 
-// The most urgent messages are in the highest queue, or with priorityOrderAsc=false in queue 0.
-// Redeliveries only fill up a response, as in Apache RocketMQ.
+// Reads the most urgent queue first: the highest queue id, or queue 0 if priorityOrderAsc=false. As
+// in Apache RocketMQ, redeliveries get only the space that new messages leave in the response.
 void PopReader::read_by_priority(std::span<Source> retries, std::span<Source> own, Pass& pass) {
   pass.skips_cold = false;
   if (context_.config.priority_order_asc) std::ranges::reverse(own);
@@ -319,7 +321,7 @@ void PopReader::read_lites(Pass& pass) {
   const LiteConsumer consumer = consumer_of(pass.request);
   std::vector<Source> sources;
   for (std::string& queue : news.take(consumer, kLitesAtOnce)) {
-    // The client may have subscribed while its group was bound to another topic.
+    // Skip subscriptions left over from when the group's lite.bind.topic named another topic.
     const auto lite = protocol::split_lite_queue(queue);
     if (lite && lite->topic != pass.request.topic) continue;
     sources.push_back({PopTopic::kItself, std::move(queue), 0});
@@ -335,8 +337,8 @@ void PopReader::read_lites(Pass& pass) {
   }
   for (Source& source : std::views::reverse(rest)) news.put_back(consumer, std::move(source.topic));
   if (pass.batch.messages > 0) return news.count_delivery(consumer);
-  // Nothing else was readable, so attempt the failing fetch, which reports its error to the
-  // consumer.
+  // No messages were found. If a lite topic was skipped because downloads are failing, try its
+  // download anyway, so that the consumer sees the error.
   if (!pass.missed) pass.outcome.missing = std::move(failing);
   pass.outcome.more = news.has_more(consumer);
 }
@@ -362,7 +364,8 @@ void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
                     .messages = {},
                     .take = {}};
   const PopQueues::View view = queues_.view(queue.of);
-  // Until the recreation of a topic is committed, its queues are those of the deleted one.
+  // Skip a topic with an uncommitted change. If it is being deleted and created again, its queues
+  // still hold the old topic's messages.
   const std::string& topic = pass.request.lite_consumer.empty() ? source.topic : pass.request.topic;
   const bool topic_changes = context_.storage.proposals().find_topic(topic) !=
                              context_.storage.state().topics().find(topic);
@@ -382,8 +385,8 @@ void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
     if (wanted != Wanted::kOnlyNew && !pass.missed) read_again(view, queue, pass);
   }
   if (wanted == Wanted::kOnlyRedeliveries && !queue.messages.empty()) {
-    // The batch may already take new messages from this queue. That PopTake is applied first, so
-    // this PopTake must start at the offset where it ends.
+    // If the batch already has an entry with new messages of this queue, that entry advances the
+    // group's offset first. This entry must then start from the advanced offset.
     const auto earlier = std::ranges::find(pass.batch.queues, queue.of, &PoppedQueue::of);
     if (earlier != pass.batch.queues.end()) queue.take.from = queue.take.to = earlier->take.to;
   }
@@ -391,7 +394,8 @@ void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
   if (!queue.messages.empty() || further) pass.batch.queues.push_back(std::move(queue));
 }
 
-// Reads the due redeliveries. Returns false if new messages have to wait.
+// Reads unacknowledged messages whose invisible time has ended. Returns false if this pop must not
+// go on to read the queue's new messages.
 bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
   if (view.window == nullptr) return !pass.request.in_order || view.taken_again == nullptr;
   const state::PopWindow& window = *view.window;
@@ -440,8 +444,8 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
 tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const PoppedQueue& queue) {
   const QueueBounds stored = *queue_bounds(context_, queue.of.topic, queue.of.queue_id);
   if (!request.begins_at_end || queue.topic != PopTopic::kItself) return stored.min;
-  // When retention empties a light message queue, groups lose their offsets in it. A group without
-  // an offset there may thus not be new, and must not skip recent messages.
+  // When retention empties a light message queue, its consumer offsets are deleted. So even an
+  // existing group can lack an offset, and starting at the end would make it miss messages.
   if ((context_.config.init_pop_offset_by_check_msg_in_mem ||
        is_light_queue(context_, queue.of.topic)) &&
       first_message_in_memory(context_, queue.of.topic, queue.of.queue_id)) {

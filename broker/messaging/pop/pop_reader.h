@@ -33,21 +33,21 @@ class PopReader {
     bool more = false;
     // All available messages were skipped because of PopRequest::skips_cold.
     bool has_only_cold = false;
-    // Steps that end the leases of messages which no longer exist.
+    // Acks for the caller to commit, for popped messages that no longer exist.
     std::vector<state::PopStep> gone;
     // Set if a queue was skipped because the broker cannot store another consumer offset.
     std::optional<Error> no_capacity;
     // advance() stores `rotation`, the group's round-robin state after this read, under this key.
     std::uint64_t rotation_key = 0;
     PopRotation rotation;
-    // Where the request continues after a fetch. With nullopt, it uses the group's current
-    // rotation.
+    // The round-robin state from which this request continues once `missing` is loaded. If unset,
+    // the request uses the group's state at that time.
     std::optional<PopRotation> resumes_at;
   };
   // The batch also includes queues without messages, if the group's offset advances in them.
   Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
-  // Advances the group's round robin past the queue that was read. A read that takes no messages,
-  // such as a notification, must not advance it, or pops could always skip the same queues.
+  // Advances the group's round robin past the queue that was read. Notification requests leave it
+  // unchanged: they consume nothing, so the queues that they moved past could starve.
   void advance(PopRequest& request, const Outcome& outcome);
   // Call if `batch` will not be delivered, so that the next read visits its lite topics again.
   void put_back(const PopRequest& request, const PopBatch& batch);

@@ -43,7 +43,8 @@ struct PopRequest {
   // Skips queues whose next messages are cold (old), while the quota for cold reads is used up.
   bool skips_cold = false;
   std::uint64_t client = 0;  // distinguishes the consumers that share a session
-  // Set during a fetch, so that the request returns to the queue that it has fetched for.
+  // Set while a queue's data is loaded from disk or the bucket, so that the request then continues
+  // at that same queue.
   std::optional<PopRotation> resumes_at{};
   std::string user{};  // The user whose quotas apply, or empty for no user.
 };
@@ -70,8 +71,10 @@ struct PopBatch {
   std::string records;  // The records of all messages, concatenated in the order of `queues`.
   std::uint32_t messages = 0;
   std::int64_t popped_ms = 0;
-  std::uint64_t term = 0;  // The value of PopQueues::term() when the batch was read.
-  std::int64_t left = 0;   // messages remaining in the queues that were read
+  // Identifies the period of leadership in which the batch was read. A local counter, not the Raft
+  // term.
+  std::uint64_t term = 0;
+  std::int64_t left = 0;  // messages remaining in the queues that were read
   // The read stopped at a size, filter or quota limit, or at data that must be fetched first.
   bool is_cut_short = false;
   // The read reached old messages, to which the quota for cold reads applies.

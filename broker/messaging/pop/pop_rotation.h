@@ -10,8 +10,8 @@ namespace gantry::broker {
 struct PopRotation {
   std::uint32_t next = 0;  // the index of the queue at which the next pop begins
   std::uint8_t pops = 0;   // Counts the group's pops, modulo 100.
-  // Within a queue, redeliveries come first. If they displace new messages during one round, new
-  // messages come first during the next.
+  // Normally a queue's redeliveries are read before its new messages. If that leaves no room for
+  // new messages, the order is reversed for the next cycle through the queues.
   bool prefers_new = false;
   bool has_displaced_new = false;
   std::uint8_t turns_until_read_ahead = 0;

@@ -20,11 +20,11 @@ constexpr std::chrono::milliseconds kSoon{1};
 constexpr std::chrono::milliseconds kPopBackpressurePeriod{5};
 constexpr std::size_t kSmallPopResponseBytes = 64 << 10;
 constexpr std::size_t kUncommittedBytesPerSession = 4U << 20;
-// A pop is retried for at most this long after its deadline. Messages taken for a client that has
-// timed out would stay invisible to all others.
+// A pop is retried for at most this long after its deadline. Any later, its client might have given
+// up, and the popped messages would become invisible without reaching anyone.
 constexpr std::int64_t kLookOnMs = 1000;
-// A pop may start fetches for this long after its deadline. Clients wait this much longer than
-// their poll time for a response.
+// A pop is allowed to start disk reads and downloads for this long after its deadline, because
+// clients wait this much longer than their poll time for a response.
 constexpr std::int64_t kFetchOnMs = 10'000;
 
 // POP uses the permission rules and filters of pulls.
@@ -202,7 +202,8 @@ void PopService::execute(HeldPop pop) {
     if (!may_stall(pop)) return;
     reader_.advance(pop.request, found);
     if (pop.request.only_asks) return fetch(std::move(pop), *found.missing);
-    // Save the progress first, or the next read would start at data that may have been evicted.
+    // First commit the offset past the filtered-out messages. Otherwise the next read would scan
+    // them again, and might have to load them again too.
     return note_progress(std::move(found.gone), std::move(batch),
                          [this, pop = std::move(pop), missing = *found.missing]() mutable {
                            fetch(std::move(pop), std::move(missing));
@@ -224,8 +225,8 @@ void PopService::execute(HeldPop pop) {
   }
   reader_.advance(pop.request, found);
   if (batch.messages > 0) {
-    // A connection may take over this string, and the buffer budget was checked only for its size.
-    // Free the unused capacity.
+    // Free the unused capacity: the string can become a connection's send buffer, and only its
+    // size() was checked against the memory budget.
     if (batch.records.size() >= kSharedBytesMin) batch.records.shrink_to_fit();
     uncommitted_.add(pop.request.session, batch.records.size());
     if (allowance) quota.charge(*allowance, batch.messages, batch.records, batch.is_cold);
@@ -340,8 +341,8 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     keep_taken(batch);
   }
   drop_queues_without_messages(batch);
-  // If no message was leased, the pop is retried. That may fail again, so it happens in a later
-  // loop iteration and only until the deadline.
+  // If the commit gave this pop no messages, retry it. The retry can end the same way, so it runs
+  // in a later loop iteration and only until the deadline.
   if (batch.messages == 0) return hold(std::move(pop), true);
   for (const PoppedQueue& queue : batch.queues) {
     pop.request.in_order ? ages_.forget(queue.of)
@@ -366,7 +367,8 @@ void PopService::wake_another(const PopRequest& request) {
   }
 }
 
-// Removes the messages that got no lease because the group's offset moved before the commit.
+// Removes the messages that were not recorded as popped, because the group's offset moved between
+// the read and the commit.
 void PopService::keep_taken(PopBatch& batch) const {
   std::string records;
   std::size_t at = 0;

@@ -52,7 +52,8 @@ class PopService final : private LifecycleListener, private storage::CommitObser
     return polls_.index().count(group, topic, queue_id);
   }
 
-  // The deliveries to acknowledge in one queue. Those that are not Standing::kHeld are ignored.
+  // The deliveries to acknowledge in one queue. A delivery is ignored if its message has since been
+  // acknowledged or delivered again.
   struct Acks {
     state::QueueKey of;
     std::vector<state::PopFinish::Delivery> deliveries;
@@ -98,7 +99,8 @@ class PopService final : private LifecycleListener, private storage::CommitObser
                                  PopBatch& batch);
   void wait_for_quota(HeldPop pop, const ReadQuota::Line& line);
   bool has_capacity_for(std::size_t bytes) const;
-  // Marks the PopTake of each queue in `batch` as in flight, and returns `steps` with them added.
+  // Returns `steps` plus, for each queue in `batch`, the step that records which messages were
+  // popped. Marks the added steps as in flight.
   std::vector<state::PopStep> begin_takes(std::vector<state::PopStep> steps, const PopBatch& batch);
   void note_progress(std::vector<state::PopStep> gone, PopBatch batch,
                      std::move_only_function<void()> done);

@@ -20,7 +20,8 @@ class RedeliveryTimers final : private Scheduler::Source {
   RedeliveryTimers(MessagingContext& context, Scheduler& scheduler, OnDue on_due)
       : Source(scheduler), context_(context), on_due_(std::move(on_due)) {}
 
-  // Updates the queue's timer. Call after its leases have changed.
+  // Sets the queue's timer to its next redelivery. Call after a pop, an ack or a change of
+  // invisible time.
   void set(const state::QueueKey& of);
 
  private:

@@ -187,8 +187,9 @@ const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& stale) const 
   return window == nullptr ? nullptr : window->find(stale.offset);
 }
 
-// Acknowledges the message's current delivery. If it is popped again meanwhile, its lease stays
-// until the next round, because retrying at once could write copies for ever.
+// Acknowledges the original of a message that was copied to the retry topic. If it was popped again
+// meanwhile, the ack has no effect. It is then left for a later run, because moving it again at
+// once could write copies for ever.
 void StaleLeaseMover::ack(const StaleLease& moved, Round round, WhenMoved done) {
   const state::PopLease* const lease = lease_of(moved);
   if (lease == nullptr) return move(std::move(round), std::move(done));

@@ -43,20 +43,21 @@ class StaleLeaseMover final : public RetentionHold {
     std::optional<LogPosition> position;  // nullopt until locate() has looked it up
     std::int32_t returns = 0;
   };
-  // One attempt to move messages. After a failure a group is skipped, so that it blocks no others.
+  // The state of one run that moves messages. If a move fails, the run skips that consumer group
+  // from then on, so that other groups are not blocked.
   struct Round {
     std::vector<StaleLease> left;
     std::set<std::string> stuck_groups;
   };
   using WhenMoved = std::move_only_function<void(Round)>;
-  // Calls visit(StaleLease) for the leases before `limit` in the log, until it returns false.
-  // Unless `span` is kAnySpan, it also visits leases that are overdue (PopAges) or more than `span`
-  // messages behind the newest one taken.
+  // Calls visit(StaleLease) for each popped, unacknowledged message stored before `limit`, until
+  // `visit` returns false. Unless `span` is kAnySpan, also visits those first popped over a day
+  // ago, or more than `span` offsets behind the queue's newest popped message.
   template <class Visit>
   void visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
                  Visit&& visit) const;
-  // Adds a batch of the leases that visit_old() finds to round.left. Returns false if that is
-  // empty.
+  // Adds a batch of the messages that visit_old() finds to round.left. Returns false if round.left
+  // is still empty.
   bool find_old(LogPosition limit, std::int64_t span, Round& round) const;
   bool find_before(const std::string& topic, const state::TopicStart& start, Round& round) const;
   void move_all(std::function<bool(Round&)> find, Round round,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pulls that found nothing and wait (long polling), by queue. Woken by the commit of a matching
-// message, by their timeout, or by the 5 s sweep that ignores filters, so that the offsets of
-// selective consumers advance. Log shard only.
+// Indexes long-polling pulls by queue. A pull wakes when a matching message is committed or when it
+// times out. Every 5 s, non-matching new messages wake it too, so that its consumer's offset
+// advances past them. Log shard only.
 #pragma once
 
 #include <cstdint>

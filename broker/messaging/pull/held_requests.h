@@ -20,8 +20,8 @@ class HeldRequests {
   // Returns false if the memory budget is used up, so that no more requests may be held.
   bool has_capacity() const { return pressure_limit_.has_capacity(bytes_max_, bytes_); }
   void renew_budget() { budget_ = FilterBudget::for_commit(); }
-  // The session's requests will never be resumed. Finding them needs a full scan, so they count in
-  // size() until take_expired() scans anyway.
+  // Marks the session's requests so that they never resume. Removing them needs a full scan, so
+  // they stay, and count in size(), until the next scan by take_expired().
   void drop_session(SessionId session) {
     if (size_ > 0) ended_.insert(session);
   }

@@ -18,9 +18,10 @@ using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kBackpressurePeriod{5};
 constexpr std::size_t kSmallPullResponseBytes = 64 << 10;
-// A pull that is more than this many messages behind its queue's end is scheduled by backlog_.
+// A pull that is more than this many messages behind its queue's end is queued in backlog_ instead
+// of being served directly.
 constexpr std::int64_t kBacklogMessages = 256;
-// A pull may wait at least this long for a quota, even if it did not ask for long polling.
+// The minimum timeout for waiting on a quota. It also applies to pulls without long polling.
 constexpr std::int64_t kQuotaWaitMinMs = 1000;
 // A pull fails after this many disk reads without progress: three seconds on a failing disk.
 constexpr int kFutileFetchesMax = 30;
@@ -99,7 +100,7 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   // Free these strings: they may be large, and the filter no longer needs them.
   std::string().swap(request.subscription);
   std::string().swap(request.expression_type);
-  // Commit the offset now. After the pull has waited, it could overwrite a newer offset.
+  // Commit the offset before the pull waits. A later commit could overwrite a newer offset.
   commit_offset(request);
   HeldPull pull{.request = std::move(request),
                 .filter = std::move(*filter),
@@ -169,8 +170,8 @@ PullResult PullService::read(const HeldPull& pull, const ReadQuota::Allowance* a
                       budget);
 }
 
-// On a timeout, the client is told to pull again from the same offset. A tool would mistake
-// kPullNotFound for the end of the queue.
+// If the wait times out, the client is told to pull again from the same offset. kPullNotFound is
+// not used, because tools would take it for the end of the queue.
 void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
                                  const PullResult& found) {
   ReadQuota& quota = quotas_.reads;

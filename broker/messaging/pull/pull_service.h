@@ -30,9 +30,10 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
                                         Congested congested = {});
   std::size_t held() const { return polls_.index().size(); }
-  // Responds to held pulls with kGoAway, so that their clients reconnect and retry without an
-  // error. Closing the connection would cost them a second, or half a minute if the stock client is
-  // dialing just then and forgets its pulls. Clients that do not know kGoAway keep waiting.
+  // Answers long-polling pulls with kGoAway, so that their clients reconnect and retry without an
+  // error. Just closing the connection would stall a client for a second, or for 30 s if Apache's
+  // client loses track of its pulls while connecting. Clients that do not know kGoAway keep
+  // waiting.
   void send_away();
 
  private:

@@ -24,8 +24,8 @@ struct NamedQueue {
   // All lite topics and light message queues share one placeholder configuration.
   const protocol::TopicConfig& config;
 
-  // A linked queue is a list of records of other topics. LiteReader reads it, and the retention of
-  // those topics applies. The other kinds have consume queues and a retention of their own.
+  // Whether the queue is a linked list of records that belong to other topics and expire with those
+  // topics. All other queues have a consume queue and their own retention.
   bool is_linked() const { return kind == QueueKind::kLiteTopic || kind == QueueKind::kLightQueue; }
   // The count includes read-only and write-only queues.
   std::int32_t queue_count() const {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Before retention deletes a log file, each RetentionHold relocates the records it still needs.
+// The interface of services that depend on old log records. Before retention deletes a log file, it
+// asks each service to copy the records that it still needs to the end of the log.
 #pragma once
 
 #include <chrono>

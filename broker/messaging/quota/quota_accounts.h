@@ -27,9 +27,11 @@ struct QuotaUsage {
 // Consumers that wait for an account's tokens get increasing sequence numbers from ReadQuota. This
 // struct records how far ReadQuota has got in serving them.
 struct LineProgress {
-  // Consumers with a lower sequence number have been served, or were absent when they were next.
+  // Consumers with a lower sequence number have been served, or were skipped because they had no
+  // request waiting.
   std::uint64_t called = 0;
-  // Whether one consumer that was absent may now be served even though the account has no tokens.
+  // Allows serving one consumer without tokens, if it was skipped earlier because it had no request
+  // waiting.
   bool may_overdraw = false;
 };
 
@@ -79,7 +81,7 @@ class QuotaAccounts {
   // Finds or creates the account for `name`; returns null if no quota applies. An account is never
   // evicted while a caller holds the pointer.
   std::shared_ptr<QuotaAccount> find(protocol::QuotaKind kind, std::string_view name);
-  // Reloads the limits of a held account, whose quota may have been changed or deleted.
+  // Reloads the account's limits, in case its quota was changed or deleted since find().
   void refresh(QuotaAccount& account) const;
   QuotaUsage usage(const protocol::Quota& quota) const;
 
@@ -87,8 +89,8 @@ class QuotaAccounts {
   void sweep();
 
   MessagingContext& context_;
-  // The account limit per QuotaKind. Beyond it, new names under the default quota share one
-  // account.
+  // The maximum number of accounts per QuotaKind. Once it is reached, further users, topics or
+  // groups under the default quota share one account.
   const std::size_t accounts_max_;
   std::uint64_t created_ = 0;
   std::array<StringMap<std::shared_ptr<QuotaAccount>>, protocol::kQuotaKindNames.size()> accounts_;

@@ -23,8 +23,8 @@ std::int32_t lowered_to(double balance, std::int32_t most) {
   return static_cast<std::int32_t>(std::clamp(balance, 1.0, static_cast<double>(most)));
 }
 
-// Returns two keys into ReadQuota::places_: one for the queue being read, and one for this consumer
-// of that queue.
+// Returns the two keys under which a consumer's rank among those waiting for tokens is stored: one
+// for the queue being read, and one for this consumer of that queue.
 std::pair<std::uint64_t, std::uint64_t> place_keys(const ReadQuota::Line& line,
                                                    ReadQuota::Reader reader) {
   const std::uint64_t of_queue = hashed_key(line.account->number(), line.is_cold, reader.queue);
@@ -127,8 +127,9 @@ memory::Pool::Claim ReadQuota::claim(const Line& line, std::size_t bytes) {
   return claim;
 }
 
-// Returns the reader's sequence number in the waiting line. A new consumer inherits the number
-// stored for its queue, so that a reconnect or rebalance does not send the queue to the back.
+// Returns the reader's sequence number among the consumers waiting for tokens; the lowest is served
+// first. A new consumer inherits the number stored for its queue, so that a reconnect or rebalance
+// does not restart the wait.
 std::uint64_t ReadQuota::place_of(const Line& line, Reader reader) {
   const auto [of_queue, own] = place_keys(line, reader);
   return places_.use(own, places_.use(of_queue, next_place_++));
@@ -150,9 +151,9 @@ void ReadQuota::wait(const Line& line, Waiter waiter) {
   }
 }
 
-// Resumes the first waiting request if the quota allows it. A consumer that pauses between requests
-// could starve by being absent whenever tokens are available. So after each request served with
-// tokens, one consumer that was passed over may overdraw the account by a message.
+// Resumes the first waiting request if the quota allows it. A consumer could starve if it never has
+// a request waiting when tokens arrive. So after each request served with tokens, one consumer that
+// was skipped this way is allowed to read a message without tokens.
 bool ReadQuota::serve_next(const Line& line) {
   const auto found = lines_.find(line);
   if (found == lines_.end()) return false;

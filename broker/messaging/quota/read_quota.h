@@ -18,8 +18,8 @@ namespace gantry::broker {
 
 // The quota state of one request.
 struct QuotaTicket {
-  // Holds the Line::bit() of each waiting line that the request has been through. The request skips
-  // those lines from then on; otherwise two busy lines could pass it back and forth forever.
+  // One bit for each quota that the request has already waited for. It never waits for the same one
+  // twice; otherwise it could alternate between two exhausted quotas forever.
   std::uint8_t passed = 0;
 };
 
@@ -45,8 +45,8 @@ class ReadQuota final : private LifecycleListener {
     // True for a light message queue. The topics that its messages were sent to are charged too.
     bool has_sources = false;
 
-    // Returns the line in which a request that has found messages must wait for tokens, or null if
-    // it may proceed. `is_cold` means that the messages are offloaded or too old to be in memory.
+    // Returns the quota for which a request that has found messages must wait, or null if it need
+    // not wait. `is_cold` means that the messages are offloaded or too old to be in memory.
     const Line* line_for(bool is_cold) const {
       return line ? &*line : is_cold && cold_line ? &*cold_line : nullptr;
     }
@@ -79,8 +79,8 @@ class ReadQuota final : private LifecycleListener {
   // Reserves memory for a waiter. If too many wait, counts a rejection and returns null.
   memory::Pool::Claim claim(const Line& line, std::size_t bytes);
   void wait(const Line& line, Waiter waiter);
-  // Reserves the reader's place in the waiting line without queuing a request. Returns true if the
-  // line has already advanced past that place and the reader may be served now.
+  // Gives the reader a rank among the consumers waiting for tokens, without queuing a request.
+  // Returns true if a later consumer has overtaken it and it is now allowed to read without tokens.
   bool is_due(const Line& line, Reader reader);
 
   // Maps each group that a quota has recently delayed to a label of that quota, such as "topic
@@ -107,7 +107,7 @@ class ReadQuota final : private LifecycleListener {
   MessagingContext& context_;
   QuotaAccounts& accounts_;
   memory::Pool memory_;
-  // The waiting requests of each line, keyed by the sequence number that decides their order.
+  // The requests that wait for each account's tokens, keyed by the order in which they are served.
   std::map<Line, std::multimap<std::uint64_t, Waiter>> lines_;
   RecentTable<std::uint64_t> places_;
   std::uint64_t next_place_ = 0;

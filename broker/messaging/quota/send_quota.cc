@@ -34,8 +34,9 @@ Verdict SendQuota::check(const Payers& payers, const protocol::RecordHost& sende
     for (const protocol::QuotaLimit limit : kSendLimits) {
       const std::int64_t debt_us = payer ? payer->debt_us(limit, now_us) : 0;
       if (debt_us < kSendDebtMaxUs) continue;
-      // A flooding sender keeps the account's debt at kSendDebtMaxUs. So that it cannot lock others
-      // out, a sender whose earlier messages are paid for may raise the debt up to kSendDelayMaxUs.
+      // One flooding sender can keep the shared account at kSendDebtMaxUs of debt, which would lock
+      // out all others. So a sender whose own last send is already repaid gets the higher limit
+      // kSendDelayMaxUs.
       if (debt_us >= kSendDelayMaxUs ||
           repaid_us_.value_or(sender_key(payer.get(), sender), 0) > now_us) {
         return std::unexpected(payer->refusal(protocol::ResponseCode::kFlowControl, limit));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumers read offloaded messages from the bucket while their local copies may be corrupt.
+// Redirects reads to the bucket if the local copy of the offloaded part of the log is damaged.
 #pragma once
 
 #include "replog/log_repair.h"

@@ -53,7 +53,8 @@ class LiteReader {
   MessagingContext& context_;
   // Keeps alive the offloaded record that find_record() returned last.
   tier::StoredRecord offloaded_;
-  // Caches the links of offloaded records, because the block cache may not hold a whole chain.
+  // Maps (position of an offloaded record, queue) to the queue's previous message, so that
+  // following the list again does not download evicted blocks again.
   std::map<std::pair<LogPosition, std::string>, Place> links_;
   // Maps (position of an erased record, queue) to the position that the backward search for the
   // previous message has reached.

@@ -14,9 +14,9 @@ enum class Boundary : std::uint8_t { kLower, kUpper };
 QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary);
 
-// Returns the first message for which `is_past` holds, or else the queue's end offset with the
-// committed position. `question` is a cache key that must identify `is_past` within `lookup`. The
-// result is valid only if lookup.complete() is true.
+// Returns the first message for which `is_past` is true. If there is none, returns the queue's end
+// offset and the log's committed position. `question` is a cache key: use a different one for each
+// predicate within one `lookup`. The result is valid only if lookup.complete() is true.
 tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& lookup,
                                       std::string_view topic, std::int32_t queue_id,
                                       std::int64_t question, const tier::History::IsPast& is_past);
