@@ -29,14 +29,15 @@ struct OutgoingMessage {
   std::int32_t reconsume_times = 0;
   storage::RecordStep step{};
   std::string_view body;
-  std::string_view properties;  // in stored form; ends with 0x02 unless empty
+  // Encoded as in a record: name, 0x01, value, 0x02 for each property.
+  std::string_view properties;
   MessageType type = MessageType::kNormal;
   std::string_view lite{};  // the message's lite topic, or empty
   // Validated names of light message queues, separated by commas. If set, `lite` is ignored.
   std::string_view light_queues{};
   replog::AppendKind kind = replog::AppendKind::kMessage;
-  // The record's store timestamp; by default it is read from the log. A caller may pass a value
-  // that it read earlier, provided that nobody else has appended since.
+  // The record's store timestamp; by default the log's current store_time_ms(). An earlier result
+  // of that function is valid only if nobody else has appended since.
   std::optional<std::int64_t> store_ms{};
 };
 

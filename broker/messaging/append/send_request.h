@@ -33,7 +33,8 @@ struct SendRequest {
 
   std::string_view body;
   protocol::RecordHost born_host;
-  // Authorizes the light message queues that the message names. If empty, all queues are allowed.
+  // Checks the sender's permission for each light message queue that the message names. If this
+  // callback is unset, all queues are allowed.
   TopicCheck check{};
   std::string_view user{};  // the user whose quotas apply, or empty
 };
@@ -41,8 +42,8 @@ struct SendRequest {
 struct SendRefusal : Refusal {
   SendRefusal(Refusal refusal) : Refusal(std::move(refusal)) {}  // NOLINT: implicit by design
 
-  // The part of the log that deduplication needs and that is not in memory. A caller that can keep
-  // the request fetches that part and repeats the send, instead of refusing it.
+  // Set if the check for a duplicate needs a part of the log that is not in memory. The caller can
+  // load that part and repeat the send; otherwise it refuses the send.
   std::optional<replog::Log::Missing> missing;
 };
 

@@ -22,7 +22,8 @@ struct Target {
 // Redirects a message to the schedule topic, until the delay of `level` has passed.
 void delay(const storage::StoreView& storage, std::int32_t level, Target& target,
            std::string& properties);
-// Redirects a message to the timer topic, until the second after TIMER_OUT_MS.
+// Redirects a message to the timer topic. It is delivered at the next full second after the wall
+// time `out_ms`.
 void wait_for_time(std::int64_t out_ms, Target& target, std::string& properties);
 // Redirects a message to the half topic, until its transaction ends.
 void keep_half(Target& target, std::string& properties);

@@ -34,7 +34,8 @@ TopicResolver::Resolved TopicResolver::create(protocol::TopicConfig config, std:
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoCapacity,
                   fmt::format("topic[{}] not exist: {}", name, admitted.error().message));
   }
-  // The topic name becomes a directory name, and a %LMQ% group's name may contain anything.
+  // The topic name becomes a directory name. It includes the group's name, which can contain any
+  // character if the group consumes light message queues (prefix %LMQ%).
   if (name.contains('/') || name.size() > protocol::kLightQueueNameBytesMax) {
     return refuse(ResponseCode::kTopicNotExist, Cause::kBadName,
                   fmt::format("topic[{}] not exist: its name has a '/' or over 255 bytes", name));

@@ -24,9 +24,9 @@ class TopicResolver {
   TopicResolver(MessagingContext& context, CreationQuota& creations, For whom = For::kClient)
       : context_(context), creations_(creations), whom_(whom) {}
 
-  // Returns a resolver for dry runs, which creates nothing. For a missing topic it returns a draft
-  // configuration, valid for the resolver's lifetime. It fails if that topic and the earlier drafts
-  // could not all be created.
+  // Returns a resolver for dry runs, which creates nothing. For a missing topic, that resolver
+  // returns the configuration that the topic would get, valid for the resolver's lifetime. A lookup
+  // fails if there is no room for its topic in addition to the missing topics of earlier lookups.
   TopicResolver preview() const {
     TopicResolver resolver(context_, creations_, whom_);
     resolver.is_preview_ = true;

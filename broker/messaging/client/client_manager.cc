@@ -31,8 +31,8 @@ constexpr int kSilentLeaderTicks = 4;
 // start to the first such rebalance. After a start, a group's list of consumers is incomplete until
 // each has sent a heartbeat (up to 30 s), and a rebalance with that list would drop queues.
 constexpr std::int64_t kWakeIntervalUs = 35'000'000;
-// Heartbeat work is measured in subscriptions. A group costs more, because the broker may have to
-// create it and its retry topic.
+// The cost of processing a heartbeat: each subscription counts 1. A group counts more, because the
+// broker may have to create the group and its retry topic.
 constexpr std::size_t kWorkPerGroup = 30;
 constexpr std::size_t kWorkPerIteration = 1000;
 
@@ -381,7 +381,8 @@ bool ClientManager::update_subscriptions(ConsumerGroup& group, const protocol::C
       continue;
     }
     it->second.last_seen_ms = now_ms;
-    // The newest version wins, but its filter must not outlast the consumer that reported it.
+    // Keep the subscription with the newest version. Exception: once the consumer that reported it
+    // has left, a different filter expression replaces it, even with an older version.
     const bool is_orphaned = !group.channels.contains(it->second.reported_by) &&
                              subscription.sub_string != it->second.data.sub_string;
     if (subscription.sub_version <= it->second.data.sub_version && !is_orphaned) continue;
@@ -447,7 +448,8 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
   if (is_notified(name, it->second)) notify_group_soon(name);
 }
 
-// Thousands of members may leave in one loop iteration. The rest are notified only once.
+// Defers the notification, so that the remaining consumers are told only once even if thousands
+// leave the group in one loop iteration.
 void ClientManager::notify_group_soon(const std::string& name) {
   if (groups_to_notify_.empty()) {
     notify_timer_ = context_.loop.after(std::chrono::milliseconds(0), [this] {

@@ -36,7 +36,8 @@ struct ClientChannel {
   std::int32_t version = 0;
   std::string address;  // "ip:port"
   std::string_view protocol = "remoting";
-  // Checks the client's topic permissions, because any client can join any producer group.
+  // Tells whether the client has a permission for a topic. Any client can join any producer group,
+  // so membership alone must not entitle it to transaction checks for the group's messages.
   TopicCheck may{};
   std::int64_t last_heartbeat_ms = 0;
   std::size_t topics_hash = 0;  // a hash of a consumer's subscribed topics, or 0 if unknown
@@ -78,8 +79,8 @@ class ClientManager final : private LifecycleListener {
  public:
   ClientManager(MessagingContext& context, GroupResolver& groups, CreationQuota& creations);
 
-  // `done` runs now or later, unless the heartbeat is rejected. Its argument says whether the
-  // client's subscriptions may differ from those that the broker knew.
+  // Called once the heartbeat is processed, possibly before take_heartbeat() returns; never for a
+  // rejected heartbeat. The argument is true if the client's subscriptions might have changed.
   using WhenTaken = std::move_only_function<void(bool subscription_changed)>;
   Verdict take_heartbeat(ClientChannel client, std::string_view user, protocol::HeartbeatData data,
                          WhenTaken done);
@@ -92,7 +93,7 @@ class ClientManager final : private LifecycleListener {
   // disconnect.
   const ConsumerGroup* consumers(std::string_view group) const;
   const ProducerGroup* producers(std::string_view group) const;
-  // The producer with this client id; null: none is connected.
+  // Returns the connected producer with this client id, or null.
   std::shared_ptr<ClientSession> producer_of(std::string_view client_id) const;
   // Whether the connection is registered as a producer under this client id.
   bool is_producer(const ClientChannel& client) const;

@@ -41,8 +41,9 @@ class ClientSession {
                                const std::string& lite) = 0;
   // Asks the producer for the outcome of a transaction. It responds with an EndRequest.
   virtual void ask_outcome(const protocol::RecordView& half, std::int32_t checks) = 0;
-  // Delivers the reply to one of the client's requests. `properties` includes the broker's
-  // additions. `done` runs when the client has accepted the reply, or on failure.
+  // Request-reply messaging: delivers a consumer's reply to this client, which sent the request.
+  // `properties` are the reply's own plus those that the broker added. `done` runs when the client
+  // has accepted the reply, or on failure.
   virtual void hand_reply(const SendRequest& reply, std::string_view properties,
                           std::move_only_function<void(Result<void>)> done) = 0;
   // Requests the consumer's running info. Fails with kUnavailable if the client cannot report.

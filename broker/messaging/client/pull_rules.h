@@ -36,7 +36,7 @@ struct PullRefusal : Refusal {
 // Parses the expression of a subscription whose type is not TAG.
 std::expected<filter::SqlExpression, Refusal> parse_sql(const MessagingContext& context,
                                                         const protocol::SubscriptionData& data);
-// A group may read every topic for which it has no read ban.
+// Returns true unless an administrator has forbidden the group to read the topic.
 bool may_read(const MessagingContext& context, std::string_view group, std::string_view topic);
 struct PullPermit {
   // The group does not exist yet. The caller creates it once the request has passed all checks.

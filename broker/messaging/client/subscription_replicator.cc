@@ -25,9 +25,9 @@ bool same_but_for_version(const protocol::SubscriptionData& a,
   return copy == b;
 }
 
-// Whether to keep the replicated subscription `known` instead of `online`. For equal expressions
-// the newest version wins, because it covers all of the group's clients. After a full heartbeat, a
-// different expression wins whatever its version.
+// Whether to keep the replicated subscription `known` instead of `online`, which comes from
+// heartbeats. The newer version wins. Exception: after a heartbeat that lists all topics
+// (Heard::kAll), `online` also wins if it differs in more than its version.
 bool stays(const protocol::SubscriptionData& known, const protocol::SubscriptionData& online,
            Heard heard) {
   if (!at_least_as_new(known.sub_version, online.sub_version)) return false;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Updates the replicated subscriptions (state::SubscriptionTable) from heartbeats, and decides
-// which pulls they may filter. Only the leader writes: each group at most once per kIntervalMs, and
-// only if the feature level allows it. Owned by ClientManager, log shard only.
+// whether a subscription is recent enough to filter a pull. Only the leader writes: each group at
+// most once per kIntervalMs, and only if the feature level allows it. Owned by ClientManager, log
+// shard only.
 #pragma once
 
 #include <cstdint>
@@ -32,8 +33,8 @@ bool at_least_as_new(std::int64_t known, std::int64_t asked);
 
 // Returns the log position from which a group without offsets consumes `topic`. `known` is the
 // group's replicated entry, and `online` comes from heartbeats to this broker; either may be null.
-// Heartbeats decide whether the group has a start position. If both have a position, the replicated
-// position wins, because it may date from before a restart or failover.
+// Returns nullopt if `online` subscribes to the topic without a start position. Otherwise the
+// replicated position is preferred, because it can date from before a restart or failover.
 std::optional<LogPosition> start_of(std::string_view topic, const state::GroupSubscriptions* known,
                                     const ConsumerGroup* online);
 
@@ -47,8 +48,9 @@ class SubscriptionReplicator {
 
   // Replicates changes to an online group's subscriptions, now or in a later write_due().
   void note(const std::string& name, const ConsumerGroup& online, Heard heard);
-  // Writes changes that have waited for their interval or for the feature level. Call it
-  // periodically. A group that has gone offline keeps its replicated entry.
+  // Replicates the changes that note() postponed because the group was written less than
+  // kIntervalMs ago or the feature level was too low. Call it periodically. A group that has gone
+  // offline keeps its replicated entry.
   template <class Find>  // `find` maps a group name to its ConsumerGroup*, or null if offline
   void write_due(Find&& find) {
     if (!may_write()) return;

@@ -53,8 +53,8 @@ FilterText GroupFilters::find(std::string_view group, std::string_view topic) co
     const auto topics = requested_.find(group);
     if (topics != requested_.end() && topics->second.contains(topic)) {
       const FilterText& requested = topics->second.find(topic)->second;
-      // If the replicated filter and the filter of the last request differ, it is unknown which of
-      // them the group will use next, so every message counts.
+      // If the replicated filter and the filter of the last request differ, it is unknown which the
+      // group will use next. Then return the empty filter, which matches every message.
       return data == nullptr || data->sub_string == requested.expression ? requested : FilterText();
     }
   }

@@ -37,7 +37,7 @@ class LagService {
   LagService(MessagingContext& context, const ClientManager& clients,
              const ConsumerOffsets& offsets, LiteLags& lite_lags);
 
-  // Whether the group's consumers store their own offsets, by their latest heartbeat.
+  // Whether the group's latest heartbeat declared broadcasting mode.
   bool broadcasts(std::string_view group) const;
   // Whether the group is online but does not subscribe to the topic. Always false for retry topics.
   bool has_left(std::string_view group, std::string_view topic) const;
@@ -45,9 +45,10 @@ class LagService {
   std::vector<std::string> topics_of(const std::string& group) const;
 
   // Returns the lag indexed by queue id, or an empty vector if the topic does not exist. The lag in
-  // lite topics is reported in queue 0. The result is valid only once `lookup` is complete.
+  // lite topics is reported in queue 0. If the call leaves `lookup` waiting for data, discard the
+  // result and call again when the data is ready.
   std::vector<QueueLag> lag(LogLookup& lookup, const std::string& group, const std::string& topic);
-  // Like lag(), but counts every stored message after the group's offsets.
+  // Like lag(), but ignores the group's filter.
   std::vector<QueueLag> unfiltered_lag(const std::string& group, const std::string& topic) const;
 
   GroupFilters& filters() { return filters_; }

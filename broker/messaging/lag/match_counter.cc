@@ -206,7 +206,8 @@ void MatchCounter::run_slice() {
     if (!step.has_more) {
       scan->running_since_us.reset();
     } else if (step.missing && scan->end == before) {
-      // Fetch only for a scan that is stuck. A scan that made progress queues behind the others.
+      // Load the missing data only if the scan could not advance at all. A scan that did advance
+      // first lets the other scans have their turn.
       budget.spend_ns(kFetchNs);
       fetch(scan, *std::move(step.missing));
     } else {

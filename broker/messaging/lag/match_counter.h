@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the messages of a queue that match a group's filter. It remembers how far it has scanned,
-// and continues long scans in the background, in short slices. It works only when somebody asks for
-// a count, and never waits for the disk. Log shard only.
+// and continues long scans in the background, in short slices. Scans start only on request, and
+// never block on the disk. Log shard only.
 #pragma once
 
 #include <cstdint>

@@ -43,8 +43,9 @@ class LightQueueSweep {
   std::string queue_;
   std::optional<Reading> reading_;
   bool is_fetching_ = false;
-  // Map the hash of a queue's name to a retained message of that queue, for the current and the
-  // previous pass over all queues. A hash collision only delays a removal.
+  // Each map leads from the hash of a queue's name to an unexpired message of that queue: one for
+  // the current pass over all queues, one for the previous pass. A hash collision only delays the
+  // removal of a queue.
   std::unordered_map<std::size_t, Retained> retained_, retained_before_;
   std::set<std::string> topics_;
   std::unique_ptr<runtime::Timer> timer_;

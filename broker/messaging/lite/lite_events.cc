@@ -56,7 +56,8 @@ void LiteEvents::add(std::string_view queue, std::string_view only_group) {
                  });
 }
 
-// Any of the clients may take the message. The waiting one that was served least recently is woken.
+// Tells all `clients` that `queue` has a message, but wakes only one of those that are long
+// polling: the client whose last delivery is the oldest.
 void LiteEvents::tell_group(std::span<const Subscriber> clients, std::string_view queue) {
   std::vector<std::pair<std::uint64_t, LiteConsumer>> candidates;
   for (const auto& [group, client] : clients) {
@@ -126,8 +127,8 @@ void LiteEvents::put_back(const LiteConsumer& consumer, std::string queue) {
   if (queues.names.insert(queue).second) queues.order.push_front(std::move(queue));
 }
 
-// Queues that are already candidates keep their order. Otherwise frequent subscription changes
-// would favour the lite topics whose names sort first.
+// Lite topics that are already listed for the consumer to read keep their order. Rebuilding the
+// list on each subscription change would favour the lite topics whose names sort first.
 void LiteEvents::look_everywhere(const LiteConsumer& consumer) {
   const auto found = consumers_.find(consumer);
   const auto* const client =

@@ -19,7 +19,8 @@
 
 namespace gantry::broker {
 
-// A consumer of lite topics: one client, or all clients of a wildcard group together.
+// A consumer of lite topics. This is one client, except in a group that consumes all lite topics of
+// a topic: there, all clients together count as one consumer.
 struct LiteConsumer {
   std::string group, name;
   auto operator<=>(const LiteConsumer&) const = default;
@@ -38,31 +39,32 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
 
   void wake(const LiteConsumer& consumer) const { wake_(consumer); }
 
-  // Makes `queue` (see protocol::lite_queue()) a candidate for its subscribers in `only_group`, or
-  // in all groups if that is empty.
+  // Notes that the lite topic `queue` (a name from protocol::lite_queue()) might have messages for
+  // its subscribers in `only_group`, or in all groups if `only_group` is empty.
   void add(std::string_view queue, std::string_view only_group);
 
   // Removes and returns up to `max` candidates: lite topics that may have messages for the
   // consumer.
   std::vector<std::string> take(const LiteConsumer& consumer, std::size_t max);
-  // Whether take() may return further candidates.
+  // Returns false if take() would certainly return nothing.
   bool has_more(const LiteConsumer& consumer) const;
-  // Returns an unread candidate to the front of the list.
+  // Puts back a lite topic that take() returned but that was not read, so that it is taken next.
   void put_back(const LiteConsumer& consumer, std::string queue);
-  // Adds a candidate at the end of the list.
+  // Appends `queue` to the list of lite topics that the consumer's pops will read.
   void note(const LiteConsumer& consumer, std::string_view queue);
 
-  // Records that messages were withheld for lack of capacity. The consumer's subscriptions are
-  // rescanned once it has no candidates left.
+  // Records that a pop skipped a lite topic because the broker could not track more unacknowledged
+  // messages or offsets. To find that lite topic again, the consumer's subscriptions are rescanned
+  // once the consumer has nothing else to read.
   void left_out(const LiteConsumer& consumer) { consumers_[consumer].has_left_out = true; }
-  // Counts a delivery. After left_out(), enough deliveries trigger a rescan of the subscriptions,
-  // even if the consumer never runs out of candidates.
+  // Counts a delivery. If a pop has skipped a lite topic (left_out()), the subscriptions are
+  // rescanned after a fixed number of deliveries, so that busy lite topics cannot starve that one.
   void count_delivery(const LiteConsumer& consumer);
 
   // Rescans all of the consumer's subscriptions, after they or an offset have changed.
   void look_everywhere(const LiteConsumer& consumer);
   void forget(const LiteConsumer& consumer) { consumers_.erase(consumer); }
-  // The number of candidates of all consumers.
+  // The number of lite topics that are listed for reading, summed over all consumers.
   std::size_t size() const;
 
  private:
@@ -92,8 +94,9 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
 
   MessagingContext& context_;
   const Wake wake_;
-  std::map<LiteConsumer, Queues> consumers_;  // the candidates of each consumer that has popped
-  std::uint64_t deliveries_ = 0;              // counts the deliveries to all consumers
+  // For each consumer that has popped, the lite topics that might have messages for it.
+  std::map<LiteConsumer, Queues> consumers_;
+  std::uint64_t deliveries_ = 0;  // counts the deliveries to all consumers
 };
 
 }  // namespace gantry::broker

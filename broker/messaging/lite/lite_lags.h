@@ -33,12 +33,13 @@ class LiteLags {
 
  private:
   struct Count {
-    protocol::LiteGroupInfo info;  // `most` is a heap, with the smallest lag on top
+    // The result so far. `info.most`, the lite topics with the largest lags, is kept as a min-heap.
+    protocol::LiteGroupInfo info;
     std::size_t listed_max;
     WhenCounted done;
     std::string last_lite{};
   };
-  // True: the count is complete, and `done` has run.
+  // Counts the next kLitesPerPart lite topics. After the last, calls `count.done` and returns true.
   bool count_part(Count& count) const;
   void go_on_later();
 

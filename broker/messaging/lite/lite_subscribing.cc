@@ -42,7 +42,7 @@ std::optional<QueueOffset> begin_at(const MessagingContext& context, std::string
   return std::nullopt;
 }
 
-// How many subscriptions have to be looked at, and perhaps copied, to plan one entry.
+// The number of existing subscriptions that processing `entry` has to examine or copy.
 std::size_t subscriptions_touched(const MessagingContext& context,
                                   const protocol::LiteSubscription& entry) {
   const state::LiteSubscriptions& known = context.storage.state().lite_subscriptions();
@@ -230,8 +230,9 @@ void LiteSubscribing::plan_adding(const protocol::LiteSubscription& wanted,
   plan.look_again.push_back({wanted.group, wanted.client_id});
 }
 
-// Clients periodically resend their full subscription set, which usually changes nothing. In an
-// exclusive group, a client does not regain a lite topic that another one has taken over.
+// Clients periodically resend their full subscription set, which usually changes nothing. If the
+// group allows only one subscriber per lite topic, resending does not win back a lite topic that
+// another client has taken over.
 void LiteSubscribing::plan_replacing(const protocol::LiteSubscription& wanted,
                                      const protocol::SubscriptionGroupConfig& group, Plan& plan) {
   const state::LiteSubscriptions& known = context_.storage.state().lite_subscriptions();

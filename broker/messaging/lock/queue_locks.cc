@@ -28,8 +28,8 @@ std::int64_t QueueLocks::next_stamp(std::int64_t store_time_ms) {
   return last_stamp_ms_;
 }
 
-// Drops expired locks, at most once per lease period. Stamps increase with time, so every lock with
-// a stamp before that of the oldest live lock has expired.
+// Drops expired locks, at most once per lease period, and returns the smallest timestamp of the
+// remaining locks. Every replicated lock with an earlier timestamp has therefore expired.
 std::int64_t QueueLocks::void_before(std::int64_t now_ms) {
   if (now_ms - swept_ms_ <= lease_ms_) return void_before_ms_;
   swept_ms_ = now_ms;

@@ -114,8 +114,9 @@ std::expected<Committed, Refusal> ConsumerOffsets::commit(const GroupQueue& queu
     return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("Group {} not exist!", queue.group));
   };
-  // Heartbeats and pulls create a group, unless a follower serves them. So the commit of a consumer
-  // with a stale route may be the first thing that a leader hears of its group.
+  // Normally a heartbeat or pull has created the group, but only the leader creates groups. If a
+  // consumer with a stale route sent those requests to a follower, its offset commit has to create
+  // the group.
   const bool may_create = one_way && !context_.storage.alone();
   if (!may_create && context_.storage.proposals().find_group(group) == nullptr)
     return no_such_group();

@@ -24,7 +24,9 @@ bool first_message_in_memory(MessagingContext& context, std::string_view topic,
 
 enum class Committed : std::uint8_t {
   kStored,
-  kResetMeanwhile,  // ignored: the offset is stale, or the consumer has yet to see a reset
+  // The commit was ignored, because its offset predates an offset reset, a fork or the recreation
+  // of the topic.
+  kResetMeanwhile,
 };
 
 class ConsumerOffsets {
@@ -34,8 +36,9 @@ class ConsumerOffsets {
       : context_(context), groups_(groups), clients_(clients), stale_offsets_(stale_offsets) {}
 
   // The offset at which the group continues. On kQueryNotFound, the client applies its
-  // consumeFromWhere. If `may_begin` is false, only a committed offset is returned. The result is
-  // valid only once `lookup` is complete.
+  // consumeFromWhere. `may_begin` allows choosing a start offset for a group that has stored none.
+  // If the call leaves `lookup` waiting for data, discard the result and call again when the data
+  // is ready.
   std::expected<QueueOffset, Refusal> find(LogLookup& lookup, const GroupQueue& queue,
                                            bool may_begin);
   // The first message stored after the group's first heartbeat for the topic. A group without an

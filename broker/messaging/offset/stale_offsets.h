@@ -44,10 +44,10 @@ class StaleOffsets {
   // consumer chooses the offset itself.
   void note_begins(const GroupQueue& queue, std::optional<QueueOffset> offset);
   enum class Told : std::uint8_t {
-    // The client got the offset from a search by time or a reset, and may use it for any group.
+    // The client got the offset from a search by time or a reset. It is accepted for any group.
     kTarget,
-    // The client asked for the queue's end. Clients also poll that offset without seeking to it, so
-    // it is valid only for a group without a stored offset.
+    // The client asked for the queue's end offset. Clients also do that without meaning to consume
+    // from there, so a pull at that offset is accepted only from a group without a stored offset.
     kQueueEnd,
   };
   void note_told(SessionId session, std::string_view topic, std::int32_t queue_id,
@@ -90,8 +90,8 @@ class StaleOffsets {
   MessagingContext& context_;
   RecreatedTopics recreated_;
   // Records the offsets given to groups and sessions. Keys are hashes (key_of(), told_key()) to
-  // save memory, as there may be a queue per device. Evicting an entry causes only duplicate
-  // deliveries.
+  // save memory, because light message queues can be very numerous. Evicting an entry can cause
+  // duplicate deliveries, but no loss.
   std::unordered_map<std::uint64_t, Served> served_;
   std::deque<std::uint64_t> oldest_first_;
 };

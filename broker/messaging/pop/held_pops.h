@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Long-polling POP requests, by topic and group. A message goes to one consumer of each group, so
-// it wakes one request per group, and all notification requests (`only_asks`). Log shard only.
+// it wakes one pop per group. It also wakes all notification requests, which only ask whether there
+// are messages. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -55,12 +56,12 @@ class HeldPops : public HeldRequests {
   using HeldRequests::HeldRequests;
 
   void hold(HeldPop pop);
-  // Moves the requests that this message wakes to `out`. Once the budget for evaluating filters is
-  // spent, all requests for the topic are moved, and each applies its own filter when it reads.
+  // Moves the requests that this message wakes to `out`. If evaluating their filters takes too much
+  // work, all requests for the topic are moved, and each applies its own filter when it reads.
   void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
                      std::string_view properties, std::vector<HeldPop>& out);
-  // Moves one of the group's pops for this queue to `out`, and also the group's notification
-  // requests for the queue.
+  // Moves to `out` one of the group's pops for this queue, and all of the group's requests that
+  // only ask whether the queue has messages.
   void take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
                 std::vector<HeldPop>& out);
   // Calls take_one() for the group and topic that a POP retry topic belongs to.
@@ -71,7 +72,7 @@ class HeldPops : public HeldRequests {
   std::size_t count(std::string_view group, std::string_view topic, std::int32_t queue_id) const;
 
  private:
-  // Notification requests come first, then pops in order of arrival.
+  // Requests that only ask whether there are messages come first, then pops in order of arrival.
   using Consumers = std::list<HeldPop>;
   using Groups = std::map<std::string, Consumers, std::less<>>;
   bool is_unwanted(const HeldPop& pop) const;

@@ -14,8 +14,9 @@ class LeaseRelocator {
   LeaseRelocator(MessagingContext& context, const ClientManager& clients, RetryService& retries)
       : context_(context), clients_(clients), retries_(retries) {}
 
-  // Stores a copy in a retry topic that the group reads. A message that is consumed in order is
-  // dead-lettered instead, because later ones would overtake it. The caller then ends the lease.
+  // Copies the message to a retry topic that the group reads. A message that is consumed in order
+  // is dead-lettered instead, because later ones would overtake it. The caller must then mark the
+  // original as acknowledged.
   void relocate(const state::QueueKey& of, LogPosition position, std::int32_t returns,
                 WhenDone done);
 

@@ -43,9 +43,9 @@ std::optional<LogPosition> LiteLeases::needed_before(LogPosition limit) const {
   return std::ranges::min(leases, {}, &Lease::not_before).not_before;
 }
 
-// A light message queue mixes topics, and a message's topic is known only after relocate_in() has
-// read it. Messages that it has not tried to read are ignored here, or a busy queue would keep
-// every topic from expiring.
+// A light message queue holds messages of several topics, and a message's topic is known only after
+// relocate_in() has read the record. Messages that relocate_in() has not tried to read are ignored
+// here. Otherwise one busy queue would keep the messages of every topic from expiring.
 bool LiteLeases::needs_before(std::string_view topic, LogPosition limit) const {
   return std::ranges::any_of(maybe_before(topic, limit), [&](const Lease& lease) {
     return protocol::is_lite_queue(lease.of.topic) ||
@@ -75,7 +75,8 @@ void LiteLeases::go_on_later(Round round) {
 }
 
 void LiteLeases::go_on(Round round) {
-  // Finding a message follows at most 64 links between records, and each may need a fetch.
+  // Records of a lite topic point to earlier ones. Finding a message follows at most 64 such
+  // pointers, and each record on the way might have to be loaded from the disk or the bucket.
   constexpr int kFetchesMax = 128;
   if (round.left.empty() || !context_.storage.leading()) return round.done();
   const Lease next = round.left.back();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Relocates unacknowledged messages of lite topics and light message queues before retention
-// deletes them. Leader only, log shard only.
+// Copies unacknowledged messages of lite topics and light message queues to a retry or dead-letter
+// topic before retention deletes them. Leader only, log shard only.
 #pragma once
 
 #include <functional>

@@ -18,11 +18,12 @@ class PopAges {
 
   // Notes that the queue's messages below offset `next` have been popped by `now_us`.
   void taken(const state::QueueKey& of, QueueOffset next, std::int64_t now_us);
-  // Exempts a queue that is consumed in order, because its messages must not be relocated.
+  // Stops tracking the age of the queue's messages. Used for queues that are consumed in order,
+  // where moving an old message to a retry topic would break the order.
   void forget(const state::QueueKey& of) { marks_.erase(of); }
   void clear() { marks_.clear(); }
-  // For each queue whose messages below Mark::next are all acknowledged, starts timing the messages
-  // that have been popped since.
+  // Each queue has one start time, for all messages popped up to that time. Where those are all
+  // acknowledged, this sets the start time to `now_us`, to cover the messages popped since.
   void follow(const state::PopTable& windows, std::int64_t now_us);
 
   // Unacknowledged messages below the returned offset were first popped at least kAgeMax ago.

@@ -14,7 +14,7 @@ namespace gantry::broker {
 
 class PopLog final : private runtime::IterationHook {
  public:
-  // Called when the steps are applied, or with an error if they never will be.
+  // Called when the state changes are applied, or with an error if they never will be.
   using Done = std::move_only_function<void(const Result<void>&)>;
 
   explicit PopLog(MessagingContext& context) : IterationHook(Phase::kAppend), context_(context) {}

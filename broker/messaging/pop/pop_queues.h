@@ -21,7 +21,7 @@ class PopQueues {
   struct View {
     // The offset at which new messages begin, or nullopt if the group has no offset in the queue.
     std::optional<QueueOffset> from;
-    // The committed unacknowledged messages, or null if there are none.
+    // The popped but unacknowledged messages according to the committed state, or null.
     const state::PopWindow* window = nullptr;
     // The offsets that uncommitted pops redeliver, or null if no pop is in flight.
     const std::set<QueueOffset>* taken_again = nullptr;
@@ -32,8 +32,8 @@ class PopQueues {
   View view(const state::QueueKey& of) const;
 
   void begin_take(const state::QueueKey& of, const state::PopTake& take);
-  // Call when the take is applied or has failed. `term` is term() at the time of its proposal.
-  // Returns false if some of its messages were not leased.
+  // Call when `take` is applied or has failed. `term` is what term() returned when `take` was
+  // proposed. Returns false if some of its messages were not assigned to the consumer.
   bool end_take(const state::QueueKey& of, const state::PopTake& take, std::uint64_t term);
   void begin_term() {
     queues_.clear();
@@ -46,7 +46,8 @@ class PopQueues {
     int takes = 0;
     QueueOffset next;  // The offset up to which the pops in flight have read the queue.
     std::set<QueueOffset> again;
-    // Set when a PopTake had no effect. The later ones in flight build on it, and fail too.
+    // Set when a committed pop did not get its new messages. The later pops in flight start at the
+    // offset where that pop ended, so they fail too.
     bool void_ = false;
   };
 
