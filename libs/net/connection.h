@@ -42,7 +42,8 @@ class Connection {
   // Append whole frames to this buffer, then call touch(). The bytes are sent in one write at the
   // end of the loop iteration.
   virtual std::string& output() = 0;
-  // Like output().append(), but it can keep the block instead of a copy.
+  // Like output().append(), but an implementation can avoid the copy by keeping a reference to
+  // `block`.
   virtual void append_shared(const SharedBytes& block) { output().append(*block); }
   virtual void touch() = 0;
   // Bytes appended and not yet taken by the kernel.
@@ -65,7 +66,8 @@ class ConnectionHandler {
  public:
   virtual ~ConnectionHandler() = default;
   virtual void on_open(Connection& /*connection*/) {}
-  // `request` is valid only during the call. Responses go to the callback of call() instead.
+  // `request` is valid only until this function returns. Incoming responses do not arrive here, but
+  // at the callback passed to Connection::call().
   virtual void on_request(Connection& connection, protocol::CommandView& request) = 0;
   // After this call the connection is gone.
   virtual void on_close(Connection& /*connection*/) {}

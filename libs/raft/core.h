@@ -49,10 +49,11 @@ struct HardState {
   MemberId voted_for;  // empty: no vote in `term`
   // Acknowledged bytes may be missing from the log.
   bool recovering = false;
-  // The membership that the last recover() created, or empty. It overrides any membership that has
-  // been through fewer recoveries.
+  // The membership created when an operator last restarted the broker set without a quorum
+  // (Core::recover()), or empty. It overrides every membership from before that restart.
   Membership recovered{};
-  // The broker set was recovered without this member, whose log may therefore have diverged.
+  // An operator restarted the broker set as a new Raft group without this member (Core::recover()).
+  // This member's log might conflict with the new group's.
   bool given_up = false;
   bool operator==(const HardState&) const = default;
 };
@@ -76,7 +77,7 @@ struct Heard {
   int ticks = 0;  // age of the report
 };
 
-// The membership that a peer announces in its hello (the transport's handshake).
+// The membership that a peer announces in the handshake when it connects.
 struct Introduction {
   MemberId from;
   Membership group;
@@ -139,11 +140,12 @@ class Core {
   // Checks that the sender is a known member and the numbers are plausible. Returns kCorrupt for a
   // message that no correct member would send.
   Result<void> check(const Message& message) const;
-  // Replaces the list of connected peers. The core then accepts messages from members that its own
-  // log does not name yet, as after a missed membership change. An introduction is used only if its
-  // membership includes this member and it comes from a known or trusted peer.
+  // Sets the memberships that the connected peers have announced. The core then also accepts
+  // messages from the members listed in them, so that it can catch up after missing a membership
+  // change. An announcement counts only if it lists this member, and its sender is a known member
+  // or has Introduction::trusted set.
   void set_introductions(const std::vector<Introduction>& introductions);
-  // Starts an election without waiting for the timeout, if this member may be a candidate.
+  // Starts an election without waiting for the timeout, if this member is eligible as a candidate.
   void campaign();
 
   // A leader calls this once per loop iteration with the new end of its log.
@@ -152,8 +154,9 @@ class Core {
   void note_epoch(const Epoch& epoch) { epochs_.add(epoch); }
   void on_term_started(LogPosition start, LogPosition end, CommitMode mode);
   void on_membership_appended(const MembershipLog::Entry& entry);
-  // Positions only grow, except after Output::truncate. With `answer`, a follower responds to its
-  // leader at once; pass false if on_durable() follows soon.
+  // Report how far the local log is written or durable. Positions only grow, except after
+  // Output::truncate. If `answer` is true, a follower tells its leader at once; pass false if
+  // on_durable() follows soon.
   void on_written(LogPosition position, bool answer = true);
   void on_durable(LogPosition position);
   // Resumes sending after the bytes for which RecordBounds::bound() returned nullopt are loaded.
@@ -184,23 +187,26 @@ class Core {
   Result<void> transfer(const MemberId& target, bool leaves = false);
 
   // recover() forms a new Raft group `id` from this member's log, with this member as the only
-  // voter. The next Output persists the change. Use it when a quorum is lost for good, or
-  // recovering members wait for a lost voter. Voters that are not in `survivors` are excluded from
-  // the new group. may_recover() only checks the preconditions. The errors are:
+  // voter. The next Output persists the change. Use it when no leader can be elected because voters
+  // are lost for good. `survivors` names the voters that still run; their logs must not be ahead of
+  // this member's. may_recover() only checks the preconditions. The errors are:
   // kConflict: recovery is not needed, or must start from another member.
   // kInvalidArgument: a survivor is not a voter.
-  // kUnavailable: a survivor has not reported its log's end, or an excluded voter was just active.
+  // kUnavailable: a survivor has not reported its log's end, or an unlisted voter was just active.
   Result<void> may_recover(const std::vector<MemberId>& survivors) const;
   Result<void> recover(const std::vector<MemberId>& survivors, const std::string& id);
-  // Records that the group `newer` has recovered without this member, which ignores all messages
-  // from now on. Returns false if that is already known, or is not the case.
+  // Records that another member's recover() has formed the group `newer` without this member. From
+  // now on, this member ignores all messages. Returns false if this was already recorded, or if
+  // `newer` is not such a group.
   bool give_up(const Membership& newer);
 
   Output take_output();
 
-  // Builds a message with this member's term and Options::start, which the caller sends itself.
+  // Builds a message that carries this member's term and its count of process starts. The message
+  // is not added to the Output; the caller sends it.
   Message compose(const MemberId& to, decltype(Message::body) body) const;
-  // Returns a leader's heartbeats or a follower's response, for a driver that is too busy to tick.
+  // Returns a leader's heartbeats or a follower's response. The caller sends them during long work
+  // that delays tick(), so that peers do not take this member for dead.
   std::vector<Message> signs_of_life() const;
   // Builds the InstallSnapshot message for a member that needs a snapshot from this leader.
   InstallSnapshot describe_install() const;

@@ -12,8 +12,8 @@ namespace gantry::raft {
 namespace {
 
 // After a failed leadership transfer, its target is skipped for this many election timeouts,
-// because each failed attempt stalls clients for a whole timeout. The target may, for example, run
-// an older release, which does not report that it is in maintenance.
+// because each failed attempt stalls clients for a whole timeout. Failures can repeat: a target in
+// maintenance that runs an older release does not tell the leader to avoid it.
 constexpr int kShunnedTimeouts = 10;
 
 }  // namespace
@@ -195,8 +195,8 @@ void Core::check_quorum() {
   if (voters < memberships_.current().quorum()) become_follower(hard_.term, {});
 }
 
-// Allows a shorter silence than answers(), because a leadership transfer to a dead member blocks
-// appends until the transfer times out.
+// Whether the member has responded recently enough to take over leadership. The limit is about half
+// an election timeout, because a transfer to a dead member blocks appends until it times out.
 bool Core::reachable(const Progress& progress) const {
   return progress.silent_ticks <
          std::max(2 * options_.heartbeat_ticks, options_.election_ticks / 2);
@@ -215,9 +215,10 @@ Result<void> Core::may_lead(const MemberId& id, const Progress& progress) const 
   return {};
 }
 
-// Picks the reachable voter that should take over leadership. The criteria are, in order: it is not
-// passive and has not failed a recent transfer (mandatory unless `leaves`), it is nearly caught up,
-// it has been connected longest, and it has written the most bytes.
+// Picks the reachable voter that should take over leadership. Voters that are in maintenance or
+// have failed a recent transfer are a last resort, used only if `leaves` (this member must stop
+// leading). Otherwise prefers, in this order: nearly caught up, connected longest, most bytes
+// written.
 MemberId Core::best_target(bool leaves) const {
   MemberId best;
   std::tuple reached{false, false, std::numeric_limits<int>::min(), LogPosition(-1)};
@@ -281,7 +282,8 @@ void Core::drive_transfer() {
   const auto it = progress_.find(transfer_to_);
   if (it == progress_.end()) return give_up_transfer();
   if (it->second.written() < end_) return send_appends(it->first, it->second);
-  // Commit pending requests first, so that they succeed, unless this leader's disk is hung.
+  // Delay the transfer until pending requests are committed, so that they succeed. Do not wait if
+  // this leader's disk is hung.
   if (commit_ < end_ && flush_ticks_ <= options_.election_ticks) return;
   transfer_sent_ = true;
   send(transfer_to_, TimeoutNow{});

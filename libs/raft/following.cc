@@ -12,8 +12,8 @@ constexpr std::size_t kRefusalEpochsMax = 64;
 
 }  // namespace
 
-// Accepts the sender as leader. If this member leads the same term, sets Output::fault and returns
-// false.
+// Accepts the sender as leader and returns true. If this member is itself the leader of that term,
+// sets Output::fault and returns false instead.
 bool Core::follow(const Message& message) {
   if (role_ == Role::kLeader && message.term == hard_.term) {
     fault("member " + message.from + " leads term " + std::to_string(hard_.term.v) + " too");

@@ -235,10 +235,11 @@ LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) 
   return quorum_position(std::move(positions), membership.quorum());
 }
 
-// Under ASYNC_FLUSH, a power failure can erase a written membership record, and the member would
-// then count votes by the previous membership. So a membership commits only once it is durable on a
-// quorum of its voters. Until then, earlier records that are written but not durable need a quorum
-// of the previous voters.
+// Returns the highest position that can be committed. Under ASYNC_FLUSH, a power failure can erase
+// a written membership record, and a member would then count votes by the previous membership. So
+// that record commits only once it is durable on a quorum of the new voters. Until then, a record
+// before it commits once it is written on a quorum of the previous voters, or durable on a quorum
+// of the new ones.
 LogPosition Core::committable() const {
   const Membership& newest = memberships_.current();
   if (mode_ == CommitMode::kDurable) return quorum_reached(mode_, newest);

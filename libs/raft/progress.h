@@ -53,9 +53,10 @@ class Progress {
   bool passive = false;     // the member is in maintenance, and leads only if no other can
   // Ticks for which the member is still skipped as a target, after a failed leadership transfer.
   int shunned_ticks = 0;
-  // Ticks for which leadership transfers still prefer others, after the member has reconnected.
+  // Counts down after the member reconnects. Until it is 0, leadership transfers prefer other
+  // targets.
   int new_ticks = 0;
-  std::uint64_t start = 0;  // the highest Options::start seen from the member
+  std::uint64_t start = 0;  // the highest count of process starts that the member has reported
   bool commit_told = true;  // the member has been sent the current commit position
 
   // Call once per tick. Returns true if data in flight has made no progress for `ticks`.

@@ -87,8 +87,8 @@ class Exchange {
   void reply_body(std::string_view body);  // responds with SUCCESS and no header fields
   LateReply late() const { return {hooks_, connection_.id(), request_, began_us_}; }
 
-  // Starts timing the handler. Without this call, ExchangeHooks::answered does not run; the send
-  // and pull handlers record their own metrics.
+  // Starts timing the handler. ExchangeHooks::answered runs only for timed requests. Sends and
+  // pulls skip this call, because their handlers record their own metrics.
   void measure() { began_us_ = hooks_.clock.steady_us(); }
 
  private:
@@ -108,7 +108,7 @@ class Exchange {
 protocol::Command error_response(const Error& error);
 
 protocol::Command response(protocol::ResponseCode code);
-// Builds a rejection, and adds the cause's error number to the remark.
+// Builds an error response, and adds to the remark the Gantry error number that identifies `cause`.
 protocol::Command response(protocol::ResponseCode code, Cause cause, std::string remark);
 protocol::Command success_with_remark(std::string remark);
 protocol::Command body_response(std::string body);

@@ -28,7 +28,8 @@ struct Row {
   void (*handle)(Services&, Exchange&);
   Traits traits{};
   bool measures_itself = false;  // the handler records its own latency
-  // The request lists a whole table, such as all topics, so ListQueue throttles it.
+  // The request lists a whole table, such as all topics. Such requests are throttled to at most
+  // half of the event loop's time.
   bool is_list = false;
 };
 

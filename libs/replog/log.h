@@ -92,7 +92,8 @@ struct LogOptions {
   }
   // If true, open() fills short and missing log files with zeros, so that they can be repaired.
   bool recreates_files = false;
-  // The only voter of a broker set refuses to start if it has lost records after this position.
+  // The operator accepts the loss of records before this position. If later records are lost and
+  // this member is the only voter, it refuses to start.
   LogPosition accepted_loss_end{INT64_MAX};
   std::string new_member_uuid = make_member_uuid();  // used only if the store is new
   // Ends the process after a failed write or sync, or a record that cannot be applied. It must not
@@ -114,7 +115,8 @@ enum class AppendKind : std::uint8_t {
   kStoredAgain,  // a copy of a stored message, which may exceed the current size limit
   // A record that is copied so that its old file can be deleted. Allowed even if the disk is full.
   kRelocated,
-  // A record of the broker itself. On a full disk, it may use a log file that is kept in reserve.
+  // A record that the broker writes for its own use, such as a command. On a full disk, it is
+  // allowed to use a log file that is kept in reserve.
   kInternal,
 };
 
@@ -135,8 +137,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<void> open();
   bool created() const { return created_; }  // true if open() found no Gantry files
   const std::optional<Checkpoint>& last_checkpoint() const { return checkpoint_->value(); }
-  // Removes the WriteMark, which detects lost writes after a crash. Call this during a clean stop,
-  // after saving the checkpoint.
+  // Deletes the file that records how far the log was written, which serves to detect lost writes
+  // after a crash. Call this during a clean stop, after saving the checkpoint.
   void remove_write_mark() { mark_.remove(fs_); }
   TruncatedTail& truncated_tail() { return truncated_tail_; }
   // Verifies the log from `from` on, truncates a partly written last record, and replays the
@@ -162,8 +164,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
                                AppendKind kind = AppendKind::kMessage);
   void publish(const Reservation& reservation);
   std::int64_t store_time_ms() const { return store_clock_.now_ms(); }
-  // Before making this clock jump, the caller must append a record with the size of the jump, as
-  // storage::StoreTime does.
+  // The clock for the store timestamps of new records. Before making it jump with step(), append a
+  // record that states by how many milliseconds it jumps, as storage::StoreTime does.
   StoreClock& store_clock() { return store_clock_; }
   const StoreClock& store_clock() const { return store_clock_; }
   void append_command(std::string body, Done done) override;
@@ -174,8 +176,9 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // record if that is longer. Padding at the end of a file counts as part of the next record.
   // Returns nullopt if the range is not in the tail cache.
   std::optional<LogPosition> bound_in_memory(LogPosition from, std::int64_t bytes_max) const;
-  // Collects [from, to) from the tail cache for replication. Of the padding at the end of a file,
-  // only the first 8 bytes are included. The slices are valid until the next call.
+  // Collects [from, to) for replication from the in-memory cache of the newest records. Of the
+  // padding at the end of a file, only the first 8 bytes are included. The slices are valid until
+  // the next call.
   void collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
   HardStateFile& hard_state() { return *hard_state_; }
   const LogFiles& files() const { return *files_; }
@@ -199,7 +202,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   bool disk_full() const { return disk_full_; }
   // Set by retention when the disk is fuller than allowed: messages are refused with kDiskFull.
   void set_disk_full(bool full) { disk_full_ = full; }
-  // True if SYNC_FLUSH is about to sync the written bytes without a call to flush().
+  // True if the mode is SYNC_FLUSH and some written bytes are not durable yet. The log then syncs
+  // them by itself.
   bool sync_follows() const {
     return flusher_ != nullptr && flush_mode_ == FlushMode::kSync && durable_ < written_;
   }
@@ -224,11 +228,12 @@ class Log final : public CommandLog, private runtime::IterationHook {
     std::size_t size = 0;
     auto operator<=>(const Missing&) const = default;
   };
-  // Like read_record() for an unknown size. It fails with kBusy if it sets `missing`.
+  // Reads a record whose size is unknown. If the bytes are not in memory or are being repaired,
+  // sets `missing` to the range to fetch() and fails with kBusy.
   Result<protocol::RecordView> find_record(LogPosition position,
                                            std::optional<Missing>* missing) const;
   // Reads a record's store time without verifying the record. Returns nullopt if there is no
-  // record, or if `missing` was set.
+  // record, or if the bytes must be fetched first; in that case it sets `missing` to their range.
   std::optional<std::int64_t> find_store_time_ms(LogPosition position,
                                                  std::optional<Missing>* missing) const;
   void fetch(LogPosition position, std::size_t size, LogReader::Retry retry) const;
@@ -298,8 +303,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
                                LogPosition apache_from = LogPosition(-1));
   // Rejects further appends, and fails pending commands with `why`.
   void end_term(const Error& why);
-  // The log accepts messages and commands once the term's first record is applied, except during a
-  // leadership transfer. Each change of leader resets this to false.
+  // Sets whether messages and commands can be appended. The Replica turns this on once the term's
+  // first record is applied, and off during a leadership transfer. A change of leader turns it off.
   void set_accepting(bool accepting) { accepting_ = accepting; }
   // Appends a membership record and returns its position.
   Result<raft::MembershipLog::Entry> append_membership(const raft::Membership& membership);
@@ -318,8 +323,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
                                      std::optional<Missing>* missing) const;
   void open_readers();
-  // Reports that the range holds no valid record. Returns true if the reader must wait for a
-  // repair.
+  // Call this when the range holds no valid record. It requests a repair if possible, and returns
+  // true if the reader must wait for that repair.
   bool awaits_repair(LogPosition position, std::size_t size) const;
   LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry) const;
   void on_iteration_end() override;
@@ -387,7 +392,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // When the leader wrote each uncommitted batch, in microseconds; used for Stats::commits.
   CommitQueue<std::int64_t> uncommitted_;
   std::int64_t last_store_time_ms_ = 0;
-  mutable StoreClock store_clock_;  // reading the time advances it
+  mutable StoreClock store_clock_;  // mutable because now_ms() updates the clock's state
   CommitQueue<Done> commands_;
   std::vector<io::Slice> slices_;
   ZeroAhead zero_ahead_;

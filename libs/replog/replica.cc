@@ -22,9 +22,9 @@ Error not_leading() {
   return {ErrorCode::kUnavailable, "this member is not the leader of its broker set any more"};
 }
 
-// Whether the message would help elect a leader that lacks the records which this member truncated
-// at start-up because of corruption. If all members are recovering, an election needs every vote,
-// so ignoring the message keeps those records from being lost for good.
+// Whether the message would help elect a leader that lacks records which this member truncated at
+// start-up because of corruption. The caller ignores such a message. If all members are recovering,
+// an election needs every vote, so only a member that still has those records can win.
 bool elects_without_truncated_records(const raft::Message& message, Log& log) {
   if (const auto* request = std::get_if<raft::VoteRequest>(&message.body)) {
     return log.truncated_tail().exceeds(request->log.end);
@@ -168,7 +168,7 @@ const raft::Member* Replica::leader() const {
 void Replica::on_written(LogPosition written) {
   if (!core_) return;
   tell_appended();
-  // If a sync follows, the leader counts only durable positions, so respond after the sync.
+  // Under SYNC_FLUSH only durable positions count toward commits, so respond after the sync.
   core_->on_written(written, !log_.sync_follows());
   process();
 }

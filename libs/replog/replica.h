@@ -33,8 +33,8 @@ class LogRepair;
 
 struct ReplicaOptions {
   protocol::RecordHost store_host;  // the broker address in records that this member appends
-  // If not negative, Apache RocketMQ wrote the log from this position on. The first term that this
-  // member leads records that range as an epoch of its own.
+  // If not negative, Apache RocketMQ wrote the log from this position on. When this member first
+  // becomes leader, it assigns that range a separate term.
   LogPosition apache_from{-1};
   // A short tick gives election timeouts many different values, so that two members seldom stand
   // for election at the same moment.
@@ -83,8 +83,8 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   // Restarts a broker set that has lost its quorum, with this member as the only voter. On return,
   // the new membership is durable and a term has begun.
   Result<void> recover(const std::vector<raft::MemberId>& survivors);
-  // Durably records that the broker set was recovered as `newer`, without this member. Returns
-  // false if nothing changed.
+  // Durably records that another member's recover() has restarted the broker set with the
+  // membership `newer`, which excludes this member. Returns false if nothing changed.
   bool give_up(const raft::Membership& newer);
   // A passive member (in maintenance) votes, but leads only if no other member can.
   void set_passive(bool passive);

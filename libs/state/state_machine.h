@@ -61,21 +61,22 @@ class StateMachine {
     virtual ~Listener() = default;
     virtual void on_topics_changed(std::span<const std::string> /*names*/) {}
     virtual void on_groups_changed(std::span<const std::string> /*names*/) {}
-    // Consumer offsets were removed. An empty `group` or `topic` is a wildcard.
+    // Consumer offsets were removed. An empty `group` means all groups, an empty `topic` all
+    // topics.
     virtual void on_offsets_removed(std::string_view /*group*/, std::string_view /*topic*/) {}
     // The offsets of these topics, or lite topics, were removed from every group.
     virtual void on_topics_forgotten(const TopicNames& /*names*/) {}
     virtual void on_trim(LogPosition /*position*/) {}
     virtual void on_feature_level(std::int32_t /*level*/) {}
-    // Reports this member's state digest and the leader's digest, both taken at `own.position`.
+    // Reports the hashes of this member's state and of the leader's, both taken at `own.position`.
     virtual void on_state_compared(const StateDigest& /*own*/, std::uint64_t /*leaders*/) {}
-    // Everything may have changed: a snapshot was loaded or an import applied.
+    // Any table might have changed: a snapshot was loaded, or Apache RocketMQ's metadata imported.
     virtual void on_reload() {}
   };
 
   enum class StepResult : std::uint8_t {
-    kApplied,         // the step took effect: dispatch its message
-    kDuplicate,       // another record already did this step: the message must not be dispatched
+    kApplied,         // the state has changed: add the record's message to its queue
+    kDuplicate,       // another record already made this change: do not enqueue the message
     kAlreadyApplied,  // record_end <= applied(): nothing was changed
   };
 
@@ -103,20 +104,23 @@ class StateMachine {
 
   // Applies a record that delivers this timer.
   StepResult apply_timer_step(LogPosition record_end, const TimerKey& timer);
-  // Applies a record that relocates the timer stored at `position`.
+  // Applies a record that copies the timer message at `position` to the end of the log, so that its
+  // old log file can be deleted.
   StepResult apply_timer_move(LogPosition record_end, LogPosition position);
 
   // Records a message in its lite topic or light message queue. Call it only for a newly applied
-  // record, after any apply_delay_step() or apply_timer_step() for that record. It has no effect
-  // below the feature level kLiteLevel, or for a topic whose type is not LITE.
+  // record, after any apply_delay_step() or apply_timer_step() for that record. The message is
+  // ignored if the feature level is too low, or if its lite topic is not in a topic of type LITE.
   void apply_lite(LogPosition record_end, const LiteMessage& message);
 
-  // Applies a half message. Below the feature level kTransactionsLevel it opens no transaction and
-  // returns kDuplicate: such half messages come from Apache RocketMQ, and an import adds them.
+  // Opens the transaction of a half message. Below the feature level kTransactionsLevel it returns
+  // kDuplicate instead: such a message was written by Apache RocketMQ, and its transaction is
+  // opened when RocketMQ's metadata is imported.
   StepResult apply_half(LogPosition record_end, OpenTransaction half);
   // Applies a record that ends the transaction of the half message at `half`.
   StepResult apply_transaction_end(LogPosition record_end, LogPosition half);
-  // Applies a record that relocates the half message at `half`.
+  // Applies a record that copies the half message at `half` to the end of the log, so that its old
+  // log file can be deleted.
   StepResult apply_transaction_move(LogPosition record_end, LogPosition half, HalfPlace to);
   // Applies an op record of Apache RocketMQ, which names half messages by their queue offsets.
   void apply_transaction_ends(LogPosition record_end, std::span<const QueueOffset> halves);
@@ -157,7 +161,7 @@ class StateMachine {
   // The newest membership record. It has no members if the log holds none.
   const raft::MembershipLog::Entry& membership() const { return membership_; }
   LogPosition trim_position() const { return trim_; }
-  // Returns the position before which no message is retained, in the log or in the bucket.
+  // Returns the position before which no message is retained, in the log or in object storage.
   LogPosition retained_from() const;
   std::int32_t feature_level() const { return feature_level_; }
   std::int32_t supported_level() const { return supported_level_; }
@@ -170,15 +174,15 @@ class StateMachine {
   // Every record that ends at or before this position is in the tables.
   LogPosition applied() const { return applied_; }
 
-  // The digest that this member computed for the last compare_state command. Its position is 0 if
-  // there was no such command since the state was loaded. It is not replicated.
+  // The hash of this member's tables, taken when the leader last asked the members to compare their
+  // state. Its position is 0 if that has not happened since the state was loaded. Not replicated.
   const StateDigest& last_digest() const { return last_digest_; }
   // Returns a hash of the contents of all tables, excluding applied(). It scans every table.
   std::uint64_t digest() const;
 
   // The body of a snapshot at applied(). Format: docs/formats/snapshot.md.
   std::string serialize_snapshot() const;
-  // Passes the bytes of serialize_snapshot() to `take` in small pieces, which is twice as fast.
+  // Passes the snapshot's body to `take` in small pieces. Twice as fast as serialize_snapshot().
   void write_snapshot(const std::function<void(std::string_view)>& take) const;
   // Replaces all tables. On error (kCorrupt, kUnsupported, kIo), the state is unchanged.
   Result<void> load_snapshot(const io::Spool& body);

@@ -49,8 +49,8 @@ class Storage final : public StoreView {
 
   const TuneLog tune_;
   const TuneReplica tune_replica_;
-  // Where the log began before recovery. Any files before this position were lost and recreated
-  // empty, so start() has them repaired.
+  // The start of the first log file that open() found on disk. If earlier files were lost, open()
+  // recreates them filled with zeros, and start() requests their repair.
   LogPosition found_begin_;
   bool started_ = false;
   std::unique_ptr<runtime::Timer> write_back_timer_, index_timer_;
