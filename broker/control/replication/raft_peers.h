@@ -61,9 +61,9 @@ class RaftPeers final : private LifecycleListener {
   void unwatch(const void* watcher) {
     std::erase_if(watchers_, [&](const auto& entry) { return entry.first == watcher; });
   }
-  // Returns the connected non-members. With setRemovedStoreAside, a newly connected peer that has
-  // been in a broker set is omitted briefly: it may learn of its removal and restart with an empty
-  // store.
+  // Returns the connected peers that are not members. With setRemovedStoreAside, a peer whose store
+  // has belonged to a broker set is left out for a moment after it connects. That gives the peer
+  // time to learn that it was removed, and to restart with an empty store.
   std::vector<raft_transport::Hello> non_members() const;
   // Returns the handshake messages of members, and of peers that proved they know the Raft secret.
   std::vector<raft_transport::Hello> trusted_hellos() const;

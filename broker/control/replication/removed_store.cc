@@ -47,7 +47,9 @@ RemovalWatch::~RemovalWatch() { peers_.unwatch(this); }
 
 void RemovalWatch::look() {
   if (!removed_ || !context_.config.set_removed_store_aside) return;
-  // A member that is removed while it runs is about to exit, so it keeps its store.
+  // Rename the store only if the member was removed before this start. A member that has caught up
+  // or knows a leader was still in the set after starting; if removed, it exits and keeps its
+  // store.
   const raft::Core& core = context_.storage.replica().core();
   if (core.has_caught_up() || !core.leader().empty()) return;
   const auto membership =
@@ -62,8 +64,8 @@ void RemovalWatch::look() {
   removed(store + ".removed-" + core.self());
 }
 
-// Checks that raftInitialMembers reaches a current member. Otherwise the broker, restarted with an
-// empty store, would form a second broker set of the same name.
+// Checks that raftInitialMembers lists the address of a current member. Otherwise the broker,
+// restarted with an empty store, would form a second broker set of the same name.
 Result<void> RemovalWatch::check_way_back(const raft::Membership& membership) const {
   const auto leads_there = [&](const std::string& address) {
     const auto hello = peers_.hello_at(address);
@@ -78,8 +80,8 @@ Result<void> RemovalWatch::check_way_back(const raft::Membership& membership) co
   return make_error(ErrorCode::kConflict, "raftInitialMembers lists no member of its broker set");
 }
 
-// Checks that the disk has room for a new store beside the old one. A member whose disk is too full
-// would delete messages early as soon as it leads.
+// Checks that the disk has room for a new store beside the old one. Otherwise this member, once it
+// became leader, would delete messages before their retention time to free space.
 Result<void> RemovalWatch::check_capacity() const {
   const auto space = context_.files.space(context_.config.store_path_commit_log);
   if (!space) return std::unexpected(space.error());

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A broker that starts with the store of a member that was removed earlier keeps that store under
-// another name, and starts again with an empty one (setRemovedStoreAside).
+// Implements setRemovedStoreAside: a broker that learns at startup that it has been removed from
+// its broker set renames its store directory and restarts with an empty store.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,8 @@ class RaftPeers;
 // Log shard only.
 class RemovalWatch {
  public:
-  // `removed` runs at most once, with the store's new path. An empty function disables the watch.
+  // `removed` runs at most once, when this broker turns out to have been removed from its set. It
+  // gets the path to which the store should be renamed. An empty function disables the watch.
   RemovalWatch(BrokerContext& context, RaftPeers& peers,
                std::function<void(std::string path)> removed);
   ~RemovalWatch();

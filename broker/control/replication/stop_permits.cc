@@ -12,8 +12,8 @@ namespace {
 
 // A permit to stop expires after this time, which is enough to transfer leadership and exit.
 constexpr std::int64_t kStopMaxUs = 300'000'000;
-// A member counts as waiting for this long after its last request. A waiting member's pre-stop hook
-// repeats the request twice a second.
+// After asking for permission to stop, a member is assumed to wait for that permission for this
+// long. Its pre-stop hook repeats the request twice a second.
 constexpr std::int64_t kAsksAgainUs = 3'000'000;
 
 }  // namespace
@@ -31,9 +31,9 @@ bool StopPermits::given(const raft::Core& leader, const raft::MemberId& member) 
          progress->second.start == permit->second.start;
 }
 
-// A member does not count as staying if it holds a permit to stop, even while it still responds.
-// Nor does a member in maintenance that is not waiting, which may hold a permit from an earlier
-// leader, or a member that this leader has not heard from, which may be down.
+// A member with a permit to stop could exit at any moment, so the result is false even if it still
+// responds. The same goes for a member in maintenance mode, unless it is still asking for a permit:
+// an earlier leader might have given it one. A member not yet heard from is assumed to be down.
 bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) const {
   if (given(leader, member.id)) return false;
   const auto waiting = waits_until_us_.find(member.id);

@@ -28,11 +28,12 @@ class StopPermits {
   // quorum, kUnavailable if the leader has not heard from the member, and kNotFound for a
   // non-member.
   Result<void> ask(const raft::Core& leader, const raft::MemberId& member);
-  // Records that the member is waiting for permission to stop or leave. For a few seconds it then
-  // counts toward the quorum even in maintenance; otherwise two waiting members would block each
-  // other.
+  // Records that the member is waiting for permission to stop or leave. For a few seconds, stays()
+  // then ignores that the member is in maintenance mode. Otherwise two members that ask at once
+  // would each be refused because the other seems about to stop.
   void note_waiting(const raft::MemberId& member);
-  // Like note_waiting(), but also revokes the member's permit. It must ask again before it stops.
+  // Like note_waiting(), but also revokes the member's permit to stop, so the member must ask
+  // again.
   Result<void> wait(const raft::Core& leader, const raft::MemberId& member);
   // Whether the member is reachable, keeps up, and is not about to stop.
   bool stays(const raft::Core& leader, const raft::Member& member) const;

@@ -23,7 +23,8 @@ FirstUser::~FirstUser() {
 void FirstUser::on_leading(Term /*term*/) { make_later(); }
 void FirstUser::on_feature_level(std::int32_t /*level*/) { make_later(); }
 
-// Posts the work, so that callbacks of the state machine and the replica do not re-enter them.
+// Creates the user in a later turn of the event loop. This function is called from callbacks of the
+// state machine and the replica, and neither may be re-entered.
 void FirstUser::make_later() {
   if (user_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { make(); }));

@@ -28,7 +28,8 @@ using remoting::Exchange;
 
 class AccessControl final : private LifecycleListener {
  public:
-  // `first_user` is a super user until the user table has an entry with that name.
+  // `first_user` (initAuthenticationUser) counts as a super user until the user table has an entry
+  // with the same name.
   AccessControl(BrokerContext& context, access::LiveCredentials first_user)
       : LifecycleListener(context.lifecycle, Stage::kFrontend),
         context_(context),
@@ -58,8 +59,8 @@ class AccessControl final : private LifecycleListener {
     return !context_.storage.state().quotas().all(protocol::QuotaKind::kUser).empty();
   }
   std::string_view quota_user(std::string_view claimed) const;
-  // Returns a permission check for topics that the handler finds only after admit(). The check may
-  // outlive the request.
+  // Returns a permission check for topics that the handler finds only after admit(). It is safe to
+  // call the check after the request has ended.
   TopicCheck topic_check(const Exchange& exchange) const;
   // Returns a permission check for the messages that a request reads from the topic `source`.
   // `source` is empty if the request reads by log position.

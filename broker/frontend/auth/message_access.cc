@@ -46,8 +46,8 @@ bool TopicRights::allow_every_topic() const {
     return access::decide(user_.rules, {access::Kind::kTopic, name, actions_}, address_) ==
            access::Decision::kAllowed;
   };
-  // To test a prefix rule, use the made-up topic name prefix + '*'. No rule's name contains '*', so
-  // no more specific rule can match that topic.
+  // A rule for the prefix "abc" is tested with the made-up topic "abc*". No rule's name contains
+  // '*', so a more specific rule cannot match that topic and hide the prefix rule's decision.
   return is_allowed({}) && std::ranges::all_of(user_.rules, [&](const access::Rule& rule) {
            const auto& [kind, match, name] = rule.resource;
            return kind != access::Kind::kTopic ||
@@ -83,10 +83,12 @@ bool TopicRights::allow(const protocol::RecordView& record, std::string_view sou
   if (first_topic && deny_by_name(*first_topic)) return false;
   const auto origin = protocol::find_property(record.properties, protocol::property::kRetryTopic);
   if (!origin) return true;
-  // This copy of a staged message has lost its REAL_TOPIC, so it may belong to any topic.
+  // The message was copied from an internal topic such as the timer topic, and has lost its
+  // REAL_TOPIC property. It could belong to any topic, so require the right to all of them.
   if (is_staging_topic(*origin)) return allow_every_topic();
-  // Without a right to the original topic, the user needs a rule that covers the group or queue by
-  // name or prefix. A rule that matches everything is not enough.
+  // A user without a right to the message's original topic needs an allow rule for what is being
+  // read, such as the group of a retry topic. The rule must match by name or prefix; a rule for all
+  // resources is not enough.
   return allow(*origin) ||
          (has_named_rule(source.empty() ? topic : source, true) && !deny_by_name(*origin));
 }

@@ -26,7 +26,7 @@ class TopicRights {
 
   bool allow(std::string_view topic) const;
   bool allow_every_topic() const;
-  // `source` is the topic for which the request was admitted; empty if it reads by position.
+  // `source` is the topic from which the request reads; empty if it reads by log position.
   bool allow(const protocol::RecordView& record, std::string_view source) const;
 
  private:

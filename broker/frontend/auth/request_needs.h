@@ -22,9 +22,11 @@ class Needs {
   // The user must have every permission in this list.
   const std::vector<access::Wanted>& all() const { return wanted_; }
   bool only_super() const { return only_super_; }
-  // The request needs a super user while authorization is off, because no rule can grant it then.
+  // Whether the request is restricted to super users when authorization is off. When it is on, the
+  // user's rules decide.
   bool is_privileged() const { return is_privileged_; }
-  // The request returns messages whose topics cannot be checked.
+  // Whether the user needs the right to read every topic, because the request returns messages
+  // whose topics cannot be checked.
   bool reads_any_topic() const { return reads_any_topic_; }
 
   // A retry topic is checked as its consumer group, and a lite topic as its parent topic. An empty

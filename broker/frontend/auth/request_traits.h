@@ -13,8 +13,8 @@ enum class Decides : std::uint8_t {
   // The request changes state or must see every earlier change, as sends, offset commits, locks and
   // administration do.
   kLeader,
-  // The leader serves the read, or any member if there is no leader. A follower's consumer offsets
-  // may be stale or missing, and a consumer that gets no offset skips to the end of its queue.
+  // Followers serve the request only while there is no leader, because their consumer offsets can
+  // be stale or missing, and a consumer that gets no offset skips to the end of its queue.
   kLeaderIfThereIsOne,
 };
 
@@ -22,9 +22,10 @@ struct RequestTraits {
   Decides decides = Decides::kAnyMember;
   bool at_fast_port = true;       // also served at RocketMQ's "VIP" port
   bool carries_messages = false;  // maxMessageSize limits the body
-  // Clients send or consume with this request, so its authentication is cached.
+  // Marks requests for sending and consuming, whose authentication is cached per connection.
   bool frequent = false;
-  // Admin tools send this request to every member, so followers always forward it to the leader.
+  // Marks admin requests. Followers always forward these to the leader instead of rejecting them,
+  // because admin tools send them to every member.
   bool is_administration = false;
   NeedsOf needs = needs::only_super_users;
 };

@@ -54,8 +54,8 @@ bool FencingTokens::learn_from(std::string_view set, const protocol::Command& re
   if (!text) return false;
   const Token expected = parse_token(*text);
   terms_.insert_or_assign(std::string(set), expected.term);
-  // The leader may know a higher epoch from before this broker restarted: the first epoch comes
-  // from the wall clock, which may have been set back.
+  // The counter in this broker's tokens starts from the wall clock. If the clock was set back
+  // across a restart, the leader has already seen a higher value, so continue above that value.
   if (expected.epoch > epoch_) epoch_ = expected.epoch + 1;
   return true;
 }

@@ -21,15 +21,16 @@ inline constexpr std::string_view kFencingToken = "gantryFence";
 // Issues the fencing tokens that a broker attaches to the requests it forwards.
 class FencingTokens {
  public:
-  // `forwarder` identifies this broker, also across restarts. The first epoch derives from
-  // `now_ms`.
+  // `forwarder` identifies this broker, also across restarts. `now_ms` seeds the counter in the
+  // tokens, so that the counter keeps growing after a restart.
   FencingTokens(std::string forwarder, std::int64_t now_ms);
 
-  // The latest known term of `set`. For this broker's own set, `known` is Raft's term.
+  // Returns the newer of `known` and the term that the leader of broker set `set` last reported.
+  // For this broker's own set, pass the current Raft term as `known`.
   Term term_of(std::string_view set, Term known) const;
   std::string token(Term term) const;
-  // Call this after giving up on a forwarded request that may still be in flight. Once the leader
-  // has seen a token with the new epoch, it rejects the abandoned request.
+  // Call this after giving up on a forwarded request that might still be in flight. Later tokens
+  // carry a higher counter; once the leader has seen one of them, it rejects the abandoned request.
   void abandon() { ++epoch_; }
   // Returns true if `response` says that the leader has rejected the token. The request may then be
   // repeated with a new token.
@@ -44,7 +45,8 @@ class FencingTokens {
 // Checks the fencing tokens of forwarded requests at the leader.
 class Fence {
  public:
-  // Fails with the response to send if the token `text` is outdated in `term`.
+  // Checks the fencing token `text`, given the leader's current `term`. If the token is outdated,
+  // the error holds the response to send to the forwarding broker.
   std::expected<void, protocol::Command> admit(std::string_view text, Term term);
 
  private:

@@ -16,8 +16,8 @@
 
 namespace gantry::broker {
 
-// A timeout closes the connection to the leader, which carries the requests of all clients. A
-// client must therefore not be able to shorten this timeout.
+// The timeout of a forwarded request. Clients cannot shorten it, because a timeout closes the
+// connection to the leader, and that connection carries the requests of all clients.
 inline constexpr std::chrono::milliseconds kForwardTimeout{3000};
 inline constexpr std::string_view kAfterStallRemark =
     "service not available now: this broker was stalled, and does not forward requests that may be "

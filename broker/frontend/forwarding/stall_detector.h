@@ -24,7 +24,8 @@ class StallDetector {
   StallDetector(runtime::Loop& loop, const Clock& clock)
       : clock_(clock), timer_(loop.every(std::chrono::milliseconds(100), [this] { tick(); })) {}
 
-  // Also detects a stall before the timer has run again, because sockets may be read first.
+  // Whether the event loop has stalled recently. Reads the clock instead of relying on the periodic
+  // timer alone, because after a stall the loop can read sockets before it runs timers.
   bool is_after_stall() const {
     const std::int64_t now_us = clock_.steady_us();
     return now_us < until_us_ || now_us - ticked_us_ > kStallUs;

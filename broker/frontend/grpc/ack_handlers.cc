@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// AckMessage, ChangeInvisibleDuration and ForwardMessageToDeadLetterQueue, and the internal method
-// Keep, with which a broker renews or releases messages for a consumer.
+// Handles AckMessage, ChangeInvisibleDuration and ForwardMessageToDeadLetterQueue, and the internal
+// method Keep, with which a broker extends or ends the invisible time of a consumer's messages.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -38,7 +38,8 @@ bool has_expired(const Service& service, const Receipt& receipt) {
          receipt.expires_ms <= service.context.storage.store_time().passed_ms();
 }
 
-// A delivered message's receipt and queue, and whether the leader still considers it held.
+// One delivery of a message. `standing` says whether it still awaits its ack, has been replaced by
+// a later delivery, or is finished.
 struct Held {
   Receipt receipt;
   state::QueueKey of;
@@ -133,8 +134,8 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
       set(status, expired());
       continue;
     }
-    // As in Apache's proxy, an ack with a superseded receipt succeeds without effect until that
-    // receipt expires.
+    // As in Apache's proxy, if the message has been delivered again, an ack with the old receipt
+    // succeeds without effect until that receipt expires.
     set_ok(status);
     all.push_back({receipt.queue(group, topic), {receipt.delivery}});
     if (receipt.expires_ms == 0) to_verify.emplace_back(index, all.back());

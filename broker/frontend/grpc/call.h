@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One gRPC request in flight, from a client, a forwarding broker or this broker itself. A deferred
-// call is served again from its bytes, so a handler must have no effect until it knows that it will
-// respond. Log shard only.
+// One gRPC request in flight, from a client, a forwarding broker or this broker itself. If a call
+// has to wait, for example for a leader, its handler later runs again from the start. A handler
+// must therefore have no effect until it knows that it will respond. Log shard only.
 #pragma once
 
 #include <functional>
@@ -60,14 +60,16 @@ class Call {
   // Sends a rejection back to the broker that first forwarded the call. Only that broker may retry
   // a call that has a fencing token.
   std::function<void(protocol::Command)> reject;
-  // The first broker chooses the destination, and later hops keep it.
+  // The destination broker set and queue. The broker that receives the call from the client chooses
+  // them, and forwarding does not change them.
   std::string chosen_set;
   std::int32_t chosen_queue = -1;
 
-  // Waiting calls that have the same value here are served in their order of arrival.
+  // For an ordered send, its topic and its message group or lite topic; otherwise empty. Calls with
+  // the same non-empty value are served in their order of arrival.
   std::string order;
-  bool is_watched = false;       // Leases::watch() has hooked into on_answer
-  std::string text_of_refusals;  // refuse() sends this as the `text` of its wire::Answer
+  bool is_watched = false;       // on_answer is already wrapped to track the delivered messages
+  std::string text_of_refusals;  // a string, such as a receipt, that error responses must repeat
   // Receives the response: its status, and its length-prefixed messages.
   std::function<void(Call&, wire::Code, std::string frames)> on_answer;
 

@@ -162,8 +162,10 @@ void on_farewell(Service& service, const CallPtr& call, wire::GroupRequest& requ
   call->succeed();
 }
 
-// Each broker on the way records the incoming connection, so that commands can travel back to the
-// client. A broker that already has a better path to the client ignores the announced settings.
+// Handles another broker's report that a client is online or has left. Each broker on the way to
+// the leader records the incoming connection, so that commands can travel back to the client. The
+// reported settings are ignored if this broker has the client's Telemetry stream, or if it can
+// reach the client and the reporting broker cannot.
 void on_announcement(Service& service, const CallPtr& call, wire::Announcement& request) {
   Clients& clients = service.clients;
   if (call->via != 0) {

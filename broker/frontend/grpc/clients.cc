@@ -239,7 +239,8 @@ void Clients::announce(const std::shared_ptr<Session>& session) {
   announce_to(own, {}, *session);
   const auto told = std::make_shared<std::set<std::string>>(std::set{own});
   for (const std::string& topic : topics_of(session->settings)) {
-    // With too many route lookups in flight, leave this topic to the client's next announcement.
+    // With too many route lookups in flight, skip this topic until the next time that this client
+    // is reported to the leaders.
     if (lookups_ >= kLookupsMax && service_.routes.find(topic) == nullptr) continue;
     ++lookups_;
     service_.routes.when_known(topic, lifetime_.guard([this, topic, told, session] {

@@ -62,7 +62,7 @@ class Clients {
   const std::size_t bytes_max_;
   memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t bytes_ = 0;
-  std::size_t lookups_ = 0;  // route lookups in flight for announcements
+  std::size_t lookups_ = 0;  // route lookups that announce() has in flight
   SessionId last_id_;
   StringMap<std::shared_ptr<Session>> sessions_;
   // Maps Caller::key() to the time when the client left. Entries are kept for

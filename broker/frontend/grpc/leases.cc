@@ -58,7 +58,7 @@ void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
   if (std::exchange(call.is_watched, true)) return;
   const std::string &group = request.group().name(), &topic = request.queue().topic().name();
   // A push consumer polls a queue again only after reading the previous response, so this call
-  // confirms the earlier batches from that queue.
+  // shows that the client was running when the earlier responses for that queue arrived.
   confirm_if(call, [&, queue = queue_of(request)](const Batch& batch) {
     return batch.queue == queue && batch.topic == topic && batch.group == group;
   });
@@ -186,7 +186,8 @@ void Leases::release(const Call& call, const std::string& group) {
   const std::string consumer = consumer_of(call.caller, group);
   while (consumers_.contains(consumer)) {
     const BatchPtr batch = consumers_.at(consumer).begin()->second;
-    // Without a holder, the leader applies this final renewal even though the client is gone.
+    // The leader does not renew the invisible time for a client that has left. Clearing `holder`
+    // omits the time of the client's last call from the request, so the leader skips that check.
     batch->holder = nullptr;
     keep(batch, kAfterFarewellMs);
     forget_all(*batch);
@@ -201,7 +202,7 @@ void Leases::give_back(const Caller& caller, const std::string& group, const std
   keep(batch, 0);
 }
 
-// Renews after a third of the invisible time, so that one renewal may fail.
+// Renews after a third of the invisible time, so that there is time to retry a failed renewal.
 void Leases::renew_due() {
   const config::BrokerConfig& config = service_.context.config;
   const std::int64_t now_us = service_.context.clock.steady_us();
@@ -222,8 +223,8 @@ void Leases::renew_due() {
   if (count_ == 0) timer_.reset();
 }
 
-// The batch of a client that seems gone is kept until its messages become visible. The client may
-// still call again, because a proxy may merely have closed its idle Telemetry stream.
+// If the client seems gone, renewal pauses, but the batch is remembered until its messages become
+// visible. The client might call again: a proxy could merely have closed its idle Telemetry stream.
 void Leases::renew(const BatchPtr& batch, std::int64_t now_us) {
   const config::BrokerConfig& config = service_.context.config;
   const std::int64_t invisible_ms =

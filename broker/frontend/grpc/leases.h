@@ -3,10 +3,11 @@
 // not say how long they need. The broker that delivered a message renews it while the consumer is
 // alive, whichever broker leads. Messages that never reached a consumer become visible at once.
 //
-// A client silently drops a response that it reads after its deadline. A batch is therefore renewed
-// only briefly unless it is confirmed: either the client has responded for one of its messages, or,
-// before the deadline, the response arrived and the client was seen running. Arrival alone is not
-// enough, because the peer may be a proxy. Log shard only.
+// A client silently drops a response that it reads after its deadline. The messages of a response
+// are therefore renewed only briefly, unless there is evidence that the client has them: either it
+// has acked or returned one of them, or, before the deadline, the response arrived and the client
+// made another call. Arrival alone is not enough, because the peer could be a proxy. Log shard
+// only.
 #pragma once
 
 #include <memory>
@@ -27,11 +28,12 @@ class Leases {
  public:
   explicit Leases(Service& service);
 
-  // Hooks into the response to a receive, to renew its messages or release them if it is lost.
+  // Wraps on_answer of a ReceiveMessage call, to keep renewing the invisible time of the delivered
+  // messages, or to make them visible again if the response is lost.
   void watch(Call& call, const wire::ReceiveRequest& request);
   // Called for every call of a client, as evidence that the client is running.
   void note_heard(const Call& call);
-  // Stops renewing a message for which the consumer has responded.
+  // Stops renewing a message's invisible time, for example because the consumer has acked it.
   void forget(const Call& call, const std::string& group, const std::string& receipt);
   // Returns an empty string if the consumer holds no such message.
   std::string receipt_of(const Call& call, const std::string& group,
@@ -44,7 +46,7 @@ class Leases {
 
  private:
   struct Batch;
-  // A client that holds messages.
+  // A client that has received messages and not yet acked them.
   struct Holder {
     std::int64_t heard_us = 0;
     std::vector<std::weak_ptr<Batch>> unconfirmed{};

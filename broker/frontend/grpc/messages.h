@@ -11,7 +11,8 @@
 
 namespace gantry::broker::grpc {
 
-// Derives the type from the message's properties. The declared type counts only for transactions.
+// Derives the type from the message's properties. The type that the client declares is used only to
+// recognize transactional messages.
 wire::MessageType type_of(const wire::SystemProperties& system);
 // A topic without the attribute message.type accepts the same types as MIXED.
 std::span<const wire::MessageType> types_taken_by(const protocol::TopicConfig& topic);

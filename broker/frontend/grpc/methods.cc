@@ -14,7 +14,8 @@
 namespace gantry::broker::grpc {
 namespace {
 
-// Parsing can turn two bytes into a 100-byte object, so only message bodies may be large.
+// The size limit of a request without its message bodies. It is small because parsing can turn two
+// bytes into a 100-byte object.
 constexpr std::size_t kFieldBytesMax = 256U << 10;
 constexpr std::size_t kClientIdBytesMax = 255;
 constexpr std::size_t kArenaBytes = 2048;  // enough for usual requests

@@ -97,7 +97,8 @@ std::string_view status_name(std::int32_t code) { return wire::Code_Name(code); 
 
 namespace gantry::broker {
 
-// A forwarded call states its client's address, so only super users such as brokers may send it.
+// Only super users, such as brokers, are allowed to forward a call, because the receiver trusts the
+// client address that the call states.
 std::span<const Row> grpc_requests() {
   static constexpr auto kRows = std::to_array<Row>({
       {protocol::RequestCode::kGrpcCall,

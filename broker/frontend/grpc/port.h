@@ -32,8 +32,8 @@ class Port final : private LifecycleListener {
   // Does nothing if the configuration has no port.
   Result<void> listen();
   std::uint16_t number() const { return number_; }  // 0 if it does not listen
-  // Accepts no more connections, sends GOAWAY, and gives short calls a second to finish. Clients
-  // repeat a call that began after GOAWAY by themselves, but not one that was cut off.
+  // Accepts no more connections, sends GOAWAY, and gives short calls a second to finish. They need
+  // that time because clients automatically retry only the calls that began after GOAWAY.
   void drain(std::function<void()> done);
   // Ends all calls and connections.
   void close();

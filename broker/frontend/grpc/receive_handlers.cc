@@ -24,8 +24,8 @@ using protocol::ResponseCode;
 constexpr std::int64_t kInvisibleMinMs = 1000;
 constexpr std::int64_t kAnswerMs = 500;  // reserved for the response to reach the client
 constexpr std::size_t kExpressionBytesMax = 32U << 10;
-// Decompression can make a response much larger than its records. Messages beyond this size become
-// visible again.
+// Once a response exceeds this size, the remaining popped messages are left out and made visible
+// again. The limit is needed because decompression can make messages much larger than stored.
 constexpr std::size_t kAnswerBytes = 1U << 20;
 
 // The parts of a request that are needed to build its response.
@@ -230,7 +230,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
           }
         }
         take(popped);
-        return true;  // Leases releases the messages if the response is lost
+        return true;  // if the response is lost, Leases makes the messages visible again
       });
 }
 
@@ -264,7 +264,7 @@ void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& req
   if (set.empty()) {
     const Route* const route = service.relay.route_for(call, topic);
     if (route == nullptr) return;
-    // The broker name may not be in the route, because some consumers of lite topics invent it.
+    // Some consumers of lite topics send a made-up broker name. Choose a broker set for those.
     const Route::Set* const named = route->find(request.queue().broker().name());
     set = named != nullptr ? named->name : next_set(service, *call, request, *route);
   }

@@ -31,7 +31,7 @@ class Relay final : private net::ConnectionHandler {
   // forwarded, deferred or rejected.
   bool stays_here(const CallPtr& call, const std::string& topic, const std::string& set,
                   std::int32_t queue_id = -1);
-  // Serves the call again in a moment. If that is too late, it is rejected with `problem`.
+  // Serves the call again in a moment, or rejects it with `problem` if its deadline is too close.
   void again(const CallPtr& call, const Problem& problem);
   // For a few seconds, sends that may go to any broker set will avoid `set`.
   void avoid(const std::string& set);
@@ -45,7 +45,8 @@ class Relay final : private net::ConnectionHandler {
   void on_call(Exchange& exchange);
 
  private:
-  // The forwarded calls with one Call::order. They all take the same path, and so keep their order.
+  // The forwarded sends of one message group or lite topic that await a response. They all go to
+  // the same address, and so keep their order.
   struct InFlight {
     std::string address;
     Term term;
@@ -59,7 +60,8 @@ class Relay final : private net::ConnectionHandler {
                     Result<protocol::Command> answer);
   void forward(const CallPtr& call, const std::string& topic, const Route::Set& to,
                std::int32_t queue_id);
-  // Handles a command that another broker sends for a client that this broker has announced to it.
+  // Passes a command from another broker, such as a transaction check, on to a gRPC client that is
+  // reachable through this broker.
   void on_request(net::Connection& connection, protocol::CommandView& request) override;
   void on_close(net::Connection& connection) override { dialled_.erase(connection.id()); }
 

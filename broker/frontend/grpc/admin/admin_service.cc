@@ -102,7 +102,8 @@ void serve(AdminService& admin, const AdminCall& call, std::string_view bytes) {
   run(Handle, admin, call, bytes, LeftOut);
 }
 
-// The broker asks the cluster as a super user, so it checks the caller's topic and group first.
+// Lists the permissions that the caller needs on the request's topic and group. Other brokers
+// cannot check them, because this broker queries them with its own super user credentials.
 template <class Request, access::Actions Wanted>
 void needs_names(std::string_view bytes, Needs& needs) {
   Request request;

@@ -38,8 +38,8 @@ class AdminService {
   const grpc_server::GrpcServer& messaging_port;
 
  private:
-  // The calls queued at the worker. Their streams belong to the shard, so the worker never gets
-  // them.
+  // The calls whose work is queued on the worker thread. The calls themselves stay here, because
+  // only this shard is allowed to touch their gRPC streams.
   std::deque<AdminCall> waiting_;
   Lifetime lifetime_;
   const std::unique_ptr<runtime::TaskRunner> worker_;

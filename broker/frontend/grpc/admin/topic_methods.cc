@@ -21,8 +21,9 @@ using protocol::RequestCode;
 constexpr int kCountUsual = 32, kCountMax = 256;
 constexpr std::size_t kPageBytesMax = 3U << 20;  // gRPC clients accept 4 MiB by default
 
-// Fills one page from the broker sets, in the order of their names. A cursor is the name of a set,
-// a line break, and the lastKey of protocol/query_page.h.
+// Collects one page of messages from the broker sets, in the order of their names. The cursor for
+// the next page is a set's name, a line break, and a key that identifies the last message returned
+// (see protocol/query_page.h).
 class Search {
  public:
   Search(Cluster& cluster, const wire::SearchRequest& request)
