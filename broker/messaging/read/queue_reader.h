@@ -20,8 +20,8 @@ namespace gantry::broker {
 class QueueReader {
  public:
   explicit QueueReader(MessagingContext& context);
-  // The read ends early when `budget` is spent, but examines at least one message. `filter` is
-  // ignored for lite topics.
+  // `budget` limits the work spent on filtering. The read ends early when it is used up, but
+  // examines at least one message. `filter` is ignored for lite topics.
   PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                   std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter,
                   FilterBudget& budget);

@@ -33,7 +33,8 @@ void add_to(std::vector<replog::Run>& runs, const index::QueueEntry& entry, std:
 }  // namespace
 
 bool ReadPlan::is_dense(Entries entries) const {
-  // Measure from the end of the first record, so that the range has as many gaps as records.
+  // Leave out the first record, so that each counted record comes with the gap before it. Counting
+  // the first would overstate the density.
   std::int64_t bytes = 0;
   LogPosition end;
   for (const index::QueueEntry& entry : entries.subspan(1)) {

@@ -30,8 +30,9 @@ class ReadPlan {
   bool wants(const index::QueueEntry& entry) const {
     return !entry.blank() && filter_.matches(entry.tags_code);
   }
-  // Returns the end of the adjacent wanted records that begin at the first entry and can be read at
-  // once. Returns nullopt if reading whole blocks is better.
+  // Returns the end of a byte range to read in one call. The range covers the first entry's record
+  // and the matching records that follow it without a gap. Returns nullopt if reading whole blocks
+  // of the log file is better.
   std::optional<LogPosition> run_end(Entries entries, ReadLimits limits);
   // Plans the fetch when the first record is not in memory. Reads ahead up to `ahead` entries.
   Missing to_fetch(Entries entries, ReadLimits limits, std::size_t ahead) const;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits how often pending records, such as timers, are rewritten at the end of the log, so that
-// they cannot keep the disk busy for ever. A record moves at most once per pass. Plain value.
+// Before an old log file is deleted, its undelivered records, such as timers, are relocated:
+// rewritten at the end of the log. This class limits how often the same record is relocated, so
+// that the rewriting cannot keep the disk busy for ever.
 #pragma once
 
 #include <cstdint>

@@ -55,7 +55,8 @@ void Retention::run(bool at_any_hour) {
   const double used_percent = disk_ratio() * 100;
   refuse_messages_if_full(used_percent);
   if (running_) asked_ = asked_ || at_any_hour;
-  // Request a search for offloaded files to delete. If a round is running, the search follows it.
+  // With tiered storage, also look for local files to delete because they are already in the
+  // bucket. That search starts when no other search is running.
   is_early_round_due_ = context_.storage.state().tier().is_enabled();
   if (!context_.storage.leading()) return;
   Round round;
@@ -63,7 +64,8 @@ void Retention::run(bool at_any_hour) {
   round.reserved_ms = c.file_reserved_time_hours * kMsPerHour;
   is_disk_nearly_full_ = round.reach == Reach::kOldest || refuses_messages(c, used_percent);
   if (is_early_round_due_ && is_disk_nearly_full_) {
-    // Skip RocketMQ's rules: begin_early_round() deletes all the files that can be deleted.
+    // Skip the search by fileReservedTime. On a nearly full disk, begin_early_round() deletes the
+    // files that are already in the bucket, whatever their age.
     round.reach = Reach::kNothing;
     repeat_timer_ = context_.loop.after(kPeriodIfNearlyFull, [this] { run(false); });
   }
@@ -159,7 +161,7 @@ void Retention::finish(LogPosition keep, const Round& round) {
   if (const state::TierTable& tier = context_.storage.state().tier(); tier.is_enabled()) {
     keep = std::min(keep, tier.offloaded_end() - tier.offloaded_end().v % log.file_bytes());
   } else if (round.is_early || !context_.config.tier_place.empty()) {
-    // If tierPlace is set, no file is deleted until tiered storage has been enabled.
+    // A bucket is configured (tierPlace), but uploads have not begun. Keep the files for upload.
     return end_round();
   }
   if (keep <= log.begin()) return end_round();
@@ -189,8 +191,9 @@ LogPosition Retention::end_of_forced_trim() const {
   return trimmed_to_ <= log.begin() && complete(oldest) ? oldest + log.file_bytes() : log.begin();
 }
 
-// Transactions and delay-level messages soon finish by themselves. Unlike timers, they are
-// relocated before fileReservedTime only if space is short.
+// Half messages and delay-level messages are usually resolved soon, which frees their log file
+// without copying them. Unlike timers, they are therefore copied to the end of the log before
+// fileReservedTime only if space is short.
 LogPosition Retention::relocation_limit(const RetentionHold& hold, LogPosition keep,
                                         const Round& round) {
   if (!round.is_early) return keep;

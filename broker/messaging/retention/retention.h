@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides when old log files are deleted. Each RetentionHold first relocates the records it needs.
-// The leader then proposes a trim, and members delete the files when they apply it.
+// Decides when old log files are deleted. Each component that still needs records in those files (a
+// RetentionHold) first relocates them: it rewrites them at the end of the log. The leader then
+// proposes a trim, and members delete the files when they apply it.
 //
 // The rules are RocketMQ's. A file expires when its last message is older than fileReservedTime.
 // Expired files are deleted at the hour deleteWhen, or at any hour above diskMaxUsedSpaceRatio.
 // Above diskSpaceCleanForciblyRatio age is ignored, and above diskSpaceWarningLevelRatio messages
 // are rejected. The newest file that has records always stays.
 //
-// With tiered storage, only offloaded files are deleted, and nothing is lost. "Early" rounds also
-// delete them by tierLocalTime, by tierLocalBytes and when the disk is nearly full.
-// Log shard only; never waits for the disk.
+// With tiered storage, a file is deleted only after its upload, so nothing is lost. Extra searches
+// ("early rounds") delete uploaded files before they expire: when they are older than
+// tierLocalTime, the local log exceeds tierLocalBytes, or the disk is nearly full. Log shard only;
+// never waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -31,10 +33,12 @@ namespace gantry::broker {
 class Retention final : private LifecycleListener {
  public:
   struct Holds {
-    // These need pending messages, such as timers, which are never offloaded.
+    // The components whose undelivered messages, such as timers, must stay in the local log,
+    // because such messages are never offloaded to the bucket.
     std::vector<RetentionHold*> waiting;
     RetentionHold* timers = nullptr;  // Points to the element of `waiting` that holds the timers.
-    // These need unacknowledged POP messages, which can also be read from the bucket.
+    // The components that track unacknowledged POP messages. They are ignored with tiered storage,
+    // because those messages can be read from the bucket.
     std::vector<RetentionHold*> leases;
   };
   Retention(MessagingContext& context, Tiering& tiering, Holds holds)
@@ -69,14 +73,15 @@ class Retention final : private LifecycleListener {
   bool is_over_local_bytes(LogPosition begin) const;
   // The position to trim to when the disk is nearly full.
   LogPosition end_of_forced_trim() const;
-  // The position below which `hold` must relocate its records.
+  // Returns the position below which `hold` must copy the records it needs to the end of the log.
   LogPosition relocation_limit(const RetentionHold& hold, LogPosition keep, const Round& round);
   // Whether the record at `position` is older than round.reserved_ms.
   bool old(LogPosition position, std::int64_t store_ms, const Round& round) const;
   void refuse_messages_if_full(double used_percent);
   // Whether the log file that begins at `file` is full, and the next file has committed records.
   bool complete(LogPosition file) const;
-  // Returns the first log file that the first message of a later file does not prove to be expired.
+  // Skips the log files that are followed by an expired message, and so have expired too. Returns
+  // the first remaining file. Reads only the first message of each file.
   LogPosition first_not_followed_by_old(LogLookup& lookup, const Round& round) const;
   void check_last_message(LogPosition file, const Round& round);
   std::optional<std::int64_t> scan_last_message_ms(LogPosition file) const;

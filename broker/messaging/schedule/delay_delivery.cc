@@ -7,8 +7,8 @@
 
 namespace gantry::broker {
 
-// Messages may wait in levels that messageDelayLevel no longer has, or that only another member
-// has. They get the delay of the last level.
+// The log can contain messages of a level beyond this member's messageDelayLevel list, if the list
+// was shortened or is longer on another member. They get the delay of the last listed level.
 DelayDelivery::DelayDelivery(MessagingContext& context, MessageAppender& appender,
                              TimerDelivery& timers, Scheduler& scheduler)
     : context_(context), appender_(appender), timers_(timers), scheduler_(scheduler) {

@@ -26,7 +26,8 @@ class DelayDelivery final : private storage::CommitObserver, public RetentionHol
   };
   std::vector<LevelStatus> status() const;  // Omits the levels that have never had a message.
 
-  // RetentionHold: pending messages are relocated by converting them into timers.
+  // Implements RetentionHold. Before a log file is deleted, its undelivered messages are rewritten
+  // as timers at the end of the log.
   std::string_view needs() const override { return "delayed messages and retries"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override {

@@ -22,8 +22,9 @@ constexpr int kDeliveriesPerRun = 512;
 constexpr milliseconds kRetryAfter{200};
 constexpr std::size_t kRelocationsAtOnce = 64;
 
-// Returns the properties for a timer at `out_ms`, without any that would change its time or
-// meaning. If TIMER_OUT_MS does not fit, properties that only describe the broker are dropped.
+// Converts a delayed message's properties into those of a timer with TIMER_OUT_MS = `out_ms`.
+// Removes any earlier delivery time or recall key. If the result is too long, also removes the
+// region, cluster and trace properties.
 std::string as_timer(std::string_view stored, std::int64_t out_ms) {
   namespace property = protocol::property;
   auto properties = protocol::Properties::parse(stored);
@@ -54,9 +55,10 @@ Scheduler::Source::Next DelayLevel::begin() {
   return kAtOnce;
 }
 
-// A level's offset can exceed the end of its queue if the log has lost its newest records, or if an
-// earlier release imported such an offset. In the second case, no message sent after the import has
-// been delivered, so delivery resumes at the first of those messages.
+// A level's next offset to deliver can exceed the end of its queue if the log has lost its newest
+// records, or if an earlier release imported such an offset from Apache RocketMQ. In the second
+// case, no message sent after the import has been delivered, so delivery resumes at the first of
+// those messages.
 void DelayLevel::correct_offset_beyond_end() {
   index::ConsumeQueue* const waiting = queue();
   const QueueOffset end = waiting == nullptr ? QueueOffset(0) : waiting->max();
@@ -87,7 +89,8 @@ void DelayLevel::propose_correction() {
       }));
 }
 
-// A delivery's record advances the level's offset. A skipped message needs a command for that.
+// Applying a delivered message's record advances the level's replicated offset. Skipping a message
+// writes no record, so the new offset must be proposed separately.
 void DelayLevel::save_progress() {
   if (!std::exchange(has_skipped_, false)) return;
   // If this fails, the next delivery saves the offset, or the next leader skips the same messages.
@@ -112,7 +115,7 @@ milliseconds DelayLevel::due_in(const Stored& message) const {
 Scheduler::Source::Next DelayLevel::run() {
   if (correction_ == Correction::kNeeded) propose_correction();
   if (context_.storage.is_importing() || correction_ != Correction::kNone) return kRetryAfter;
-  // An import may have advanced the committed offset.
+  // Importing an Apache RocketMQ store may have advanced the committed offset.
   next_ = std::max(next_, context_.storage.state().delays().next(level_));
   std::optional<Wait> wait;
   for (int i = 0; i < kDeliveriesPerRun && !wait; ++i) wait = deliver_head();

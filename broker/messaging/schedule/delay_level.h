@@ -64,7 +64,7 @@ class DelayLevel final : private Scheduler::Source {
   const std::int32_t level_;
   QueueOffset next_;
   bool fetching_ = false;
-  // Unless kNone, the committed offset is still beyond the end of the queue.
+  // The progress of resetting a committed delivery offset that lies beyond the end of the queue.
   enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
   // Messages were skipped, and the new value of `next_` has not been proposed yet.
   bool has_skipped_ = false;

@@ -15,7 +15,8 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::size_t kRecordsAtOnce = 64;
-constexpr std::int64_t kEntriesAtOnce = 1024;  // most of them may have been delivered
+// Larger than kRecordsAtOnce, because the scan skips the queue entries of delivered timers.
+constexpr std::int64_t kEntriesAtOnce = 1024;
 
 }  // namespace
 

@@ -27,8 +27,10 @@ using storage::TimerEntry;
 constexpr Logger kLog("schedule");
 constexpr int kTimersPerRun = 512;
 constexpr milliseconds kRetryTimersAfter{200};
-constexpr std::int64_t kWaitMaxMs = 1000;  // limits the lateness after a system suspend
-constexpr std::int32_t kTimerQueue = 0;    // The timer topic has only this queue.
+// The longest sleep between looks at the clock. It limits how late timers fire after the machine
+// was suspended.
+constexpr std::int64_t kWaitMaxMs = 1000;
+constexpr std::int32_t kTimerQueue = 0;  // The timer topic has only this queue.
 // A timer is postponed by at most this much at a time, since the clock may be corrected meanwhile.
 constexpr std::int64_t kPostponeMaxMs = 3'600'000;
 constexpr std::size_t kMovesAtOnce = 64;
@@ -115,7 +117,8 @@ Scheduler::Source::Next TimerDelivery::begin() {
 
 bool TimerDelivery::waits(const TimerEntry& timer) const {
   if (timer.key.position < moved_below_) return false;
-  // An import advances the committed state without updating this object.
+  // Also check the committed state: importing an Apache RocketMQ store marks timers as delivered
+  // there without updating this object.
   const state::TimerTable& committed = context_.storage.state().timers();
   if (timer.recall) return timer.key.out_ms >= std::max(time_ms_, committed.delivered().out_ms);
   return timer.key > newest_ && committed.waits(timer.key);
@@ -123,7 +126,7 @@ bool TimerDelivery::waits(const TimerEntry& timer) const {
 
 Scheduler::Source::Next TimerDelivery::run() {
   if (context_.storage.is_importing()) return kRetryTimersAfter;
-  // An import may have advanced the committed watermark.
+  // Importing an Apache RocketMQ store may have marked more timers as delivered.
   newest_ = std::max(newest_, context_.storage.state().timers().delivered());
   uncommitted_from_ms_ = kNever;
   uncommitted_.each([this](std::int64_t out_ms) {
@@ -148,7 +151,8 @@ TimerDelivery::Wait TimerDelivery::wait_for_part() {
   const auto from_ms = window_.next_part_ms();
   armed_for_ms_ = from_ms.value_or(kNever);
   if (!from_ms && !recalled_.empty() && uncommitted_from_ms_ == kNever) {
-    // No timer is left for these recalls. Retention would otherwise relocate them for ever.
+    // No timer is left to cancel, so mark the recall records as done. Otherwise they would be
+    // copied to the end of the log whenever their file is to be deleted.
     recalled_.clear();
     ++time_ms_;
   }
@@ -206,7 +210,8 @@ TimerDelivery::Wait TimerDelivery::fetch(const TimerEntry& timer) {
   return {kWhenWoken};
 }
 
-// A recall counts only in its own topic. Before 5.5, Apache RocketMQ repeats the topic in the key.
+// A recall cancels only a timer of the same topic. Apache RocketMQ before 5.5 writes the recalled
+// key as "topic+key".
 bool TimerDelivery::recalled(std::string_view topic, std::string_view unique_key) const {
   if (recalled_.empty()) return false;
   const std::string name(topic), key(unique_key);
@@ -225,8 +230,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
     kLog.error("the timer message at {} has no target topic and is skipped", timer.position.v);
   } else if (!recalled(target->topic, unique_key)) {
     const std::int64_t early_ms = too_early_ms(*stored);
-    // Two leaders' clocks may differ slightly, so a timer that is only a little early waits here.
-    // Postponing it would cost a record.
+    // Two leaders' clocks can differ slightly. If the timer is only a little early, just wait,
+    // because postpone() would append another record.
     if (early_ms > 0 && early_ms <= kWaitMaxMs) return Wait{milliseconds(early_ms)};
     const auto done =
         early_ms > 0 ? postpone(*stored, timer, early_ms) : send_to_topic(*stored, *target, timer);
@@ -241,7 +246,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
   return std::nullopt;
 }
 
-// Returns 0 if the timer is due by the wall clock, or cannot be postponed.
+// Returns the time left until the timer is due by the wall clock. Returns 0 if it is due, or cannot
+// be postponed.
 std::int64_t TimerDelivery::too_early_ms(const protocol::RecordView& stored) const {
   storage::StoreView& storage = context_.storage;
   if (storage.proposals().feature_level() < state::kPostponedTimersLevel ||
@@ -441,8 +447,8 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
   return first;
 }
 
-// RocketMQ delivers everything in the timer queue from one offset on, so all pending timers must
-// follow all delivered ones.
+// If Apache RocketMQ takes over this store, it delivers everything in the timer queue from one
+// offset on. To avoid duplicates, pending timers are rewritten after all delivered ones.
 void TimerDelivery::on_stopping() {
   const storage::StoreView& storage = context_.storage;
   const index::ConsumeQueue* const queue =

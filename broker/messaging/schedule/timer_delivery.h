@@ -72,8 +72,8 @@ class TimerDelivery final : private LifecycleListener,
   bool delivers() const { return active(); }
   bool waits(const storage::TimerEntry& timer) const;
   // Returns up to `max` pending timers below `limit` in log order, or fewer if they are large.
-  // Scans at most `entries_max` entries from `from`, which it advances past leading entries that
-  // are not pending.
+  // Scans at most `entries_max` entries of the timer queue, starting at `from`. Advances `from` to
+  // the first timer returned, or to the end of the scan if there is none.
   Result<std::vector<StoredTimer>> next_stored(QueueOffset& from, LogPosition limit,
                                                std::size_t max, std::int64_t entries_max) const;
 

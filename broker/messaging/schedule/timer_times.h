@@ -16,8 +16,8 @@ namespace gantry::broker {
 // A timer's TIMER_OUT_MS property is this much earlier than its delivery time.
 inline constexpr std::int64_t kTimerOutBeforeMs = 1000;
 
-// The TIMER_OUT_MS of a message that is due at `deliver_ms`, which is rounded up to
-// timerPrecisionMs.
+// Rounds `deliver_ms` up to a multiple of timerPrecisionMs, and returns the TIMER_OUT_MS for that
+// delivery time.
 std::int64_t timer_out_ms(const config::BrokerConfig& config, std::int64_t deliver_ms);
 
 // Returns the time left until the wall clock reaches the TIMER_DELIVER_MS in `properties`. Returns

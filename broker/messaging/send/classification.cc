@@ -176,7 +176,8 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
 
 std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
     const TimerProperties& timer) const {
-  // Store time may be some milliseconds behind the wall clock, and it is what the record will show.
+  // The record's store timestamp can lag the wall clock by some milliseconds. Measure the delay
+  // from the earlier of the two, so that the delivery is not early by either clock.
   const replog::Log& log = context_.storage.log();
   const std::int64_t now_ms =
       timer.deliver_ms.empty() ? 0

@@ -44,8 +44,8 @@ bool keeps_property(const protocol::RecordView& record, std::string_view name) {
          (name != protocol::property::kDelay || record.topic != state::kTransHalfTopic);
 }
 
-// Whether `record` is a stored copy of `message`. Properties are compared in one direction only: if
-// the record had additional client properties, the digests would differ.
+// Whether `record` is a stored copy of `message`. It is enough to check that the record has the
+// message's properties: a record with additional client properties would have another digest.
 bool is_same_message(const protocol::RecordView& record, const protocol::BatchItem& message,
                      const MessageDigest& digest) {
   using Entry = std::pair<std::string_view, std::string_view>;
@@ -220,8 +220,8 @@ void Deduplicator::add(const MessageDigest& digest, const Appended& appended) {
       storage::DedupEntry::of(digest.value, appended.position, appended.store_ms));
 }
 
-// A follower uses the store time of the last record, not its own clock, which could expire
-// deduplication entries that it will need when it becomes the leader.
+// A follower uses the store time of the last record. Its own clock could be ahead, and would then
+// expire deduplication entries that the follower needs if it becomes the leader.
 std::int64_t Deduplicator::store_time_ms() const {
   const replog::Log& log = context_.storage.log();
   return context_.storage.leading() ? log.store_time_ms() : log.last_store_time_ms();

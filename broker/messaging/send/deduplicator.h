@@ -21,7 +21,8 @@ namespace gantry::broker {
 struct MessageDigest {
   std::uint64_t value = 0;
   std::string_view idempotency_key;  // if set, it alone identifies the message
-  // The digest with the ignored properties included. Earlier releases stored it instead of `value`.
+  // Like `value`, but also covers the properties that deduplication ignores. Records written by
+  // earlier releases carry this hash.
   std::uint64_t of_everything = value;
   std::string_view ignored{};  // the property names in the topic's dedup.ignore attribute
 
@@ -35,14 +36,15 @@ class Deduplicator {
  public:
   Deduplicator(MessagingContext& context, Transactions& transactions);
 
-  // Speeds up find() if other work comes between the two calls.
+  // Starts loading the digest's hash table slot into the CPU cache, to speed up a later find().
   void prefetch(const MessageDigest& digest) const;
   // find() returns the stored record that `message` repeats, or nullopt if the message is new. The
   // record may be uncommitted, and the view is valid until the next call into the log. Leader only.
   using Original = std::expected<std::optional<protocol::RecordView>, SendRefusal>;
   Original find(std::string_view topic, const protocol::BatchItem& message,
                 const MessageDigest& digest);
-  // Whether a stored record may have this digest. If not, find() will report the message as new.
+  // A quick check before find(). False means that the message is new; true, that it might be a
+  // duplicate.
   bool has_candidates(const MessageDigest& digest);
   // Call when a repeated send is acknowledged with the result of `original`.
   void note_duplicate(const protocol::RecordView& original);
@@ -68,7 +70,8 @@ class Deduplicator {
   std::unique_ptr<runtime::Timer> timer_;
 };
 
-// The topic and queue to which a client has sent the record, which may wait in a system topic.
+// Returns the topic and queue that the client addressed, even if the record is stored in a system
+// topic until its delivery.
 storage::RealTarget sent_to(const protocol::RecordView& record);
 
 }  // namespace gantry::broker

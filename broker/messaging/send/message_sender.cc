@@ -41,7 +41,8 @@ Verdict check_spare_bytes(std::string_view properties, std::size_t name_bytes) {
                             properties.size(), most));
 }
 
-// Returns nullopt to skip deduplication. A consumer's retry is exempt, as it reuses its id.
+// Returns nullopt to skip deduplication. A message that a consumer sends back for a retry is
+// exempt, because it keeps its message id and would look like a duplicate.
 std::optional<MessageDigest> digest_for(const SendRequest& send, const protocol::TopicConfig& topic,
                                         const protocol::BatchItem& message) {
   if (!topic.deduplicates() || send.reconsume_times != 0) return std::nullopt;
@@ -241,7 +242,7 @@ Verdict MessageSender::redirect(const ClientProperties& properties, Placement& p
       wait_for_time(placement.out_ms, target, properties_);
       break;
   }
-  // A pending message joins its lite topic or light message queues only when it is delivered.
+  // A delayed, timer or half message joins its lite topic or light message queues only on delivery.
   std::size_t link_bytes = std::exchange(placement.lite, {}).size();
   if (const std::string queues = std::exchange(placement.light_queues, {}); !queues.empty()) {
     // Delivery adds an offset and a log position to the properties for each queue.
@@ -347,7 +348,8 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
   return sent;
 }
 
-// The original may be uncommitted, and responses wait in log order, so wait for the log's end.
+// The response must wait until the original is committed. It waits for the current end of the log
+// instead of the original's position, because responses must be queued in log order.
 Sent MessageSender::sent_before(const protocol::RecordView& original) {
   note_rare<"a repeated send is deduplicated">();
   if (!dry_run_) deduplicator_.note_duplicate(original);

@@ -95,7 +95,8 @@ class MessageSender {
   // Completes `placement`, which begins as an immediate delivery to the requested queue.
   Verdict classify(const SendRequest& send, const protocol::TopicConfig& topic,
                    const ClientProperties& properties, Placement& placement);
-  // Points a pending message to its system topic, and records its real target in properties_.
+  // Changes the target of a delayed, timer or half message to the system topic in which it waits.
+  // Saves the original topic and queue in properties_.
   Verdict redirect(const ClientProperties& properties, Placement& placement);
   Result<Appended> append(const SendRequest& send, const protocol::BatchItem& item,
                           const Placement& placement);

@@ -35,8 +35,8 @@ protocol::Properties without_places(protocol::Properties properties) {
 protocol::Properties properties_of(const protocol::RecordView& record) {
   const protocol::RecordFields original = protocol::fields_of(record);
   auto properties = protocol::Properties::parse(original.properties);
-  // Read permissions are checked against RETRY_TOPIC, so a value that a producer set is
-  // overwritten.
+  // RETRY_TOPIC decides who is allowed to read the retry. On the first retry, overwrite any
+  // existing value, because the producer could have forged it.
   const bool is_copy =
       protocol::is_retry_topic(record.topic) || protocol::is_dlq_topic(record.topic);
   if (!is_copy || !properties.find(property::kRetryTopic))

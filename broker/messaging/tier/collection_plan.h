@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses the segments that may hold expired messages, so that the others are not read again.
-// For one term of a leader. Log shard only.
+// Chooses the segments to examine for expired messages, so that the others are not read again. The
+// leader uses a new plan in each term. Log shard only.
 #pragma once
 
 #include <memory>
@@ -13,9 +13,9 @@ namespace gantry::broker {
 
 class CollectionPlan {
  public:
-  // Adds to the plan each segment that is new, that was passed to retry_later(), in which messages
-  // may have expired since the last call, or that has held expired messages since
-  // `dirty_before_ms`.
+  // Adds a segment to the plan if it is new, was passed to retry_later(), or covers a log range in
+  // which a topic's messages have expired since the last call. Also adds the segments known to
+  // contain expired messages since `dirty_before_ms` or earlier.
   void update(const state::StateMachine& state, std::int64_t dirty_before_ms);
   // Removes the next segment from the plan. Returns null if there is none.
   const state::Segment* take(const state::TierTable& tier);

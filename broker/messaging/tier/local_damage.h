@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Connects uploads with the repair of the local log and queues. Log shard only.
+// Handles corrupt or missing local files that block an upload to the bucket: reports them for
+// repair, and tells whether the upload must wait. Log shard only.
 #pragma once
 
 #include <string>

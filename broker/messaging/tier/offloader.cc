@@ -143,8 +143,8 @@ bool Offloader::update_catalog() {
   return true;
 }
 
-// With tiered storage, a queue's minimum offset comes from the replicated TopicStart instead of the
-// local files. The current minimum offsets are therefore proposed first.
+// Once tiered storage is enabled, a queue's minimum offset comes from the replicated state instead
+// of the local files. The current minimum offsets are therefore replicated before enabling it.
 bool Offloader::enable() {
   storage::StoreView& storage = context_.storage;
   const state::StateMachine& state = storage.state();

@@ -39,7 +39,7 @@ class Offloader {
   void begin_term(std::stop_token term_end);
   // Starts the next job, if one is due and none is running.
   void step();
-  // Looks for expired messages in the bucket.
+  // Requests a search for expired messages in the bucket. A later step() starts it.
   void collect() { is_collection_due_ = true; }
   // Call if the segment at `from` has disappeared while its log file is still local.
   void upload_again(LogPosition from) { missing_ = from; }
@@ -80,14 +80,16 @@ class Offloader {
   bool collect_segment(const state::TierSettings& settings);
   void decide_on(const state::Segment& segment, const tier::SegmentUsage& usage,
                  std::int64_t erase_within_ms);
-  // Opens an upload, runs `write`, and commits `change` with the segment that it has written.
+  // Registers a new segment name in the catalog, and calls `write` to upload the segment. Then adds
+  // the segment to `change` and commits that.
   void write_segment(Change change, Write write);
 
   // Runs `work` on the worker thread if this broker set may write to the bucket. If `work`
   // succeeds, passes its result to `then` on the log shard.
   template <class Work, class Then>
   void run(Work work, Then then);
-  // Commits `change` and calls `then`. Finishes the job instead on failure, or if `then` is empty.
+  // Replicates `change`, and calls `then` once it is committed. If the commit fails or `then` is
+  // empty, ends the current job instead.
   void commit(Change change, std::move_only_function<void()> then = {});
   void finish(const Result<void>& outcome);
 

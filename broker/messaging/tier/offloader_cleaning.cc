@@ -47,8 +47,8 @@ bool Offloader::erase_former_points(const state::TierSettings& settings) {
 }
 
 // Unused segments are kept for tierDeleteAfter, to allow for reads in flight, lagging followers and
-// late writes of a former leader. They are also kept while a recovery point refers to them, unless
-// the bucket is full: no newer recovery point could then be written.
+// late writes of a former leader. They are also kept while a recovery point refers to them, except
+// in a full bucket. There the wait would never end, because no newer recovery point fits.
 bool Offloader::delete_garbage(const state::TierSettings& settings) {
   const std::int64_t freed_before_ms =
       context_.storage.store_time().passed_ms() - 1000 * settings.delete_after_s;
@@ -73,8 +73,9 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
           if (!owns && !garbage.upload.starts_with(own + '/')) continue;
           GANTRY_TRY(bucket_.remove_folder(garbage.upload + '/'));
           deleted.push_back(garbage.upload);
-          // If a recovery point refers to the segment, mark it as deleted on purpose, or a restore
-          // reports it as missing. Deletions go on even if the marker cannot be written.
+          // If a recovery point refers to the segment, write a marker that the deletion was
+          // intended. Otherwise a restore would report the segment as missing. Deletions go on even
+          // if the marker cannot be written.
           if (garbage.freed_at > marks_from && !tier::mark_erased(bucket_, own, garbage)) {
             marks_from = LogPosition(INT64_MAX);
           }

@@ -13,8 +13,9 @@ constexpr std::int64_t kHeartbeatSecondsMax = 30, kHeartbeatRetryUs = 5'000'000;
 
 }  // namespace
 
-// A recovery with an empty `given_up` is a restore. The original broker set may then still be
-// running, so its data in the bucket is claimed only if `takes_over` is set.
+// A raft::Recovery that removed no members (`given_up` is empty) records a restore from a backup.
+// The original broker set might still be running, so its data in the bucket is claimed only if
+// `takes_over` is set.
 tier::Claim claim_of(storage::StoreView& storage, bool takes_over) {
   const state::TierTable& catalog = storage.state().tier();
   tier::Claim claim{{catalog.id()}, !catalog.segments().empty()};

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the broker set's heartbeat in the bucket, which determines its rights to write and delete.
-// It has its own thread, so that a long upload cannot delay it. Leader only, log shard only.
+// Periodically writes a heartbeat object to the bucket, and looks for those of other broker sets
+// under the same key prefix. The result decides whether this set is allowed to write and delete
+// there. The requests run on their own thread, so that a long upload cannot delay them. Leader
+// only, log shard only.
 #pragma once
 
 #include <stop_token>

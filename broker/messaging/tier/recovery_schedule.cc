@@ -117,9 +117,9 @@ void RecoverySchedule::advance() {
   if (context_.storage.state().applied() > wanted.end) return;
   const std::vector<LogPosition> files = writer_->files_to_read(wanted);
   if (files.size() <= kFilesPerPoint) return write(source_of(wanted, files));
-  // Too many files remain, so read one now. Offloaded files, from which only pending records are
-  // extracted, go oldest first. The other files go newest first, because the Offloader may upload
-  // the oldest ones meanwhile.
+  // Too many log files remain to read at once, so process a single one now. Begin with the oldest
+  // offloaded file, from which only undelivered records, such as timers, are copied. Files that are
+  // not offloaded go newest first, because the Offloader might upload the oldest ones meanwhile.
   const bool extracts = files.front() < wanted.begin;
   if (!extracts && context_.clock.steady_us() - due_since_us_.value_or(0) < kBacklogWaitUs) return;
   const std::size_t next = extracts ? 0 : files.size() - 2;

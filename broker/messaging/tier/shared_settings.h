@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replicates the settings that control deletion from the bucket. The largest value of any voter
-// applies, and the stored value stands in for an unreachable voter. Log shard only.
+// Replicates the settings that control deletion from the bucket. For each setting, the largest
+// value configured on any voter applies. An unreachable voter is assumed to have the last
+// replicated value. Log shard only.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Moves the segments that a restore has left in the store to the bucket. Only the restored member
-// has them, so it goes on whether it leads or not. Log shard only.
+// Uploads the segments that a restore from a backup has left in the local data directory. Only the
+// restored member has them, so it uploads them even as a follower. Log shard only.
 #pragma once
 
 #include <deque>

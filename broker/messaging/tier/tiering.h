@@ -23,15 +23,17 @@ class Tiering final : private LifecycleListener {
   ~Tiering() override { on_stopping(); }
 
   void collect() { offloader_.collect(); }
-  // Reports how far the log may be trimmed towards `end`. A file whose segment has disappeared is
-  // kept and uploaded again. If the bucket is unreachable, only `needs_space` allows a trim.
+  // Checks that the log files before `end` are in the bucket, and passes `done` the position up to
+  // which trimming is allowed. A file whose segment has disappeared is kept and uploaded again. If
+  // the bucket is unreachable, unchecked files are kept unless `needs_space` is set.
   void confirm_trim(LogPosition end, bool needs_space,
                     std::move_only_function<void(LogPosition)> done);
 
   SharedSettings& settings() { return settings_; }
   const bucket::Traffic& traffic() const { return buckets_.traffic; }
   protocol::TierStatus status() const;
-  // Adds one page of segments to `status`. The last page also lists the unused uploads.
+  // Adds one page of the segment list to `status`. The last page also names the segments whose
+  // upload is unfinished or that await deletion.
   void list(LogPosition from, protocol::TierStatus& status) const;
   // Removes a segment from the catalog. Its messages are lost.
   void drop_segment(const std::string& upload, WhenDone done);

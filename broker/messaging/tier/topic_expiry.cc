@@ -128,7 +128,8 @@ state::TopicStart TopicExpiry::find_start(LogLookup& lookup, std::int64_t retent
   const auto is_retained = [&](LogPosition position, std::int64_t store_ms) {
     return !is_old(position, store_ms, retention_ms);
   };
-  // `begin` identifies the search, so that a recreated topic does not reuse earlier results.
+  // `lookup` caches search results under the key `begin`. That key changes when the topic is
+  // deleted and recreated, so results for the old topic are not reused.
   const std::int64_t begin =
       context_.storage.state().topics().begin(topic_).value_or(LogPosition()).v;
   state::TopicStart start{context_.storage.log().committed(), {}};
@@ -142,7 +143,8 @@ state::TopicStart TopicExpiry::find_start(LogLookup& lookup, std::int64_t retent
   return start;
 }
 
-// Unacknowledged POP messages are relocated before they would expire.
+// Copies the unacknowledged POP messages before `start` to the end of the log, so that they do not
+// expire with the others.
 void TopicExpiry::move_leases(const state::TopicStart& start) {
   stale_leases_.move_before(topic_, start, lifetime_.guard([this, start](bool has_moved_all) {
     if (!has_moved_all) return visit_later();

@@ -31,7 +31,8 @@ class TopicExpiry final : private LifecycleListener {
   bool is_old(LogPosition position, std::int64_t store_ms, std::int64_t retention_ms) const;
   void visit_next();
   void visit_later();
-  // The result lists only the offsets that change, and is valid only if `lookup` is complete.
+  // Finds the first unexpired message in each queue of topic_. Lists only the queues whose minimum
+  // offset advances. The result is valid only if lookup.complete() is true.
   state::TopicStart find_start(LogLookup& lookup, std::int64_t retention_ms) const;
   void move_leases(const state::TopicStart& start);
   void commit(const state::TopicStart& start);

@@ -34,7 +34,8 @@ Result<void> append_op(MessagingContext& context, MessageAppender& appender,
   return appended ? Result<void>() : std::unexpected(appended.error());
 }
 
-// Appends op records for the ended transactions in [open.front(), to).
+// Marks the half messages at the offsets [open.front(), to) as ended in RocketMQ's op topic, except
+// for those in `open`.
 Result<void> append_ops(MessagingContext& context, MessageAppender& appender,
                         const std::vector<QueueOffset>& open, QueueOffset to) {
   std::vector<QueueOffset> ended;
