@@ -178,7 +178,7 @@ void LiteClients::acknowledge(const std::vector<Taken>& taken) {
 void LiteClients::finish(SimulatedBroker& broker, const Taken& taken) {
   broker.messaging.pops.ack(
       {{taken.of, {taken.delivery}}}, [this, &broker, taken](const broker::Verdict& verdict) {
-        storage::Storage& storage = broker.context.storage;
+        storage::StoreView& storage = broker.context.storage;
         if (!verdict || !storage.leading()) return;
         const auto* const window = storage.state().pops().find(kAgentGroup, taken.of.topic, 0);
         if (window != nullptr && window->find(taken.delivery.offset) != nullptr) return;

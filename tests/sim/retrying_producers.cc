@@ -22,7 +22,7 @@ std::string retried_body(std::size_t number) { return number % 2 == 0 ? "plumles
 std::string retried_id(std::size_t number) { return fmt::format("retried-{}", number / 2); }
 
 // False: not yet.
-bool has_retried_topic(storage::Storage& storage) {
+bool has_retried_topic(storage::StoreView& storage) {
   state::Proposals& proposals = storage.proposals();
   if (storage.state().topics().find(kRetriedTopic) != nullptr) return true;
   const auto ignore = [](const Result<void>&) {};
@@ -66,7 +66,7 @@ void RetryingProducers::serve(SimulatedBroker& broker, std::size_t number) {
   request.queue_id = -1;
   request.properties = properties;
   request.body = body;
-  replog::Log& log = broker.context.storage.log();
+  const replog::Log& log = broker.context.storage.log();
   const LogPosition end = log.end();
   const auto sent = broker.messaging.sender.send(request);
   if (!sent) {

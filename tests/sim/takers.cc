@@ -93,7 +93,7 @@ void Takers::finish(SimulatedBroker& broker, const Taken& taken) {
       {{key_of(queue_id), {{offset, taken.popped_ms}}}},
       [this, &broker, taken](const broker::Verdict& verdict) {
         if (!verdict) return;
-        storage::Storage& storage = broker.context.storage;
+        storage::StoreView& storage = broker.context.storage;
         if (!storage.leading()) return;
         const auto& [id, at] = taken.place;
         const auto* const window = storage.state().pops().find(kTakerGroup, kClientTopic, id);
