@@ -98,7 +98,8 @@ Result<void> BrokerApp::Impl::start() {
     };
   }
   Result<void> result;
-  complete([&](const std::function<void()>& done) {  // recovery may take long
+  // Wait without a timeout, because recovering the store can take long.
+  complete([&](const std::function<void()>& done) {
     if (auto started = RunningBroker::start(dependencies)) {
       running_ = std::move(*started);
     } else {

@@ -41,7 +41,8 @@ class BrokerApp {
  public:
   // The peak thread count, excluding optional_threads() and one thread per DNS lookup.
   static constexpr int kThreads = 26;
-  // The time limit for stopping. Ending the process after this time loses no acknowledged data.
+  // The time limit for stop(). Killing the process once it has passed is safe: acknowledged data
+  // does not depend on a clean stop.
   static constexpr std::chrono::seconds kStopMax{120};
 
   explicit BrokerApp(config::BrokerConfig config, BrokerEnvironment environment = {});
@@ -49,15 +50,16 @@ class BrokerApp {
   BrokerApp(const BrokerApp&) = delete;
   BrokerApp& operator=(const BrokerApp&) = delete;
 
-  // The threads for sockets and for tiered storage, which depend on the configuration.
+  // Returns how many threads the configuration adds to kThreads, for sockets and tiered storage.
   int optional_threads() const;
   // Blocks until the broker serves or has failed to start. Any thread.
   Result<void> start();
   // A callback that sleeps for up to the given time. It returns true to make stop() quit forwarding
   // requests early, for example after a second signal.
   using Interrupted = std::function<bool(std::chrono::milliseconds)>;
-  // Stops the broker cleanly. If `interrupted` is given, a former leader may keep forwarding
-  // requests to the new leader for forwardAfterStopMillis. Idempotent; callable from any thread.
+  // Stops the broker cleanly. If `interrupted` is given and clients are still connected, a leader
+  // that has handed over forwards their requests for up to forwardAfterStopMillis, unless
+  // leaderAdvertisedAddress is set. Idempotent; callable from any thread.
   void stop(const Interrupted& interrupted = {});
   // Takes a freshly loaded configuration and applies those settings that can change at run time.
   // Call it after start().

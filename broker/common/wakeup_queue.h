@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs long-polling requests that new messages have woken. They run at the end of the event loop
-// iteration, so that one response carries all messages that arrived in that iteration. They run in
-// batches, because one message may wake every waiting request. Log shard only.
+// Runs long-polling requests that new messages have woken. They run at the end of the loop
+// iteration, so that one response carries all messages that arrived in that iteration. Only a
+// limited batch runs per iteration, because one message can wake every waiting request, and running
+// them all would stall the loop. Log shard only.
 #pragma once
 
 #include <algorithm>
@@ -25,8 +26,8 @@ class WakeupQueue final : private runtime::IterationHook {
   static constexpr std::size_t kPerIteration = 500;
   // A batch also has a time limit, because large responses take long to build.
   static constexpr std::int64_t kIterationUs = 5000;
-  // Once this many woken requests are queued, a request that finds no messages should be answered
-  // instead of going back to long polling.
+  // Once this many woken requests wait to run, backpressured() tells the caller to start no more
+  // long polls, because each would add to the backlog when it is woken.
   static constexpr std::size_t kBackpressureThreshold = 50 * kPerIteration;
 
   WakeupQueue(runtime::Loop& loop, const Clock& clock, std::function<void(Held)> run)

@@ -26,11 +26,13 @@ std::optional<LeaderMove> plan_leader_move(const std::vector<SetReport>& sets, c
 
 class LeaderSpread {
  public:
-  // A transfer must be planned this many times in a row, because the broker sets also look healthy
-  // for a moment between two restarts of a rolling update.
+  // Leadership is transferred only after this many consecutive status reports suggest the same
+  // move. One is not enough: broker sets also look healthy between two restarts of a rolling
+  // update.
   static constexpr int kObservations = 3;
 
-  // Call at each status report. Returns a move once it was planned kObservations times in a row.
+  // Call with each status report. Returns the result of plan_leader_move() once it has been the
+  // same for kObservations calls in a row, and otherwise nullopt.
   std::optional<LeaderMove> observe(const std::vector<SetReport>& sets, const PodMap& map);
 
  private:

@@ -19,8 +19,8 @@ using std::chrono::milliseconds;
 constexpr Logger kLog("sidecar");
 
 constexpr milliseconds kPollInterval{2000};
-// If a broker's event loop hangs, its readiness endpoint responds only after ten seconds. This
-// timeout is longer, so that a retry does not block a second HTTP thread of the broker.
+// If a broker's event loop hangs, a readiness request blocks one of its HTTP threads for ten
+// seconds. With a timeout shorter than that, the next request would block a second thread.
 constexpr milliseconds kAnswerTimeout{12'000};
 constexpr milliseconds kAgainAfterFailure{15'000};
 

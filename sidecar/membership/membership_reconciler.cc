@@ -19,7 +19,8 @@ using std::chrono::milliseconds;
 constexpr Logger kLog("sidecar");
 constexpr milliseconds kPause{5000};      // between passes while idle
 constexpr milliseconds kBusyPause{1000};  // between passes while a change is pending
-// A pod or process counts as gone only after this time, because a restart also removes it briefly.
+// A pod or process counts as gone only after it has been missing for this long, because it is also
+// missing briefly during a restart.
 constexpr std::int64_t kGoneUs = 10'000'000;
 constexpr milliseconds kQuestionMax{2000};
 
@@ -73,8 +74,9 @@ void MembershipReconciler::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "set-keeper");
   for (bool has_seen_it = false;;) {
     progress_.beat();
-    // Read the StatefulSet until one read succeeds. If access is denied later, during shutdown, the
-    // sidecar then knows that its permission was revoked rather than never granted.
+    // Try to read the StatefulSet in each pass until one read succeeds. Only after such a read does
+    // a lasting "access denied" mean that the broker set is being uninstalled, rather than that the
+    // permission was never granted.
     has_seen_it = has_seen_it || wanted_.look().known != WantedSet::Known::kUnknown;
     std::string waiting;
     const auto set = broker_.own_state();

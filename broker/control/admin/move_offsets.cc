@@ -44,7 +44,8 @@ std::expected<QueueOffset, Refusal> target_of(HandlerContext& context, LogLookup
   return offset_by_time(context, lookup, move.topic, id, move.timestamp_ms, Boundary::kLower);
 }
 
-// Computes the new offset for each queue. The result is valid only if lookup.complete() is true.
+// Computes the new offset for each queue. If lookup.complete() is false afterwards, some of the
+// data was not in memory, and the result must be discarded.
 std::expected<std::vector<Target>, Refusal> targets_of(HandlerContext& context, LogLookup& lookup,
                                                        const MoveOffsets& move) {
   const auto topic = resolve_queue(context, move.topic);
@@ -78,7 +79,8 @@ std::expected<std::vector<Target>, Refusal> targets_of(HandlerContext& context, 
   return targets;
 }
 
-// Clients know the queues of a static topic by their logical ids.
+// For a static topic, also lists each offset under the queue's logical id, because clients do not
+// know the physical queues. For other topics, returns `body` unchanged.
 protocol::ResetOffsetBody as_clients_name_it(const std::optional<NamedQueue>& topic,
                                              const protocol::ResetOffsetBody& body) {
   if (!topic || topic->kind != QueueKind::kStaticTopic) return body;

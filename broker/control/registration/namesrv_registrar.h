@@ -88,12 +88,14 @@ class NamesrvRegistrar final : private LifecycleListener,
     // Whether `last_error` is a rejection by the NameServer rather than a network error.
     bool refused = false;
     bool warned = false;
-    // Whether a request to register, or to unregister an old follower address, awaits its response.
+    // Whether a register or unregister request to this NameServer awaits its response.
     bool in_flight = false;
     RegistrationParts unsent;
-    // Multi-part registration is assumed to be supported until the NameServer rejects it.
+    // Whether the NameServer accepts topics split over several kRegisterPart requests. Assumed
+    // until it rejects one.
     bool takes_parts = true;
-    // The brokerId under which the NameServer may still list this broker as a follower.
+    // The brokerId last sent to this NameServer as a follower, kept so that the registration can be
+    // removed when this member becomes the leader.
     std::optional<std::int64_t> follower;
   };
   struct Sent {
@@ -110,8 +112,8 @@ class NamesrvRegistrar final : private LifecycleListener,
   void on_topics_changed(std::span<const std::string> names) override;
   void on_reload() override;
   void on_iteration_end() override;
-  // Returns 0 for the leader, the member number for a follower, and nullopt while this member must
-  // not register.
+  // Returns the brokerId to register: 0 for the leader, Member::number for a follower. Returns
+  // nullopt, meaning "do not register", if this broker is not a member or is between the two roles.
   std::optional<std::int64_t> broker_id() const;
   // Keeps a former leader in the routes as master while its successor registers. Producers fail on
   // a route without a master, whereas requests to an old master are forwarded.
@@ -157,7 +159,8 @@ class NamesrvRegistrar final : private LifecycleListener,
   std::optional<std::int64_t> registered_id_;
   Term registered_term_;
   // A NameServer without multi-part registration receives a large topic table in several plain
-  // REGISTER_BROKER requests. This counts those requests, to give each a new data version.
+  // REGISTER_BROKER requests. This count of them is added to the data version, because the
+  // NameServer ignores updates to known topics while the version stays the same.
   std::int64_t parts_as_whole_ = 0;
   bool read_only_ = false;
   bool running_ = false;

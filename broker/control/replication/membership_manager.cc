@@ -102,8 +102,9 @@ Result<void> MembershipManager::check_candidate(const raft_transport::Hello& hel
                   hello.address, hello.membership.members.size()));
 }
 
-// A broker that has lost its disk returns at its old address with a new uuid. It may join as a
-// learner at once, but becomes a voter only after the old member is removed.
+// Fails if another member has the address of `member`. Exception: a learner is allowed to share the
+// address of a disconnected member, because a broker that has lost its disk returns at its old
+// address with a new uuid.
 Result<void> MembershipManager::check_address(const raft::Membership& membership,
                                               const raft::Member& member) const {
   for (const raft::Member& other : membership.members) {
@@ -364,7 +365,8 @@ void MembershipManager::wait_for_leader(const Result<void>& begun, HandedOver do
   settle_transfer();
 }
 
-// The replica calls this function, so the work is posted to avoid re-entering the replica.
+// Runs inside a call from replog::Replica. The work is posted, so that the callbacks of a finished
+// leadership transfer cannot re-enter the Replica.
 void MembershipManager::on_raft_changed() {
   if (transfer_waiters_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { settle_transfer(); }));

@@ -11,7 +11,8 @@ namespace {
 
 struct Voters {
   std::size_t reachable = 0;
-  std::size_t sound = 0;  // reachable voters that cannot have lost data
+  // The reachable voters that are not recovering, and so are known to have lost no data.
+  std::size_t sound = 0;
   std::vector<std::string> missing;
 };
 

@@ -31,9 +31,9 @@ bool StopPermits::given(const raft::Core& leader, const raft::MemberId& member) 
          progress->second.start == permit->second.start;
 }
 
-// A member with a permit to stop could exit at any moment, so the result is false even if it still
-// responds. The same goes for a member in maintenance mode, unless it is still asking for a permit:
-// an earlier leader might have given it one. A member not yet heard from is assumed to be down.
+// Whether `member` is up, keeps up with the log, and is not about to stop. A member with a permit
+// to stop could exit at any moment. So could one in maintenance mode, which might have a permit
+// from an earlier leader, unless it is still asking for one.
 bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) const {
   if (given(leader, member.id)) return false;
   const auto waiting = waits_until_us_.find(member.id);
@@ -52,8 +52,8 @@ Result<void> StopPermits::ask(const raft::Core& leader, const raft::MemberId& me
   if (who == nullptr) return no_member(member);
   const auto progress = leader.progress().find(member);
   const std::uint64_t start = progress == leader.progress().end() ? 0 : progress->second.start;
-  // A learner is not part of the quorum, and a sole voter has no substitute, so both may always
-  // stop.
+  // Two kinds of member always get the permit: a learner, which the quorum does not need, and a
+  // sole voter, which could otherwise never stop.
   if (who->voter && membership.voter_count() > 1) {
     if (member != leader.self() && start == 0) {
       return make_error(ErrorCode::kUnavailable,

@@ -14,8 +14,10 @@
 namespace gantry::broker {
 
 struct Security {
-  access::LiveCredentials first_user;  // initAuthenticationUser
-  access::LiveCredentials member;      // innerClientAuthenticationCredentials
+  // The initial super user, from the setting initAuthenticationUser.
+  access::LiveCredentials first_user;
+  // What brokers sign their own requests with, from innerClientAuthenticationCredentials.
+  access::LiveCredentials member;
   http::Tokens http_tokens;
   secrets::Reloadable<raft_transport::Secrets> raft_secrets;
   tls::Context server_tls;  // for clients, over remoting and HTTP

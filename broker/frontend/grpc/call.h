@@ -35,7 +35,7 @@ std::expected<void, AccessControl::Denial> authorize_call(AccessControl& control
                                                           std::string_view method,
                                                           const Caller& caller, const Needs& needs);
 
-// Counts the memory of all calls, in bytes. It is shared because calls may outlive the service.
+// The total memory of all calls, in bytes. A shared_ptr, because a call can outlive the service.
 using CallBytes = std::shared_ptr<std::size_t>;
 
 class Call {
@@ -48,7 +48,8 @@ class Call {
   const Method& method;
   const Caller caller;
   std::string request;
-  std::uint64_t number = 0;  // a sequence number, assigned when Relay first sees the call
+  // The call's place in the order of arrival, by which waiting calls are retried; 0 until assigned.
+  std::uint64_t number = 0;
   std::int64_t began_us = 0, deadline_us = 0;  // by the monotonic clock
 
   std::shared_ptr<grpc_server::GrpcStream> stream;  // set if the client is connected to this broker
@@ -56,9 +57,11 @@ class Call {
   net::ConnectionId via = 0;
   const ConnectionDirectory* connections = nullptr;  // used to look up `via`
   std::int32_t hops = 0;
-  std::string token;  // the fencing token; empty if the call has not been forwarded
-  // Sends a rejection back to the broker that first forwarded the call. Only that broker may retry
-  // a call that has a fencing token.
+  // The fencing token, by which the leader detects a call that its forwarding broker has since
+  // abandoned. Empty unless another broker has forwarded the call to this one.
+  std::string token;
+  // Returns a call that was forwarded here, and could not be served, to the broker that first
+  // forwarded it. Retrying the call is up to that broker.
   std::function<void(protocol::Command)> reject;
   // The destination broker set and queue. The broker that receives the call from the client chooses
   // them, and forwarding does not change them.
@@ -68,8 +71,11 @@ class Call {
   // For an ordered send, its topic and its message group or lite topic; otherwise empty. Calls with
   // the same non-empty value are served in their order of arrival.
   std::string order;
-  bool is_watched = false;       // on_answer is already wrapped to track the delivered messages
-  std::string text_of_refusals;  // a string, such as a receipt, that error responses must repeat
+  // Whether Leases::watch() has run for this call, to track the messages in its response.
+  bool is_watched = false;
+  // The `text` field of an error response. For a request to change the invisible time it is the
+  // receipt handle, which clients take from the response before they check the status.
+  std::string text_of_refusals;
   // Receives the response: its status, and its length-prefixed messages.
   std::function<void(Call&, wire::Code, std::string frames)> on_answer;
 

@@ -24,7 +24,8 @@ constexpr std::chrono::milliseconds kAnnouncePause{10};
 constexpr std::size_t kLookupsMax = 4096;
 constexpr std::size_t kAnnouncedAtOnce = 100;
 constexpr std::size_t kLeftMax = 4096;
-// Clients send a heartbeat every 10 s, Rust's every 30 s.
+// A client that has been silent for this long counts as gone. Most clients send a heartbeat every
+// 10 s; the Rust client does so every 30 s.
 constexpr std::int64_t kSilentMaxMs = 75'000;
 
 std::unexpected<Problem> no_capacity() {
@@ -66,8 +67,8 @@ Clients::Clients(Service& service)
       bytes_max_(grpc_budget_bytes(runtime::process_limits().memory_bytes)),
       last_id_(kFirstId) {
   const HandlerContext& context = service.context;
-  // A session with a Telemetry stream never expires, because a proxy may route the client's
-  // heartbeats to another broker for a while.
+  // Expires silent sessions, except those with an open Telemetry stream. Such a client is still
+  // connected, even if a proxy routes its heartbeats to another broker for a while.
   sweep_timer_ = context.loop.every(kSweepPeriod, [this, &context] {
     const std::int64_t limit_ms =
         context.clock.steady_us() / 1000 - context.config.channel_expired_timeout_ms;
@@ -107,7 +108,8 @@ std::expected<void, Problem> Clients::set_settings(const std::shared_ptr<Session
         Problem{wire::BAD_REQUEST,
                 fmt::format("a client may have {} topics at most", kHeartbeatGroupsMax)});
   }
-  // The settings need their own size limit, because each send can add a topic to them.
+  // The limit on request size does not bound the settings, because the broker adds to them each
+  // topic that the client sends to.
   constexpr std::size_t kSettingsBytesMax = 512U << 10;
   if (settings.ByteSizeLong() > kSettingsBytesMax) {
     return std::unexpected(Problem{
@@ -136,8 +138,9 @@ std::expected<void, Problem> Clients::note_alive(const std::shared_ptr<Session>&
                         .version = protocol::kVersion,
                         .address = session->caller.address.text(),
                         .protocol = "grpc"};
-  // Restrict the client to the topics that it publishes to. Its producer groups are named after
-  // topics, and an unrelated group of remoting producers may have the same name.
+  // Send this client transaction checks only for topics that it publishes to. Its producer groups
+  // are named after topics, so it could otherwise get the checks of an unrelated group of remoting
+  // producers with the same name.
   channel.may = [session](std::string_view topic, access::Actions) {
     return std::ranges::count(session->settings.publishing().topics(), topic,
                               &wire::Resource::name) > 0;
@@ -169,8 +172,8 @@ void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& reques
   if (known.group().name() != request.group().name()) return;
   const auto found = std::ranges::find_if(known.subscriptions(), is_it);
   const bool is_new = found == known.subscriptions().end();
-  // Take a changed filter from the request, because computing consumer lag needs it. A simple
-  // consumer reports the filter in its settings only minutes later.
+  // If the request has a new filter, store it now, because consumer lag is computed with it. A
+  // SimpleConsumer would report the change by itself only minutes later.
   if (!is_new && found->filter().expression() == request.filter().expression()) return;
   wire::Settings settings = session->settings;
   auto& subscriptions = *settings.mutable_consuming()->mutable_subscriptions();
@@ -190,8 +193,8 @@ void Clients::remove(const std::shared_ptr<Session>& session) {
   sessions_.erase(session->caller.key());
 }
 
-// If left_us_ is full, the departure is not recorded. The client then counts as gone only after it
-// has been silent for long enough.
+// Removes the session, and records that its client is gone. If left_us_ has no room for that,
+// is_alive() stays true until the client's silence times out.
 void Clients::note_left(const std::shared_ptr<Session>& session) {
   if (left_us_.size() < kLeftMax)
     left_us_[session->caller.key()] = service_.context.clock.steady_us();
@@ -239,8 +242,8 @@ void Clients::announce(const std::shared_ptr<Session>& session) {
   announce_to(own, {}, *session);
   const auto told = std::make_shared<std::set<std::string>>(std::set{own});
   for (const std::string& topic : topics_of(session->settings)) {
-    // With too many route lookups in flight, skip this topic until the next time that this client
-    // is reported to the leaders.
+    // If the topic's route is not cached and too many lookups are in flight, skip the topic. The
+    // next announce() for this client tries again.
     if (lookups_ >= kLookupsMax && service_.routes.find(topic) == nullptr) continue;
     ++lookups_;
     service_.routes.when_known(topic, lifetime_.guard([this, topic, told, session] {

@@ -26,12 +26,12 @@ using protocol::MessageRequestMode;
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// The readable queues of all brokers, sorted. Only pulls can address the logical queues of a static
-// topic.
+// Returns the topic's readable queues in all broker sets, sorted. For a static topic in pull mode,
+// these are the logical queues; POP cannot address those.
 Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
                                                       const protocol::TopicRouteData& route,
                                                       MessageRequestMode mode) {
-  // A registered route may have any number of queues, but the response must fit into a frame.
+  // Estimate the response's size, because a route can have more queues than fit into one frame.
   constexpr std::size_t kBytesPerQueue = 70;
   std::size_t bytes = 0;
   std::vector<protocol::MessageQueue> queues;

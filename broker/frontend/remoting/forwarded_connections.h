@@ -15,12 +15,13 @@ namespace gantry::broker {
 
 class ForwardedConnections {
  public:
-  // After this time, Kubernetes has pointed the advertised address at the new leader. A client that
-  // reconnects earlier could reach this member again.
+  // How long a connection's requests are forwarded before it is closed. Kubernetes needs time to
+  // point the advertised address at the new leader; until then, the client would reconnect here.
   static constexpr std::int64_t kServedForUs = 10'000'000;
 
   void passed(net::ConnectionId id, bool oneway, std::int64_t now_us);
-  // Call this after forwarding a one-way request, and after the response to any other.
+  // Whether to close the connection now, so that its client reconnects to the leader: its requests
+  // have been forwarded for at least kServedForUs, and none awaits a response.
   bool may_close(net::ConnectionId id, std::int64_t now_us) const;
   void answered(net::ConnectionId id);
   void forget(net::ConnectionId id) { entries_.erase(id); }

@@ -81,7 +81,7 @@ Seen copy_allowed(std::string_view text, std::string& out) {
     if (!kept.empty()) out.append(kept).push_back('\x02');
   };
   protocol::for_each_property(text, [&](std::string_view name, std::string_view value) {
-    // RocketMQ drops entries with an empty value when it writes the text anew.
+    // Drop empty properties, as RocketMQ does when it parses and re-encodes a property string.
     if (name.empty() || value.empty()) return;
     if (is_dropped_property(name)) {
       if (name == property::kLiteQueue) seen.result.light_queues = value;

@@ -22,14 +22,15 @@ using protocol::ResponseCode;
 constexpr Logger kLog("clients");
 constexpr std::chrono::milliseconds kExpiryPeriod{10000};
 constexpr std::chrono::milliseconds kReplicatorPeriod{500};
-// Consumers are told to rebalance once the leader has been silent for kSilentLeaderTicks Raft
-// ticks. That time plus the check period is half of the shortest election timeout, so even a late
-// check precedes the election.
+// A follower tells its consumers to rebalance after kSilentLeaderTicks Raft ticks without a message
+// from the leader. That time plus kSilenceCheckPeriod is half of the shortest election timeout, so
+// they are told before the election even if the check runs late.
 constexpr std::chrono::milliseconds kSilenceCheckPeriod{100};
 constexpr int kSilentLeaderTicks = 4;
-// The minimum time between two rebalances that a silent leader triggers, and from the broker's
-// start to the first such rebalance. After a start, a group's list of consumers is incomplete until
-// each has sent a heartbeat (up to 30 s), and a rebalance with that list would drop queues.
+// A follower that stops hearing from the leader tells its consumers to rebalance at most this
+// often, and not within this time after its own start. Until every consumer has sent it a heartbeat
+// (up to 30 s), its consumer lists are incomplete, and consumers missing from them would give up
+// their queues.
 constexpr std::int64_t kWakeIntervalUs = 35'000'000;
 // The cost of processing a heartbeat: each subscription counts 1. A group counts more, because the
 // broker may have to create the group and its retry topic.
@@ -64,8 +65,9 @@ std::string too_much(const protocol::HeartbeatData& data) {
                      subscriptions, kHeartbeatSubscriptionsMax);
 }
 
-// Whether the group's consumers ask the broker for their first offset and want only new messages. A
-// retry topic is always read from its start.
+// Whether a group without offsets should start `topic` at the current end of the log: its consumers
+// want only new messages, and ask the broker where to start. A retry topic is always read from its
+// start.
 bool begins_now(const protocol::ConsumerData& data, std::string_view topic) {
   return data.consume_from_where == protocol::ConsumeFromWhere::kLastOffset &&
          data.consume_type != protocol::ConsumeType::kActively &&
@@ -117,14 +119,16 @@ SubscriptionReplicator& ClientManager::replicator() {
   return *replicator_;
 }
 
-// Followers get heartbeats too, so a new leader may know subscriptions that are not replicated.
+// Replicates the subscriptions that this member learned from heartbeats while it was a follower, in
+// case the previous leader did not know them.
 void ClientManager::on_leading(Term /*term*/) {
   for (const auto& [name, group] : consumers_) replicator().note(name, group, Heard::kPart);
 }
 
-// Tells consumers to rebalance when the leader has gone silent. A consumer that long-polls a dead
-// host notices the failure only when a synchronous request times out, and a rebalance sends such a
-// request. The timeout takes three seconds, so consumers are told before the election.
+// Tells consumers to rebalance when this follower stops hearing from the leader. A consumer that
+// long-polls a dead host notices the failure only when a synchronous request times out, and a
+// rebalance sends such a request. This is done before the election, so that the request's
+// three-second timeout overlaps with the election.
 void ClientManager::wake_consumers_of_silent_leader() {
   const std::int64_t now_us = context_.clock.steady_us();
   if (consumers_.empty() || now_us < may_wake_us_ ||
@@ -317,7 +321,8 @@ void ClientManager::take_consumer(Heartbeat& heartbeat, const protocol::Consumer
   if (config == nullptr) return;
   const bool notify = config->notify_consumer_ids_changed_enable;
   if (context_.storage.leading()) {
-    // If the topic cannot be created, the client gets the error when it sends a message back.
+    // Failure to create the retry topic is ignored here. The consumer gets the error later, when it
+    // returns a message for a retry.
     std::ignore = TopicResolver(context_, creations_)
                       .retry_topic(data.group_name, config->retry_queue_nums, data.unit_mode);
   }

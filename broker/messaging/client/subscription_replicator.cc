@@ -14,8 +14,8 @@ namespace {
 using state::GroupSubscriptions;
 constexpr Logger kLog("clients");
 
-// Subscription versions are timestamps. Two versions in the same time unit differ by far less than
-// this factor, and versions in different units by a factor of about 1000 or more.
+// A subscription version is a timestamp, in ms or ns depending on the client's language. Two
+// versions are taken to have the same unit if their ratio is below this value.
 constexpr std::int64_t kOneUnit = 100;
 
 bool same_but_for_version(const protocol::SubscriptionData& a,
@@ -82,7 +82,8 @@ bool SubscriptionReplicator::may_write() const {
   return proposals_.leading() && machine_.feature_level() >= state::kSubscriptionsLevel;
 }
 
-// Setting the wall clock back does not delay a write.
+// Whether kIntervalMs has passed since the group's subscriptions were last written. Also true if
+// the wall clock was set back to before that write, which would otherwise delay the next one.
 bool SubscriptionReplicator::is_due(const Pace& pace) const {
   const std::int64_t since = clock_.wall_ms() - pace.written_ms;
   return since >= kIntervalMs || since < 0;

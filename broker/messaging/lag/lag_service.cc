@@ -18,7 +18,8 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kResumeDelay{25};
-// At most this many requests wait for a background count. Further requests get estimates.
+// At most this many lag requests wait while unconsumed messages are counted in the background.
+// Further requests get an estimate at once.
 constexpr std::size_t kDeferredMax = 64;
 // If counting a group's lag in lite topics takes several loop iterations, the result is reused for
 // kLiteReuseFactor times as long as the count took, and for at least kLiteReuseMinUs.

@@ -20,8 +20,9 @@ constexpr std::int64_t kMsPerMinute = 60'000;
 LiteExpiry::LiteExpiry(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kLiteExpiryPeriod, [this] { look_on(); })) {}
 
-// Checks the next batch of lite topics and proposes to delete the idle ones. A lite topic that gets
-// a message before the deletion is applied survives, as the message's position is >= `before`.
+// Checks the next batch of lite topics and proposes to delete the idle ones. The proposal carries
+// the current commit position (`before`), and spares a lite topic that has received a message
+// since.
 void LiteExpiry::look_on() {
   if (!context_.storage.leading()) return;
   const auto& topics = context_.storage.state().lites().all();
@@ -43,7 +44,8 @@ void LiteExpiry::look_on() {
     if (now_ms - lite->second.last_ms() > idle_ms) expired.push_back(lite_);
   }
   const std::string done = topic_;
-  if (minutes <= 0 || lite == of_topic->second.end()) {  // continue with the next topic
+  // When this topic is done, append '\0' so that the next call's lower_bound() skips it.
+  if (minutes <= 0 || lite == of_topic->second.end()) {
     topic_.push_back('\0');
     lite_.clear();
   }

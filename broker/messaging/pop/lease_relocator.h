@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides where an unacknowledged POP message goes when it cannot stay in its queue. Log shard
-// only.
+// Copies a popped but unacknowledged message to a retry or dead-letter topic, so that its log file
+// can be deleted. Log shard only.
 #pragma once
 
 #include "broker/messaging/client/client_manager.h"
@@ -14,9 +14,9 @@ class LeaseRelocator {
   LeaseRelocator(MessagingContext& context, const ClientManager& clients, RetryService& retries)
       : context_(context), clients_(clients), retries_(retries) {}
 
-  // Copies the message to a retry topic that the group reads. A message that is consumed in order
-  // is dead-lettered instead, because later ones would overtake it. The caller must then mark the
-  // original as acknowledged.
+  // Copies the message at `position` to a retry topic that the group reads. If the group consumes
+  // in order, a retry would arrive out of order, so the message is dead-lettered instead. In both
+  // cases, the caller must then mark the original as acknowledged.
   void relocate(const state::QueueKey& of, LogPosition position, std::int32_t returns,
                 WhenDone done);
 

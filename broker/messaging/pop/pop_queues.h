@@ -19,7 +19,7 @@ class PopQueues {
   explicit PopQueues(MessagingContext& context) : context_(context) {}
 
   struct View {
-    // The offset at which new messages begin, or nullopt if the group has no offset in the queue.
+    // The offset of the first message not yet popped; nullopt if the group has no offset here.
     std::optional<QueueOffset> from;
     // The popped but unacknowledged messages according to the committed state, or null.
     const state::PopWindow* window = nullptr;
@@ -32,8 +32,9 @@ class PopQueues {
   View view(const state::QueueKey& of) const;
 
   void begin_take(const state::QueueKey& of, const state::PopTake& take);
-  // Call when `take` is applied or has failed. `term` is what term() returned when `take` was
-  // proposed. Returns false if some of its messages were not assigned to the consumer.
+  // Call when `take`, a proposal to lease messages to a consumer, has been applied or has failed.
+  // Returns whether the consumer got all those leases. `term` is what term() returned when `take`
+  // was proposed.
   bool end_take(const state::QueueKey& of, const state::PopTake& take, std::uint64_t term);
   void begin_term() {
     queues_.clear();
@@ -46,14 +47,15 @@ class PopQueues {
     int takes = 0;
     QueueOffset next;  // The offset up to which the pops in flight have read the queue.
     std::set<QueueOffset> again;
-    // Set when a committed pop did not get its new messages. The later pops in flight start at the
-    // offset where that pop ended, so they fail too.
+    // Set when a pop failed to lease the not yet popped messages that it had read. The later pops
+    // in flight start at the offset where that pop ended, so they fail too.
     bool void_ = false;
   };
 
   MessagingContext& context_;
   state::QueueTree<Taking> queues_;
-  std::uint64_t term_ = 0;  // a local counter, not the Raft term
+  // Counts the calls of begin_term(), to recognize pops from an earlier term. Not the Raft term.
+  std::uint64_t term_ = 0;
 };
 
 }  // namespace gantry::broker

@@ -18,7 +18,8 @@
 
 namespace gantry::broker {
 
-// Returns the position of the previous message in `queue`, or nullopt if `record` has no such link.
+// Each record of a lite topic or light message queue holds the position of the previous one.
+// Returns that position for `queue`, or nullopt if `record` holds none.
 std::optional<LogPosition> previous_in(std::string_view queue, const protocol::RecordView& record);
 
 class LiteReader {
@@ -35,8 +36,8 @@ class LiteReader {
  private:
   using Place = state::LiteTopic::Place;
 
-  // Returns the message before `from`, with the position kNoPrevious if there is no such message.
-  // Sets result.missing if data must be fetched first.
+  // Returns the offset and position of the message before `from`; the position is kNoPrevious if
+  // there is none. Sets result.missing if data must first be fetched from the disk or the bucket.
   Place step_back(std::string_view queue, const state::LiteTopic& lite, Place from,
                   PullResult& result);
   Place search_back(std::string_view queue, const state::LiteTopic& lite, Place erased,
@@ -53,11 +54,12 @@ class LiteReader {
   MessagingContext& context_;
   // Keeps alive the offloaded record that find_record() returned last.
   tier::StoredRecord offloaded_;
-  // Maps (position of an offloaded record, queue) to the queue's previous message, so that
-  // following the list again does not download evicted blocks again.
+  // Maps (position of an offloaded record, queue) to the queue's previous message, so that walking
+  // back through the queue a second time need not download those records again.
   std::map<std::pair<LogPosition, std::string>, Place> links_;
-  // Maps (position of an erased record, queue) to the position that the backward search for the
-  // previous message has reached.
+  // When an offloaded record has been erased, its link to the queue's previous message is lost, and
+  // the segments are searched backwards instead. Maps (position of the erased record, queue) to the
+  // position at which that search resumes.
   std::map<std::pair<LogPosition, std::string>, LogPosition> searches_;
   std::string records_;
   std::vector<LogPosition> way_;  // the records to read, newest first

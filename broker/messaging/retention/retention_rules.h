@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// RocketMQ's rules for what may be deleted, as pure functions of configuration, disk and hour.
+// RocketMQ's rules for deleting log files, as pure functions of the configuration, the disk usage
+// and the hour of the day.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Delivers timers: messages with their own delivery time (docs/adr/0017-timers.md). A timer waits
-// in rmq_sys_wheel_timer, and its delivered record names the timer's position. Timers fire in time
-// order, so one watermark records which have fired. Pending timers are relocated before their log
-// file is deleted. Leader only, log shard only.
+// in the topic rmq_sys_wheel_timer. Delivery appends a copy to the real topic, with the log
+// position of the original. Timers fire in time order, so one watermark records which have fired.
+// Pending timers are relocated before their log file is deleted. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,8 @@
 
 namespace gantry::broker {
 
-// An entry of the timer queue. If RocketMQ wrote it, out_ms is 0 and only the record has the time.
+// An entry of the timer topic's consume queue. If Apache RocketMQ wrote the entry, timer.key.out_ms
+// is 0, and the delivery time has to be read from the message's record.
 struct StoredTimer {
   QueueOffset offset;
   storage::TimerEntry timer;
@@ -46,9 +47,9 @@ class TimerDelivery final : private LifecycleListener,
   std::int64_t out_ms_in(std::int64_t wait_ms) const;
   // Like out_ms_in(), but does not round up to timerPrecisionMs.
   std::int64_t exact_out_ms_in(std::int64_t wait_ms) const;
-  // Whether a timer with this TIMER_OUT_MS would still be pending.
+  // Whether delivery has yet to reach the time `out_ms`, so that a timer due then can be cancelled.
   bool can_recall(std::int64_t out_ms) const { return out_ms > newest_.out_ms; }
-  // Appends a timer or a recall. Requires can_recall(out_ms).
+  // Appends a timer, or a record that cancels one. Delivery must not have reached `out_ms` yet.
   Result<Appended> append(const OutgoingMessage& timer, std::int64_t out_ms);
   // Cancels a pending timer. `text` is the recall handle that its sender got. `done` receives the
   // message's unique key.
@@ -71,9 +72,10 @@ class TimerDelivery final : private LifecycleListener,
 
   bool delivers() const { return active(); }
   bool waits(const storage::TimerEntry& timer) const;
-  // Returns up to `max` pending timers below `limit` in log order, or fewer if they are large.
-  // Scans at most `entries_max` entries of the timer queue, starting at `from`. Advances `from` to
-  // the first timer returned, or to the end of the scan if there is none.
+  // Returns pending timers at positions below `limit`, in log order. Scans the timer topic's
+  // consume queue from `from`, and stops after `entries_max` entries, or once the timers found
+  // reach `max` in number or kLookupBytesMax in size. Advances `from` to the first timer returned,
+  // or to the end of the scan if there is none.
   Result<std::vector<StoredTimer>> next_stored(QueueOffset& from, LogPosition limit,
                                                std::size_t max, std::int64_t entries_max) const;
 
@@ -82,15 +84,17 @@ class TimerDelivery final : private LifecycleListener,
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
 
  private:
-  // If the broker has no replicas, prepares the timer queue so that Apache RocketMQ can take over
-  // the store. Timer delivery has already stopped when this runs.
+  // On a broker without replicas, rewrites the pending timers after all delivered ones, so that
+  // Apache RocketMQ would deliver none twice if it took over the store. Timer delivery has already
+  // stopped when this runs.
   void on_stopping() override;
   Next begin() override;
   Next run() override;
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_committed(LogPosition position) override;
 
-  // The functions below return a Wait to end the run, or nullopt to go on to the next timer.
+  // The helpers of run() below return nullopt to go on to the next timer, or a Wait to make run()
+  // return `next`.
   struct Wait {
     Next next;
   };

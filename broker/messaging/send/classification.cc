@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of MessageSender that decides how a message is stored, or refuses it. It appends no
-// message.
+// The part of MessageSender that checks a message before it is appended, and decides where it goes
+// and how it is delivered.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -50,7 +50,8 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
     if (!light_queues) return std::unexpected(light_queues.error());
     placement.light_queues = *std::move(light_queues);
   }
-  if (send.batch) return {};  // a batch is delivered at once, and stays in one queue
+  // Priorities, transactions and delays do not apply to a batch.
+  if (send.batch) return {};
 
   if (properties.priority)
     target.queue_id = std::min(*properties.priority, std::max(1, topic.write_queue_nums) - 1);
@@ -76,7 +77,7 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
 
 std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
   const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
-  // A mirror that copies another cluster also sends to POP retry topics. Such a message is not
+  // A tool that mirrors another cluster sends directly to POP retry topics. Its messages are not
   // dead-lettered here, because POP checks the retry limit on delivery.
   const state::Proposals& tables = context_.storage.proposals();
   if (tables.find_group(group) == nullptr && send.max_reconsume_times == INT32_MAX &&
@@ -176,8 +177,9 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
 
 std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
     const TimerProperties& timer) const {
-  // The record's store timestamp can lag the wall clock by some milliseconds. Measure the delay
-  // from the earlier of the two, so that the delivery is not early by either clock.
+  // An absolute delivery time is converted to a delay from now. The store time can lag the wall
+  // clock by some milliseconds, so take the earlier of the two as now. The delivery is then not
+  // early by either clock.
   const replog::Log& log = context_.storage.log();
   const std::int64_t now_ms =
       timer.deliver_ms.empty() ? 0

@@ -46,7 +46,8 @@ class Deduplicator {
   // A quick check before find(). False means that the message is new; true, that it might be a
   // duplicate.
   bool has_candidates(const MessageDigest& digest);
-  // Call when a repeated send is acknowledged with the result of `original`.
+  // Counts a repeated send of `original`. For a half message, also postpones the transaction check,
+  // because the producer begins its local transaction only now.
   void note_duplicate(const protocol::RecordView& original);
   void add(const MessageDigest& digest, const Appended& appended);
 

@@ -77,7 +77,8 @@ std::expected<RetryService::Rules, Refusal> RetryService::rules_for(const SendBa
     return refuse(ResponseCode::kNoPermission, Cause::kNotWritable,
                   fmt::format("the topic[{}] sending message is forbidden", topic->topic_name));
   }
-  // The topic keeps its queues when the group's retryQueueNums changes.
+  // Raising the group's retryQueueNums adds no queues to an existing retry topic, so use no more
+  // queues than the topic has.
   rules.topic = topic->topic_name;
   rules.queues = std::clamp(topic->read_queue_nums, 1, rules.queues);
   rules.creates =
@@ -157,7 +158,9 @@ void RetryService::store(const SendBackRequest& message, const Rules& rules,
     target = {topic, 0};
     properties.erase(property::kDelay);
     text = properties.text();
-    if (!properties_fit(text)) {  // omit the original topic and message id
+    // If the properties are too long, go back to the record's own, without the topic and message id
+    // that properties_of() adds.
+    if (!properties_fit(text)) {
       text = without_places(protocol::Properties::parse(protocol::fields_of(record).properties))
                  .text();
     }

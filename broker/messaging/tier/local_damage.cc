@@ -9,7 +9,8 @@
 namespace gantry::broker {
 
 LogPosition upload_start(storage::StoreView& storage) {
-  // The log may begin after offloaded_end() if a trim was in flight when tiering was enabled.
+  // Uploads normally continue at offloaded_end(). But a trim that was in flight when tiered storage
+  // was enabled can have deleted the log there, so skip the trimmed part.
   return std::max(storage.state().tier().offloaded_end(),
                   std::min(storage.state().trim_position(), storage.log().begin()));
 }

@@ -35,7 +35,7 @@ class EndRequests {
  private:
   void find_half(EndRequest request, WhenDone done);
   void end(const EndRequest& request, const protocol::RecordView& half, WhenDone done);
-  // Succeeds if the request may end the transaction of `half`.
+  // Succeeds if `request` is allowed to commit or roll back the half message `half`.
   Verdict check(const EndRequest& request, const protocol::RecordView& half) const;
 
   MessagingContext& context_;

@@ -29,7 +29,7 @@ class Cluster {
   using BySet = std::map<std::string, T>;
   using Leaders = BySet<std::string>;  // broker set name -> the address of its leader
 
-  // call() fails once `is_over` returns true.
+  // `is_over` tells whether the admin request has timed out. From then on, every call() fails.
   Cluster(std::string name, std::vector<std::string> name_servers, net::ClientSecurity security,
           std::function<bool()> is_over);
 
@@ -38,7 +38,8 @@ class Cluster {
   // Fails if one of these sets has no leader.
   Outcome<Leaders> leaders(const std::string& topic = {});
 
-  // Returns the response's body, which is empty if the broker found no message or online consumer.
+  // Sends `request` and returns the response's body. The response codes kQueryNotFound and
+  // kConsumerNotOnline yield an empty string instead of an error.
   Outcome<std::string> call(const std::string& address, protocol::Command request);
 
   template <class Body>
