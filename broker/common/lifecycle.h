@@ -28,8 +28,8 @@ enum class Stage : std::uint8_t {
 
 class Lifecycle;
 
-// The events in the life of a broker, beside the role changes of storage::RoleObserver. A service
-// receives them from its construction to its destruction. Log shard only.
+// The base class of services that react when the broker starts, stops or changes its Raft role, or
+// when a session ends. A listener is registered for as long as it exists. Log shard only.
 class LifecycleListener : public storage::RoleObserver {
  public:
   explicit LifecycleListener(Lifecycle& lifecycle, Stage stage = Stage::kRequests);

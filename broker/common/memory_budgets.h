@@ -20,7 +20,8 @@ inline std::size_t held_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }
 
-// Pulls, pops and sends that wait for the disk or for response buffers each get this budget.
+// Limits the requests that wait for the disk, for response buffers or for a read quota. Each kind
+// of waiting request (such as pulls, pops or sends) gets this amount separately.
 inline std::size_t stalled_pull_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 32);
 }
@@ -41,7 +42,8 @@ inline std::size_t open_transactions_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::min<std::int64_t>(memory_bytes / 8 / 550, 1'000'000));
 }
 
-// A lite topic with one subscription and one consumer offset takes up to 1 KiB on every member.
+// Limits the number of lite topics. Each takes up to 1 KiB on every member, including one
+// subscription and one consumer offset.
 inline std::size_t lites_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 1024);
 }
@@ -84,7 +86,8 @@ inline std::size_t pop_leases_max(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 8 / 200);
 }
 
-// Limits the rate samples in BrokerStats. Its per-group counters get another half of this amount.
+// Limits the samples from which BrokerStats computes rates such as TPS. Its per-group counters have
+// a separate budget of half this size.
 inline std::size_t rate_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 16);
 }

@@ -29,7 +29,8 @@ class RecentTable {
     const auto found = old_.find(key);
     return found == old_.end() ? absent : found->second;
   }
-  // Adds `initial` if the key is absent. The result is valid until the next change.
+  // Returns the key's value, inserting `initial` if it is absent, and marks it as recently used.
+  // The reference is valid until the table next changes.
   Value& use(std::uint64_t key, Value initial = {}) {
     if (const auto found = young_.find(key); found != young_.end()) return found->second;
     if (const auto node = old_.extract(key)) initial = node.mapped();

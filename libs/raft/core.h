@@ -47,7 +47,8 @@ const char* to_string(Role role);
 struct HardState {
   Term term;
   MemberId voted_for;  // empty: no vote in `term`
-  // Acknowledged bytes may be missing from the log.
+  // Set while this member's log might lack bytes that it has acknowledged, as after a power
+  // failure.
   bool recovering = false;
   // The membership created when an operator last restarted the broker set without a quorum
   // (Core::recover()), or empty. It overrides every membership from before that restart.
@@ -97,7 +98,7 @@ class RecordBounds {
   virtual std::optional<LogPosition> bound(LogPosition from, std::int64_t bytes_max) = 0;
 };
 
-// The log as found at start.
+// The persistent state and the log that this member found on disk when it started.
 struct InitialLog {
   HardState hard;
   LogPosition begin, end, durable;
@@ -123,8 +124,8 @@ struct Output {
   bool role_changed = false;     // role(), leader(), term() or accepting() has changed
   bool commit_advanced = false;  // committed() has grown
   bool recovered = false;        // this member has caught up and is no longer recovering
-  // An Append names only a range, and the driver attaches the bytes. An InstallSnapshot asks the
-  // driver to send the member a state snapshot.
+  // The messages to send. An Append holds only a log range, whose bytes the caller must attach. For
+  // an InstallSnapshot, the caller must send the recipient a snapshot.
   std::vector<Message> messages;
   // Describes a violated Raft invariant. If set, end the process without touching the log.
   std::optional<std::string> fault;
@@ -150,23 +151,26 @@ class Core {
 
   // A leader calls this once per loop iteration with the new end of its log.
   void on_appended(LogPosition end);
-  // Adds an earlier epoch that was discovered late: a range written by Apache RocketMQ.
+  // Adds the epoch of a log range that Apache RocketMQ wrote before Gantry took over the store. The
+  // core learns of that epoch only when this member starts the following term as the leader.
   void note_epoch(const Epoch& epoch) { epochs_.add(epoch); }
   void on_term_started(LogPosition start, LogPosition end, CommitMode mode);
   void on_membership_appended(const MembershipLog::Entry& entry);
-  // Report how far the local log is written or durable. Positions only grow, except after
-  // Output::truncate. If `answer` is true, a follower tells its leader at once; pass false if
-  // on_durable() follows soon.
+  // These two tell the core how far the local log is written or durable. Positions only grow,
+  // except after Output::truncate. If `answer` is true, a follower reports the position to its
+  // leader at once; pass false to save that message if on_durable() follows soon.
   void on_written(LogPosition position, bool answer = true);
   void on_durable(LogPosition position);
-  // Resumes sending after the bytes for which RecordBounds::bound() returned nullopt are loaded.
+  // Resumes replication that paused because log bytes had to be read from disk
+  // (RecordBounds::bound() returned nullopt). Call it once they are in memory.
   void retry();
   // Call this after installing the snapshot that Output::install asked for.
   void on_installed();
   // Sets how long the current flush has been running, or 0. Lets a leader detect a hung disk.
   void set_flush_ticks(int ticks) { flush_ticks_ = ticks; }
-  // A passive member (in maintenance) votes, but leads only as a last resort: it campaigns late,
-  // and its leader prefers other transfer targets. A passive leader leads until transfer().
+  // A member in maintenance is passive: it votes, but becomes the leader only as a last resort. It
+  // waits longer before starting an election, and leadership transfers prefer other members. Making
+  // a leader passive does not end its leadership; call transfer() for that.
   void set_passive(bool passive);
   // Retention removed the log below `begin`.
   void on_trimmed(LogPosition begin);

@@ -42,8 +42,8 @@ Result<CustomResource> parse_custom_resource(const kube::Object& object) {
   const Json json = parse_json(object.json);
   if (!json.is_object())
     return make_error(ErrorCode::kCorrupt, object.name + ": not a JSON object");
-  // The paused and dry-run annotations prevent changes, so it is safer to read an invalid value as
-  // true.
+  // An invalid value counts as true. That is the safe choice for `paused` and `dry-run`, since both
+  // keep the operator from changing anything.
   const auto annotated = [&](const char* pointer) {
     const std::string value = text_at(json, pointer);
     return !value.empty() && parse_bool(value).value_or(true);

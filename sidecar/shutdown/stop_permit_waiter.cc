@@ -19,8 +19,8 @@ using std::chrono::milliseconds;
 // The timeout is long because the sidecar queries the API server and the leader before it responds.
 constexpr milliseconds kAnswerMax{30'000};
 constexpr milliseconds kAskAgain{500};
-// Each consecutive failure adds a cost, and the hook gives up on the sidecar when the sum reaches
-// kFailuresMax. A failed connection (kGoneCosts) costs more than a timeout (kSilenceCosts), so a
+// The preStop hook stops asking the sidecar once consecutive failures add up to kFailuresMax
+// points. A failed connection (kGoneCosts) adds more points than a timeout (kSilenceCosts), so a
 // slow sidecar gets more retries than one that has exited.
 constexpr int kGoneCosts = 10, kSilenceCosts = 5;
 constexpr int kFailuresMax = 60;

@@ -31,7 +31,8 @@ void append_key(std::string& list, const std::string& key) {
   list += key;
 }
 
-// Whether the entry renames the broker set, so that the other members would reject this one.
+// Whether the entry changes brokerName or brokerClusterName in a broker set with several members.
+// The other members would then reject this member.
 bool names_the_set(const HandlerContext& context, const config::Entry& entry) {
   if (context.storage.replica().core().membership().members.size() < 2) return false;
   return (entry.key == "brokerName" && entry.value != context.config.broker_name) ||
@@ -112,7 +113,7 @@ void advertise(HandlerContext& context, const std::vector<config::Entry>& entrie
   context.registrar.register_all();
 }
 
-// Lists the caveats of a change that has been applied.
+// Builds the response's remark, which warns of settings that are not in effect or were not saved.
 std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
   std::string remark;
   const auto add = [&](std::string text) {

@@ -24,7 +24,7 @@ protocol::ConsumeStats offsets_of(HandlerContext& context, const std::string& gr
 // Like offsets_of(), plus the store times of the last consumed messages.
 protocol::ConsumeStats progress(HandlerContext& context, LogLookup& lookup,
                                 const std::string& group, const std::vector<std::string>& topics);
-// Adds the group's consumer lag in `topics`, which is a Gantry extension, to `stats`.
+// Adds the group's consumer lag in `topics` to `stats`, in fields that RocketMQ does not have.
 void add_lag(HandlerContext& context, LogLookup& lookup, const std::string& group,
              const std::vector<std::string>& topics, protocol::ConsumeStats& stats);
 // Returns the progress of every group. If `ordered` is set, only ordered topics are included.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates the user of initAuthenticationUser as soon as this member leads and the feature level
-// supports users. Log shard only.
+// Creates the user that the setting initAuthenticationUser describes, as soon as this member leads
+// and the feature level supports users. Log shard only.
 #pragma once
 
 #include <utility>

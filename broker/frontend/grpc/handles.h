@@ -11,7 +11,8 @@
 
 namespace gantry::broker::grpc {
 
-// One delivery of a message. The group and the topic come with the request.
+// The content of a receipt handle, which identifies one delivery of a message. It omits the names
+// of the group and the topic, because every request that carries a handle has them too.
 struct Receipt {
   std::string set;  // the name of the broker set
   PopTopic topic = PopTopic::kItself;

@@ -19,9 +19,12 @@ using protocol::RequestCode;
 using protocol::ResponseCode;
 
 constexpr std::chrono::milliseconds kPause{20};
-// A call is rejected this long before its deadline, so that the client learns why.
+// Retrying a call stops this long before its deadline, so that the client receives the actual error
+// instead of timing out.
 constexpr std::int64_t kMarginUs = 100'000;
-constexpr std::size_t kInFlightBytesMax = 32U << 20;  // half of a connection's output limit
+// Forwarding to a broker set pauses while this many bytes of calls to it are in flight. This is
+// half of what a connection can buffer for sending.
+constexpr std::size_t kInFlightBytesMax = 32U << 20;
 constexpr std::int64_t kAvoidedForUs = 3'000'000;
 
 std::int32_t ms_of(std::int64_t us) {
@@ -62,7 +65,8 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
     call->reject(std::move(admitted).error());
     return false;
   }
-  // Do not forward a stale send: the client may have retried it elsewhere and sent newer messages.
+  // After its deadline or a stall of the event loop, the client might have retried this send
+  // elsewhere and sent newer messages. Forwarding it now would store it out of order.
   if (call->method.name == "SendMessage" &&
       (leader_route_.is_after_stall() || context.clock.steady_us() >= call->deadline_us)) {
     note_rare<"a stale send is not forwarded">();

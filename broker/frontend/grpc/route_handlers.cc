@@ -14,8 +14,8 @@ namespace {
 constexpr std::size_t kEndpointsBytesMax = 2048;
 
 // Returns the fields that all queues of a response share, or nullopt if the call was rejected,
-// forwarded or deferred. The endpoints are copied from the request, because the client may be
-// unable to reach any other address.
+// forwarded or queued for a retry. Every queue gets the endpoints that the client used for this
+// call, because those might be the only addresses that it can reach.
 template <class Request>
 std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
                                        const Request& request, const Route& route) {
@@ -42,7 +42,8 @@ std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
   return queue;
 }
 
-// A forwarded response must fit into one frame. Returns true if it has rejected the call.
+// Rejects the call and returns true if the response would not fit into one remoting frame, which is
+// how brokers return the responses to forwarded calls.
 bool refuse_long_answer(const CallPtr& call, const wire::Queue& pattern, const Route& route) {
   constexpr std::size_t kBytesMax = 15 << 20, kPlaceBytes = 24;
   std::size_t bytes = 0;
@@ -92,8 +93,9 @@ void on_assignment(Service& service, const CallPtr& call, wire::AssignmentReques
       route == nullptr ? std::nullopt : pattern_for(service, call, request, *route);
   if (!pattern || refuse_long_answer(call, *pattern, *route)) return;
   const auto* const group = service.context.storage.proposals().find_group(request.group().name());
-  // A follower may not know a new group yet, so it forwards the call. If no leader is reachable,
-  // the follower responds itself, so that the consumer can still use the other broker sets.
+  // The assignment depends on the group's configuration. A follower that does not have it yet
+  // forwards the call to its leader. If no leader is reachable, the follower responds itself, so
+  // that the consumer can still use the other broker sets.
   if (group == nullptr && service.relay.own_leader_answers() &&
       !service.relay.stays_here(call, request.topic().name(), service.context.config.broker_name))
     return;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a client's settings, and adds the broker's values to them. Pure functions.
+// Reads the Settings message of a gRPC client, and fills in the fields that the broker decides.
+// Pure functions.
 #pragma once
 
 #include <vector>
@@ -20,7 +21,8 @@ void complete_for_consumer(wire::Settings& settings,
                            const protocol::SubscriptionGroupConfig& group);
 
 std::string_view type_of(const wire::Filter& filter);
-// Skips malformed subscriptions. The client gets their error from ReceiveMessage.
+// Skips malformed subscriptions. The client gets an error later, when it uses such a subscription
+// in ReceiveMessage.
 std::vector<protocol::SubscriptionData> subscriptions_of(const wire::Settings& settings,
                                                          std::int64_t version);
 // The topics that the client publishes to or consumes.

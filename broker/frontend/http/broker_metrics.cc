@@ -231,7 +231,6 @@ void collect_deliveries(const ScrapeStep& step, const GroupTopicStats& stats,
   }
 }
 
-// Lag is exported only for groups that still exist.
 void collect_group_topic(const ScrapeStep& step, const std::string& group,
                          const std::string& topic) {
   const HandlerContext& context = step.sources.context;

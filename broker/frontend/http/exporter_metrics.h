@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The metrics of /metrics/exporter. They have rocketmq-exporter's names and labels, so its
-// dashboards work without it. Only the leader exports them, because the exporter queries only
-// masters.
+// The metrics of /metrics/exporter. They have rocketmq-exporter's names and labels, so dashboards
+// made for that program can use the broker directly. Only the leader exports them, because
+// rocketmq-exporter queries only masters.
 #pragma once
 
 #include "broker/frontend/http/metric_set.h"

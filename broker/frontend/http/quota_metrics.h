@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The metrics of quotas. Shard only.
+// Collects the metrics of quotas. Log shard only.
 #pragma once
 
 #include "broker/control/admin/handler_context.h"

@@ -18,7 +18,8 @@ namespace {
 // Once a scrape has run for this long, it no longer waits for exact consumer lag values.
 constexpr std::chrono::microseconds kDeferralTime = std::chrono::seconds(1);
 
-// The topics in which the group has offsets, deliveries or lag.
+// Returns the topics in `counted` (those with delivery statistics for the group), plus those in
+// which the group has offsets or can have lag.
 std::vector<std::string> topics_of(const MetricSources& sources, const std::string& group,
                                    std::vector<std::string> counted) {
   std::set<std::string> topics(std::move_iterator(counted.begin()),
@@ -156,7 +157,8 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
       collect(set, step, work, out);
     });
     if (!collected) break;
-    // The last group may be only partly collected. It then stays in `rest` for the next iteration.
+    // `rest` holds the groups left for the next iteration. One of them might be partly collected,
+    // and then has samples without counting as complete.
     std::size_t complete = work.size() - collected->rest.size();
     for (Samples& samples : collected->samples) {
       samples.move_to(sink_);

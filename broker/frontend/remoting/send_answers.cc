@@ -66,7 +66,7 @@ void SendAnswers::on_committed(LogPosition position) {
       delay_first(now_us);
       continue;
     }
-    // Consecutive responses often go to the same connection, so they are copied in one call.
+    // Gather consecutive responses for the same connection, to copy them to its output in one call.
     const net::ConnectionId id = waiting_.front().connection;
     const bool wanted = !waiting_.front().flush_timeout_sent;
     std::size_t bytes = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Splits the list of all topics or all groups into pages. A page is far larger than RocketMQ's,
-// because a tool starts again if the list changes between two pages.
+// Splits the list of all topics or all groups into pages. An admin tool restarts at the first page
+// if the list changes while it is paging. To make that rare, pages are far larger than RocketMQ's.
 #pragma once
 
 #include <fmt/core.h>
@@ -18,8 +18,8 @@
 
 namespace gantry::broker {
 
-// `first` is the index at which the page begins. It is nullopt for tools that do not use paging,
-// which get the whole table if it fits into a frame.
+// Returns the page of `all` that begins at index `first`. If `first` is nullopt (the admin tool
+// does not use paging), returns the whole table, or a refusal if that does not fit into a frame.
 template <class Order>
 std::expected<std::ranges::subrange<typename Order::const_iterator>, Refusal> table_page(
     const Order& all, std::optional<std::int64_t> first, auto bytes_of) {

@@ -36,13 +36,13 @@ struct OutgoingMessage {
   // Validated names of light message queues, separated by commas. If set, `lite` is ignored.
   std::string_view light_queues{};
   replog::AppendKind kind = replog::AppendKind::kMessage;
-  // The record's store timestamp; by default the log's current store_time_ms(). An earlier result
-  // of that function is valid only if nobody else has appended since.
+  // The record's store time; by default the log's current store_time_ms(). Store times must not
+  // decrease, so pass an earlier result of that function only if no other code has appended since.
   std::optional<std::int64_t> store_ms{};
 };
 
-// Prepares a stored message for another append, leaving topic, queue and step unset. The result
-// points into `record`, which must be a copy outside the log.
+// Builds a message with which to append `record` again; `topic`, `queue_id` and `step` are left
+// unset. The result points into the bytes of `record`, so copy those out of the log first.
 OutgoingMessage written_again(const protocol::RecordView& record);
 
 // Sets `message.lite` and `message.light_queues` from the properties of a delayed, timer or
@@ -65,8 +65,9 @@ Refusal put_failure(const Error& error);
 class MessageAppender final : private LifecycleListener, private storage::CommitObserver {
  public:
   enum class Outcome : std::uint8_t { kCommitted, kFlushTimeout, kStopped };
-  // Runs once: when everything below `end` is committed, when syncFlushTimeout has passed (the
-  // message may still commit), or when the broker stops or loses leadership.
+  // The callback of when_committed(). It runs once, at the first of these events: the awaited
+  // position commits; syncFlushTimeout passes (the message might still commit later); the broker
+  // stops or loses leadership.
   using OnCommit = std::move_only_function<void(Outcome)>;
 
   MessageAppender(MessagingContext& context, LitePlaces& places, replog::LogAppender log);

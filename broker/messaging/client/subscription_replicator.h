@@ -28,13 +28,13 @@ enum class Heard : std::uint8_t {
 };
 
 // Whether subscription version `known` is at least as new as version `asked`. A version is a
-// client's timestamp, in ms or ns depending on its language. Returns false if the units differ.
+// timestamp, in ms or ns depending on the client library. Returns false if the units differ.
 bool at_least_as_new(std::int64_t known, std::int64_t asked);
 
-// Returns the log position from which a group without offsets consumes `topic`. `known` is the
-// group's replicated entry, and `online` comes from heartbeats to this broker; either may be null.
-// Returns nullopt if `online` subscribes to the topic without a start position. Otherwise the
-// replicated position is preferred, because it can date from before a restart or failover.
+// Returns the log position at which a group with CONSUME_FROM_LAST_OFFSET first subscribed to
+// `topic`; nullopt if that is unknown or the group now uses another mode. `known` is the group's
+// replicated entry, and `online` comes from heartbeats to this broker; either can be null. If both
+// have a position, that of `known` wins, because it survives restarts and failovers.
 std::optional<LogPosition> start_of(std::string_view topic, const state::GroupSubscriptions* known,
                                     const ConsumerGroup* online);
 
@@ -72,7 +72,8 @@ class SubscriptionReplicator {
   struct Pace {
     std::int64_t written_ms = 0;  // the wall time of the group's last write, or 0
     bool waits = false;
-    Heard heard = Heard::kPart;  // kAll if any change since the last write was noted with kAll
+    // Stays kAll until the next write once any call of note() has passed kAll.
+    Heard heard = Heard::kPart;
   };
 
   bool may_write() const;

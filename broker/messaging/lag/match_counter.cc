@@ -20,7 +20,8 @@ constexpr std::int64_t kInlineBudgetPeriodUs = 10'000;
 constexpr std::int64_t kShortScanUs = 500'000;
 constexpr std::int64_t kScanExpiryUs = 600'000'000;
 constexpr std::size_t kScanBytes = 512;  // the estimated memory of a Scan, with names and map nodes
-// A backlog of at most this many messages is rescanned for an exact count instead of estimated.
+// If a group is at most this many messages behind in a queue, an estimate of how many match its
+// filter is replaced with an exact count by scanning them again.
 constexpr std::int64_t kShortBacklog = 8192;
 // Once a scan has found this many matches, it estimates the rest of a long backlog instead of
 // reading it from the disk or the bucket.
@@ -127,7 +128,8 @@ MatchCounter::Step MatchCounter::advance(Scan& scan, FilterBudget& budget) {
     bytes_ += scan.matches.memory() - memory;
     if (scan.end > before) scan.futile_fetches = 0;
     if (missing) return {is_worth_fetching(scan, *missing), std::move(missing)};
-    // The next message is unreadable. Reporting that error is left to pulls.
+    // No progress means that the next message is unreadable. Stop silently; a pull that reaches the
+    // message reports the error.
     if (scan.end == before) break;
   }
   return {};
@@ -206,8 +208,8 @@ void MatchCounter::run_slice() {
     if (!step.has_more) {
       scan->running_since_us.reset();
     } else if (step.missing && scan->end == before) {
-      // Load the missing data only if the scan could not advance at all. A scan that did advance
-      // first lets the other scans have their turn.
+      // The scan cannot advance without data that is not in memory, so fetch it. A scan that has
+      // just advanced is queued again instead, so that the other scans get their turn first.
       budget.spend_ns(kFetchNs);
       fetch(scan, *std::move(step.missing));
     } else {
@@ -230,7 +232,8 @@ void MatchCounter::expire() {
   }
 }
 
-// A topic that is created again has other messages at the same offsets.
+// Drops the counts of deleted topics. They would be wrong for a new topic of the same name, which
+// has other messages at the same offsets.
 void MatchCounter::on_topics_changed(std::span<const std::string> names) {
   for (const std::string& topic : names) {
     if (context_.storage.state().topics().find(topic) != nullptr) continue;

@@ -29,7 +29,8 @@ class MatchSpans {
  private:
   static constexpr std::int64_t kSpansMax = 128;
 
-  // The messages at `begin` and at `end` - 1 match.
+  // The offsets [begin, end), of which `matches` match the filter. The first and the last always
+  // do.
   struct Span {
     QueueOffset begin, end;
     std::int64_t matches = 0;

@@ -11,7 +11,7 @@ namespace {
 
 using protocol::ResponseCode;
 
-// The limit per request, which is far above the needs of a real consumer.
+// The most queues that one lock request can name; far more than a real consumer needs.
 constexpr std::size_t kQueuesMax = 5000;
 
 Verdict check_queue_count(const QueuesOfClient& asked) {
@@ -21,7 +21,8 @@ Verdict check_queue_count(const QueuesOfClient& asked) {
                             asked.queues.size(), kQueuesMax));
 }
 
-// Each lock stores its names, so their length must be limited to bound the memory of locks.
+// Each lock stores the names of its group, client, topic and broker. Limiting their total length
+// bounds the memory of a lock.
 Verdict check_name_lengths(const QueuesOfClient& asked) {
   constexpr std::size_t kNameBytesMax = 640;
   for (const protocol::MessageQueue& queue : asked.queues) {

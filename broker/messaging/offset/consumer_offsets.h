@@ -17,15 +17,15 @@
 
 namespace gantry::broker {
 
-// Whether the first message of the queue is still near the end of the log: then a new group starts
-// at 0 instead of where its consumeFromWhere says.
+// Whether the queue's first message is so near the end of the log that it is assumed to be in
+// memory. If so, a new group starts at offset 0, whatever its consumeFromWhere says.
 bool first_message_in_memory(MessagingContext& context, std::string_view topic,
                              std::int32_t queue_id);
 
 enum class Committed : std::uint8_t {
   kStored,
-  // The commit was ignored, because its offset predates an offset reset, a fork or the recreation
-  // of the topic.
+  // The offset was not stored, because it is stale: since the consumer obtained it, the group's
+  // offset was reset, the topic was recreated, or the offsets of lost messages were reused.
   kResetMeanwhile,
 };
 
@@ -35,15 +35,15 @@ class ConsumerOffsets {
                   StaleOffsets& stale_offsets)
       : context_(context), groups_(groups), clients_(clients), stale_offsets_(stale_offsets) {}
 
-  // The offset at which the group continues. On kQueryNotFound, the client applies its
-  // consumeFromWhere. `may_begin` allows choosing a start offset for a group that has stored none.
-  // If the call leaves `lookup` waiting for data, discard the result and call again when the data
-  // is ready.
+  // Returns the group's stored offset. If there is none and `may_begin` is set, tries to choose a
+  // start offset. Without an offset, refuses with kQueryNotFound, which makes the client apply its
+  // consumeFromWhere. If lookup.complete() is false afterwards, discard the result and call again
+  // once the missing data is loaded.
   std::expected<QueueOffset, Refusal> find(LogLookup& lookup, const GroupQueue& queue,
                                            bool may_begin);
-  // The first message stored after the group's first heartbeat for the topic. A group without an
-  // offset begins there, so it misses nothing while its consumers start. Returns nullopt if the
-  // group has sent no heartbeat, or does not begin with the latest messages.
+  // Returns the offset of the first message stored after the group's first heartbeat for the topic.
+  // A group without an offset begins there, so it misses nothing while its consumers start. Returns
+  // nullopt if the group has sent no heartbeat, or does not use CONSUME_FROM_LAST_OFFSET.
   tier::Found<std::optional<QueueOffset>> begin_of_new_group(std::string_view group,
                                                              std::string_view topic,
                                                              std::int32_t queue_id) const;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The base class of HeldPulls and HeldPops. It tracks the memory of long-polling requests, their
-// ended sessions, and the budget for evaluating filters. Log shard only.
+// The base class of HeldPulls and HeldPops, which keep long-polling requests. It tracks how much
+// memory the requests use, which of their clients have disconnected, and how much work is still
+// allowed for matching new messages against their filters. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -37,7 +38,8 @@ class HeldRequests {
     bytes_ -= bytes;
   }
   bool has_ended(SessionId session) const { return ended_.contains(session); }
-  // Call after a full scan has removed the requests of all ended sessions.
+  // Call this only once the requests of all ended sessions are removed; otherwise they could
+  // resume.
   void forget_ended_sessions() { ended_.clear(); }
   FilterBudget& budget() { return budget_; }
 

@@ -15,7 +15,8 @@ namespace gantry::broker {
 
 class SendQuota final : private LifecycleListener {
  public:
-  // The accounts of the user and the topic; each may be null.
+  // The quota accounts that a send is charged to: the user's and the topic's. Each is null if no
+  // quota applies.
   using Payers = std::array<std::shared_ptr<QuotaAccount>, 2>;
 
   SendQuota(MessagingContext& context, QuotaAccounts& accounts)
@@ -41,7 +42,8 @@ class SendQuota final : private LifecycleListener {
   // The delayed responses, keyed by their due time in microseconds.
   std::multimap<std::int64_t, runtime::Loop::Task> responses_;
   std::unique_ptr<runtime::Timer> timer_;
-  // Maps a hash of (account, sender) to the time when the debt of the sender's last send is repaid.
+  // Maps a hash of (quota account, sender) to the time at which the account's token bucket will
+  // have refilled enough to cover that sender's last over-quota send.
   RecentTable<std::int64_t> repaid_us_;
   bool has_stopped_ = false;
 };

@@ -22,7 +22,7 @@ std::optional<LogPosition> position_in_linked_queue(MessagingContext& context, L
   return position;
 }
 
-// Searches the offsets in [from, to).
+// Returns the first readable message with an offset in [from, to).
 std::optional<tier::MessagePlace> first_message_in(MessagingContext& context, LogLookup& lookup,
                                                    std::string_view topic, std::int32_t queue_id,
                                                    QueueOffset from, QueueOffset to) {
@@ -47,7 +47,8 @@ std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLooku
     return message && message->offset == offset ? message : std::nullopt;
   }
   std::optional<LogPosition> position;
-  // Apache RocketMQ may have left a consume queue under the name of a lite topic.
+  // Lite topics and light message queues normally have no consume queue; each record links to the
+  // previous one instead. If Apache RocketMQ has left a consume queue of that name, use it.
   if (const auto named = resolve_queue(context, topic);
       named && named->is_linked() && queue->local == nullptr) {
     position = position_in_linked_queue(context, lookup, topic, offset);

@@ -55,8 +55,8 @@ void Retention::run(bool at_any_hour) {
   const double used_percent = disk_ratio() * 100;
   refuse_messages_if_full(used_percent);
   if (running_) asked_ = asked_ || at_any_hour;
-  // With tiered storage, also look for local files to delete because they are already in the
-  // bucket. That search starts when no other search is running.
+  // With tiered storage, an "early round" deletes local files before fileReservedTime because they
+  // are already in the bucket. It starts once no other round of deletion is running.
   is_early_round_due_ = context_.storage.state().tier().is_enabled();
   if (!context_.storage.leading()) return;
   Round round;
@@ -64,8 +64,8 @@ void Retention::run(bool at_any_hour) {
   round.reserved_ms = c.file_reserved_time_hours * kMsPerHour;
   is_disk_nearly_full_ = round.reach == Reach::kOldest || refuses_messages(c, used_percent);
   if (is_early_round_due_ && is_disk_nearly_full_) {
-    // Skip the search by fileReservedTime. On a nearly full disk, begin_early_round() deletes the
-    // files that are already in the bucket, whatever their age.
+    // The disk is nearly full, so do not look for files older than fileReservedTime. Go straight to
+    // begin_early_round(), which then deletes files that are in the bucket, whatever their age.
     round.reach = Reach::kNothing;
     repeat_timer_ = context_.loop.after(kPeriodIfNearlyFull, [this] { run(false); });
   }
@@ -87,7 +87,8 @@ void Retention::begin_round(const Round& round) {
 }
 
 bool Retention::old(LogPosition position, std::int64_t store_ms, const Round& round) const {
-  // Leadership may have ended since the round began. That is harmless: the trim is then rejected.
+  // No need to check that this member still leads: if it does not, the trim that it proposes from
+  // this result is rejected.
   return context_.storage.store_time().now_ms(position) - store_ms > round.reserved_ms;
 }
 
@@ -97,7 +98,9 @@ bool Retention::complete(LogPosition file) const {
   return next + log.file_bytes() <= log.files_end() && next < log.committed();
 }
 
-// Store times ascend through the log, so every message before an old one is old too.
+// Returns the start of the first log file that cannot be shown to have expired from a later file's
+// first message. Store times ascend, so if a file begins with an expired message, all earlier files
+// have expired.
 LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round& round) const {
   const replog::Log& log = context_.storage.log();
   LogPosition file = log.begin();
@@ -112,8 +115,8 @@ LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round&
   return file;
 }
 
-// `file` may have expired even though the next file begins with a recent message, because days may
-// lie between two messages. Check the age of the last message in `file` itself.
+// Decides by the age of its last message whether `file` has expired. That is possible even if the
+// next file begins with a recent message, because days can pass between two messages.
 void Retention::check_last_message(LogPosition file, const Round& round) {
   if (!complete(file)) return finish(file, round);
   const replog::Log& log = context_.storage.log();
@@ -165,7 +168,7 @@ void Retention::finish(LogPosition keep, const Round& round) {
     return end_round();
   }
   if (keep <= log.begin()) return end_round();
-  // An earlier trim may already be deleting these files.
+  // Do not repeat a trim that has committed but whose files are not deleted yet.
   if (round.is_early && keep <= trimmed_to_) return end_round();
   relocate_holds(0, keep, round);
 }
@@ -183,17 +186,17 @@ bool Retention::is_over_local_bytes(LogPosition begin) const {
   return bytes_max > 0 && context_.storage.log().end() - begin > bytes_max;
 }
 
-// Trims one file at a time, because a file's pending records must first be rewritten, which takes
-// disk space.
+// Returns the position up to which to trim on a nearly full disk. It covers one file at most,
+// because the file's undelivered messages must first be relocated, which takes disk space.
 LogPosition Retention::end_of_forced_trim() const {
   const replog::Log& log = context_.storage.log();
   const LogPosition oldest = std::max(log.begin(), context_.storage.state().trim_position());
   return trimmed_to_ <= log.begin() && complete(oldest) ? oldest + log.file_bytes() : log.begin();
 }
 
-// Half messages and delay-level messages are usually resolved soon, which frees their log file
-// without copying them. Unlike timers, they are therefore copied to the end of the log before
-// fileReservedTime only if space is short.
+// Returns the position below which to relocate the pending messages that `hold` tracks. Before
+// fileReservedTime, only timers are relocated, unless local space is short: half messages and
+// delay-level messages usually stop needing their log file soon, so copying them would be wasted.
 LogPosition Retention::relocation_limit(const RetentionHold& hold, LogPosition keep,
                                         const Round& round) {
   if (!round.is_early) return keep;

@@ -20,13 +20,14 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kWindowExpiryPeriod{1000};
-// A possible duplicate is refused if the stored original cannot be read within kOriginalFetchUs.
-// After kOriginalRetryUs, a new send tries to fetch the original again.
+// A possible duplicate must be compared with its stored original. Sends wait for that record until
+// kOriginalFetchUs after the first attempt to read it, and are refused from then on. After
+// kOriginalRetryUs the failure is forgotten, so the next send tries to load the record again.
 constexpr std::int64_t kOriginalFetchUs = 2'000'000, kOriginalRetryUs = 4'000'000;
 
 std::uint64_t digest_of_text(std::string_view text) { return std::hash<std::string_view>{}(text); }
 
-// The finaliser of SplitMix64.
+// Mixes `more` into `digest`, using the finaliser of SplitMix64.
 std::uint64_t digest_with(std::uint64_t digest, std::uint64_t more) {
   digest += more;
   digest = (digest ^ (digest >> 30U)) * 0xBF58476D1CE4E5B9U;
@@ -38,14 +39,15 @@ bool is_ignored_property(std::string_view name, std::string_view of_topic) {
   return protocol::is_trace_context(name) || protocol::lists_property(of_topic, name);
 }
 
-// A half message is stored without its delay level.
+// Whether a property `name` that the producer sent would have been stored in `record`. The broker
+// drops some properties from every message, and the delay level from half messages.
 bool keeps_property(const protocol::RecordView& record, std::string_view name) {
   return !is_dropped_property(name) &&
          (name != protocol::property::kDelay || record.topic != state::kTransHalfTopic);
 }
 
-// Whether `record` is a stored copy of `message`. It is enough to check that the record has the
-// message's properties: a record with additional client properties would have another digest.
+// Whether `record` is a stored copy of `message`. Properties that only the record has are ignored:
+// the broker adds some, and any that a producer had added would have changed the digest.
 bool is_same_message(const protocol::RecordView& record, const protocol::BatchItem& message,
                      const MessageDigest& digest) {
   using Entry = std::pair<std::string_view, std::string_view>;
@@ -79,7 +81,7 @@ std::optional<MessageDigest> MessageDigest::of(const protocol::TopicConfig& topi
   std::uint64_t properties = 0;
   std::uint64_t ignored_properties = 0;
   std::string_view ignored;
-  // `dedup` is always set here, so `dedup.ignore` can exist only if there is a second attribute.
+  // Skip the search for `dedup.ignore` if the topic has just one attribute: that one is `dedup`.
   if (topic.attributes.size() > 1) {
     const auto found = topic.attributes.find(protocol::kDedupIgnoreAttribute);
     if (found != topic.attributes.end()) ignored = found->second;
@@ -169,8 +171,8 @@ Deduplicator::Original Deduplicator::find(std::string_view topic,
   return std::nullopt;
 }
 
-// Returns nullopt for a corrupt or deleted record. No consumer will receive that record, so the
-// repeated send must be stored.
+// Reads the earlier copy of a possible duplicate. Returns nullopt if that copy is corrupt or
+// deleted: no consumer will receive it, so the repeated send must be stored.
 Deduplicator::Original Deduplicator::read(LogPosition position) {
   const replog::Log& log = context_.storage.log();
   std::optional<replog::Log::Missing> missing;
@@ -196,8 +198,9 @@ bool Deduplicator::still_counts(std::string_view topic,
   storage::StoreView& storage = context_.storage;
   const std::int64_t age_ms =
       storage.store_time().now_ms(original.position) - original.store_timestamp_ms;
-  // Purging a topic does not remove its delayed, timer and half messages, which wait in system
-  // topics, so they still count as originals.
+  // A send is no duplicate if its earlier copy has been purged from the topic. A purge spares
+  // delayed, timer and half messages, which wait in system topics, so those count if they were
+  // stored since the topic was created.
   const state::TopicTable& topics = storage.state().topics();
   const LogPosition kept_from = original.topic == topic
                                     ? topics.retained_from(topic)

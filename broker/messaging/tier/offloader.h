@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Does the leader's work on the bucket, one job at a time: it uploads complete log files, rewrites
-// segments without their expired messages, and deletes garbage. Nothing waits for it. Log shard
-// only.
+// Does the leader's background work on the bucket, one job at a time: it uploads complete log
+// files, rewrites segments without their expired messages, and deletes objects that are no longer
+// needed. Log shard only.
 #pragma once
 
 #include <array>
@@ -41,10 +41,12 @@ class Offloader {
   void step();
   // Requests a search for expired messages in the bucket. A later step() starts it.
   void collect() { is_collection_due_ = true; }
-  // Call if the segment at `from` has disappeared while its log file is still local.
+  // Schedules a new upload of the segment that begins at `from` and has disappeared from the
+  // bucket. Its log file must still be on the local disk.
   void upload_again(LogPosition from) { missing_ = from; }
 
-  // Whether a job is freeing space in a full bucket, so that other writers should pause.
+  // Whether a job is freeing space in a full bucket. No recovery point is started meanwhile,
+  // because it would take the space that the job needs for rewriting segments.
   bool needs_all_space() const { return is_busy_ && space_.is_reclaiming() && job_ != kUpload; }
   const std::string& error() const;
   // The size of the complete log files that are not yet offloaded.
@@ -65,7 +67,8 @@ class Offloader {
   static std::size_t builder_bytes();
   tier::Claim claim() const { return claim_of(context_.storage); }
   bool start_job();
-  // `start` returns false if there is nothing to do.
+  // Calls `start`, unless this kind of job is waiting to retry after a failure. Both `start` and
+  // this function return whether a job was started.
   bool try_job(Job job, const std::function<bool()>& start);
   bool update_catalog();
   void note_space(bool is_reachable, const Error* error);
@@ -84,12 +87,13 @@ class Offloader {
   // the segment to `change` and commits that.
   void write_segment(Change change, Write write);
 
-  // Runs `work` on the worker thread if this broker set may write to the bucket. If `work`
-  // succeeds, passes its result to `then` on the log shard.
+  // Checks this broker set's right to write to the bucket and runs `work`, both on the worker
+  // thread. On success, passes the result to `then` on the log shard; otherwise ends the current
+  // job.
   template <class Work, class Then>
   void run(Work work, Then then);
-  // Replicates `change`, and calls `then` once it is committed. If the commit fails or `then` is
-  // empty, ends the current job instead.
+  // Replicates `change`. Once it is committed, calls `then`, or ends the current job if there is no
+  // `then`. A failed commit ends the job with an error.
   void commit(Change change, std::move_only_function<void()> then = {});
   void finish(const Result<void>& outcome);
 

@@ -15,7 +15,8 @@ constexpr std::chrono::seconds kStagedRetry{5};
 
 Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, bucket::Bucket& bucket,
                          tier::Claim claim) {
-  // A restored broker set may use a new place in the bucket, which has no segments yet.
+  // With has_segments set, claim_prefix() rejects a bucket prefix that this broker set has never
+  // written to. After a restore, such a new prefix is legitimate.
   claim.has_segments = false;
   GANTRY_TRY(tier::claim_prefix(bucket, claim));
   const auto objects = staged.list(upload + '/');
@@ -28,7 +29,8 @@ Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, buck
   return staged.remove_folder(upload + '/');
 }
 
-// Lists the restored segments that await upload. Removes their local folder if it is empty.
+// Lists the segments that a restore from a backup has left in the local folder `staged` for upload.
+// Removes the folder if it is empty.
 Result<std::deque<std::string>> list_staged(bucket::Bucket& staged) {
   const auto objects = staged.list("");
   if (!objects) return std::unexpected(objects.error());

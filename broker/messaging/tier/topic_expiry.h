@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Retention per topic: advances each topic's start past the messages that are older than its
-// reserve.time. Leader only, log shard only.
+// Retention per topic: raises the minimum offsets of a topic's queues past the messages that are
+// older than the topic's `reserve.time` attribute. Leader only, log shard only.
 #pragma once
 
 #include <memory>

@@ -42,8 +42,8 @@ Scheduler::Source::Next CheckService::end_round() {
 }
 
 Scheduler::Source::Next CheckService::run() {
-  // Producers cannot commit transactions in maintenance or on a full disk. Checks would then only
-  // count toward transactionCheckMax, so none are sent.
+  // Send no checks while the broker refuses writes, as in maintenance or on a full disk. Producers
+  // could not commit in response, so transactions would reach transactionCheckMax and be given up.
   if (context_.refuses_messages || !context_.storage.accepting() ||
       context_.storage.log().disk_full()) {
     return end_round();
@@ -165,7 +165,8 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
     const state::OpenTransaction* open = ender_.find(due.half);
     const auto half = protocol::decode_record(due.bytes);
     if (due.verdict != CheckVerdict::kAsk || open == nullptr || !half) continue;
-    // The producer may have resent the half message while the check count was being committed.
+    // Test this again, since the producer might have resent the half message in the meantime. Its
+    // local transaction would still be running, and a check could roll the message back.
     if (ender_.awaits_retry(due.half)) continue;
     const std::string_view group =
         protocol::find_property(half->properties, protocol::property::kProducerGroup).value_or("");
@@ -183,8 +184,8 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
   wake(*kAtOnce);
 }
 
-// Chooses by round robin, since any producer of the group can respond. A check contains the
-// message, so the producer must be allowed to send to its topic.
+// Chooses the producer that receives a transaction check, by round robin within the group. A check
+// reveals the message, so producers without permission to send to its topic are skipped.
 ClientSession* CheckService::producer(std::string_view group, std::string_view topic,
                                       std::size_t turn) {
   const ProducerGroup* producers = clients_.producers(group);

@@ -20,7 +20,8 @@ namespace {
 namespace property = protocol::property;
 constexpr std::int64_t kSecondMs = 1000;
 
-// Returns the configuration that Apache RocketMQ gives TRANS_CHECK_MAX_TIME_TOPIC.
+// The topic that receives half messages whose transactions the broker has given up checking. It has
+// the same configuration as in Apache RocketMQ.
 protocol::TopicConfig given_up_topic() {
   protocol::TopicConfig config;
   config.topic_name = state::kTransCheckMaxTimeTopic;
@@ -63,9 +64,9 @@ bool TransactionEnder::awaits_retry(LogPosition half) const {
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
   const auto retried = retried_ms_.find(open->first_position());
   if (retried != retried_ms_.end()) return now_ms - retried->second <= time_ms;
-  // Resends are not replicated, so a new leader does not know of earlier ones. To be safe, assume
-  // that the half message was resent just before this term, unless it was older than the
-  // deduplication window by then.
+  // Only the leader that received a repeated send knows of it. So that no check comes too early, a
+  // new leader assumes that the producer resent the half message just before this term began,
+  // unless the message had left the deduplication window by then.
   if (open->first_position() >= term_begin_ || now_ms - term_begin_ms_ > time_ms) return false;
   const auto* const topic = context_.storage.proposals().find_topic(open->topic);
   const std::int64_t age_ms =
