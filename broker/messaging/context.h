@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The environment that all services of the messaging layer share. It holds no service: each gets
-// its collaborators in its constructor. Log shard only.
+// The configuration, clock, storage and other basics that all messaging services share. A service
+// that needs another service gets it as a constructor argument, not from here. Log shard only.
 #pragma once
 
 #include "base/clock.h"
@@ -21,7 +21,8 @@ namespace gantry::broker {
 class BrokerStats;
 
 struct MessagingContext {
-  const config::BrokerConfig& config;  // may change between event loop tasks
+  // Can be updated at run time, but never while another event loop task is running.
+  const config::BrokerConfig& config;
   Clock& clock;
   io::FileSystem& files;
   runtime::Loop& loop;
@@ -31,7 +32,8 @@ struct MessagingContext {
   BrokerStats& stats;
   // The broker address that is written into records and message ids.
   const protocol::RecordHost& store_host;
-  // Whether sends are rejected. Maintenance mode sets this while no other member can become leader.
+  // Whether sends are rejected. True on a leader that is in maintenance mode but has no member to
+  // transfer its leadership to.
   bool& refuses_messages;
   // Limits the memory of the responses to all clients. May be null.
   net::BufferBudget* buffers = nullptr;

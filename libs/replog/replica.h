@@ -33,11 +33,11 @@ class LogRepair;
 
 struct ReplicaOptions {
   protocol::RecordHost store_host;  // the broker address in records that this member appends
-  // If not negative, Apache RocketMQ wrote the log from this position on. When this member first
-  // becomes leader, it assigns that range a separate term.
+  // If not negative, Apache RocketMQ wrote the log from this position on. Those records have no
+  // Raft term, so this member gives them a term of their own when it first becomes leader.
   LogPosition apache_from{-1};
-  // A short tick gives election timeouts many different values, so that two members seldom stand
-  // for election at the same moment.
+  // Random election timeouts are whole numbers of ticks. A short tick makes it unlikely that two
+  // members draw the same timeout and split the vote.
   std::chrono::milliseconds tick{25};
   std::chrono::milliseconds heartbeat{100};
   // The actual timeout is random, between 1 and 2 times this value.
@@ -57,7 +57,8 @@ class Replica final : public LogDriver, public raft::RecordBounds {
           Clock& clock, ReplicaOptions options);
   ~Replica() override;
 
-  // A member without a membership waits for a leader to add it. A sole voter leads at once.
+  // If this broker belongs to no Raft group yet, it waits for a leader to add it. If it is the only
+  // voter, it becomes leader at once.
   Result<void> start(RecoveredLog recovered);
   // Stops ticks and messages. The caller stops the log afterwards.
   void stop();
@@ -72,8 +73,8 @@ class Replica final : public LogDriver, public raft::RecordBounds {
     if (core_) core_->set_introductions(introductions);
   }
 
-  // Sends heartbeats if they are due, and changes no state. Long work on the shard calls this
-  // often, so that the other members hold no election.
+  // Sends heartbeats if they are due, without changing the Raft state. Code that blocks the event
+  // loop for long must call this often; otherwise the other members would start an election.
   void send_due_heartbeats();
 
   // Transfers leadership. The arguments and errors are those of raft::Core::transfer().
@@ -88,7 +89,7 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   bool give_up(const raft::Membership& newer);
   // A passive member (in maintenance) votes, but leads only if no other member can.
   void set_passive(bool passive);
-  // Sets the first membership of a broker set whose stores are all empty, valid from position 0.
+  // Bootstraps a new broker set, in which all stores are still empty, with its initial membership.
   Result<void> form(const raft::Membership& membership);
 
   bool formed() const { return !core_->membership().members.empty(); }

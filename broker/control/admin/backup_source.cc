@@ -16,8 +16,8 @@ namespace {
 
 constexpr int kReadsMax = 4;
 constexpr std::chrono::seconds kSnapshotKept{60};
-// Taking a snapshot blocks the shard. If one took time T, the next starts at least kPauseFactor * T
-// after that one began.
+// Taking a snapshot blocks the shard, so snapshots are spaced to use at most 1/kPauseFactor of the
+// shard's time.
 constexpr std::int64_t kPauseFactor = 10;
 
 Result<std::string> read_file_part(io::FileSystem& files, const std::string& path,
@@ -89,7 +89,8 @@ void BackupSource::read_log(LogPosition position, std::int64_t bytes, Done done)
        });
 }
 
-// The object name comes from a client, so only objects in folders that the catalog lists are read.
+// A client supplies `object`. To keep it from reading arbitrary objects in the bucket, the name
+// must lie in a segment folder that the catalog lists.
 void BackupSource::read_segment(const std::string& object, std::int64_t at, std::int64_t bytes,
                                 Done done) {
   if (at < 0 || at > INT32_MAX || bytes <= 0 || bytes > protocol::kBackupPieceBytes) {
@@ -113,7 +114,7 @@ void BackupSource::read_segment(const std::string& object, std::int64_t at, std:
   read([&bucket = *buckets_.reads, object, at,
         bytes] { return tier::download(bucket, object, at, bytes); },
        [is_live, erased, done = std::move(done)](Result<std::string> part) mutable {
-         // The client retries after kBusy.
+         // Report an unavailable bucket as kBusy, which makes the backup client retry.
          if (!part && part.error().code == ErrorCode::kUnavailable)
            part.error().code = ErrorCode::kBusy;
          done(part || is_live() ? std::move(part) : erased);

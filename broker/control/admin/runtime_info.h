@@ -10,7 +10,8 @@
 
 namespace gantry::broker {
 
-// Call this inside look_up(). The result is valid only if lookup.complete() is true.
+// Returns the broker's statistics. If lookup.complete() is false afterwards, discard the result: a
+// record was not in memory, and look_up() reruns the caller after loading it.
 protocol::KVTable runtime_info(HandlerContext& context, LogLookup& lookup);
 
 }  // namespace gantry::broker

@@ -39,8 +39,8 @@ void warn_of_unsupported_attributes(const HandlerContext& context,
 // Makes all committed messages of the topic expire. Its settings and offsets stay.
 void purge_topic(HandlerContext& context, const std::string& topic, WhenDone done);
 
-// Returns each queue's offset range and last store time. Call this inside look_up(); the result is
-// valid only if lookup.complete() is true.
+// Returns each queue's offset range and last store time. If lookup.complete() is false afterwards,
+// discard the result: a record was not in memory, and look_up() reruns the caller after loading it.
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(HandlerContext& context,
                                                               LogLookup& lookup,
                                                               const std::string& topic);

@@ -163,7 +163,8 @@ std::string raft_json(const BrokerContext& context, const RaftPeers& peers) {
   for (const raft::Recovery& recovery : core.membership().recoveries) {
     json["recoveries"].push_back(recovery.id);
   }
-  // `gantry cluster recover` needs the groups whose offsets must be reset after data loss.
+  // For `gantry cluster recover`, list the consumer groups whose offsets the broker does not store.
+  // It cannot correct those offsets after messages are lost, so they need a manual reset.
   if (core.leader().empty())
     json["groupsToReset"] = state::groups_with_own_offsets(context.storage.state());
   for (const raft::Epoch& epoch : core.epochs().all()) {
@@ -204,7 +205,8 @@ std::string pre_restart_json(const BrokerContext& context) {
         });
     if (static_cast<std::size_t>(reachable) < membership.quorum()) risks.push_back("unavailable");
   } else if (core.leader().empty()) {
-    risks.push_back("unavailable");  // other voters may already be down
+    // Having no leader suggests that other voters are down, so a quorum might need this one.
+    risks.push_back("unavailable");
   }
   return json_text(Json{{"safe", risks.empty()}, {"risks", risks}}, kJsonIndent);
 }

@@ -24,9 +24,9 @@ void StateComparison::compare() {
   storage::StoreView& storage = context_.storage;
   if (!storage.leading() || storage.replica().core().membership().members.size() < 2) return;
   if (storage.state().feature_level() < state::kCompareStateLevel) return;
-  // Members compute a digest at each comparison command, but learn the leader's digest only from
-  // the next one. So after the last state change has been hashed, propose one more command, then
-  // pause.
+  // Each compare_state command makes all members hash their state, and carries the leader's hash
+  // from the previous command. Verifying a state thus takes two commands. After the second, propose
+  // no more until the state changes.
   const bool same = storage.state().last_digest().position == storage.state().applied();
   if (same && std::exchange(compared_same_, true)) return;
   if (!same) compared_same_ = false;

@@ -46,8 +46,8 @@ bool TopicRights::allow_every_topic() const {
     return access::decide(user_.rules, {access::Kind::kTopic, name, actions_}, address_) ==
            access::Decision::kAllowed;
   };
-  // A rule for the prefix "abc" is tested with the made-up topic "abc*". No rule's name contains
-  // '*', so a more specific rule cannot match that topic and hide the prefix rule's decision.
+  // Tests one sample topic per rule, and the empty name for all other topics. The sample for the
+  // prefix "abc" is "abc*": no rule's name contains '*', so no more specific rule can match it.
   return is_allowed({}) && std::ranges::all_of(user_.rules, [&](const access::Rule& rule) {
            const auto& [kind, match, name] = rule.resource;
            return kind != access::Kind::kTopic ||
@@ -86,9 +86,9 @@ bool TopicRights::allow(const protocol::RecordView& record, std::string_view sou
   // The message was copied from an internal topic such as the timer topic, and has lost its
   // REAL_TOPIC property. It could belong to any topic, so require the right to all of them.
   if (is_staging_topic(*origin)) return allow_every_topic();
-  // A user without a right to the message's original topic needs an allow rule for what is being
-  // read, such as the group of a retry topic. The rule must match by name or prefix; a rule for all
-  // resources is not enough.
+  // The message is a retry or dead-letter copy from the topic `origin`. A user without access to
+  // `origin` can still read it if one rule allows the topic or group being read, and none denies
+  // `origin`. Only rules with a name or prefix count for this, not rules for all resources.
   return allow(*origin) ||
          (has_named_rule(source.empty() ? topic : source, true) && !deny_by_name(*origin));
 }

@@ -22,7 +22,8 @@ struct RequestTraits {
   Decides decides = Decides::kAnyMember;
   bool at_fast_port = true;       // also served at RocketMQ's "VIP" port
   bool carries_messages = false;  // maxMessageSize limits the body
-  // Marks requests for sending and consuming, whose authentication is cached per connection.
+  // Marks requests for sending and consuming. To save time, they skip authentication if the same
+  // user has recently authenticated on the connection.
   bool frequent = false;
   // Marks admin requests. Followers always forward these to the leader instead of rejecting them,
   // because admin tools send them to every member.

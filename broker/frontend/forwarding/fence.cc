@@ -24,7 +24,7 @@ struct Token {
   std::string text() const { return fmt::format("{} {} {}", term.v, epoch, forwarder); }
 };
 
-// A malformed token has term 0, in which nobody leads.
+// Returns term 0 for a malformed fencing token. No leader has that term, so the token is rejected.
 Token parse_token(std::string_view text) {
   Token token;
   const char *at = text.data(), *const end = at + text.size();
@@ -54,14 +54,16 @@ bool FencingTokens::learn_from(std::string_view set, const protocol::Command& re
   if (!text) return false;
   const Token expected = parse_token(*text);
   terms_.insert_or_assign(std::string(set), expected.term);
-  // The counter in this broker's tokens starts from the wall clock. If the clock was set back
-  // across a restart, the leader has already seen a higher value, so continue above that value.
+  // The leader rejects a token whose counter (epoch_) is below one that it has seen from this
+  // broker. The counter is seeded from the wall clock, so it can be too low after a restart with
+  // the clock set back. Jump past the leader's value then.
   if (expected.epoch > epoch_) epoch_ = expected.epoch + 1;
   return true;
 }
 
 std::expected<void, protocol::Command> Fence::admit(std::string_view text, Term term) {
-  // A request has no token if it was not forwarded, or if an older release forwarded it.
+  // Admit requests without a fencing token. They come directly from a client, or from a broker
+  // whose release predates these tokens.
   if (text.empty()) return {};
   if (std::exchange(term_, term) != term) epochs_.clear();
   const Token token = parse_token(text);

@@ -16,8 +16,8 @@ namespace {
 
 using Standing = PopService::Standing;
 
-// With any code but INVALID_RECEIPT_HANDLE, Java clients would retry forever. The text before the
-// colon is the same as Apache RocketMQ's, because applications match on it.
+// Java clients retry forever unless the code is INVALID_RECEIPT_HANDLE. "Parse failed, dataList
+// size N" is Apache RocketMQ's wording, which applications look for in the error message.
 Problem malformed(std::string_view receipt) {
   return {wire::INVALID_RECEIPT_HANDLE,
           fmt::format(
@@ -32,7 +32,7 @@ Problem outdated() {
 
 Problem expired() { return {wire::INVALID_RECEIPT_HANDLE, "receipt handle is expired"}; }
 
-// Call this only on the leader.
+// Leader only, because a receipt's expiry time refers to a clock that the leader keeps.
 bool has_expired(const Service& service, const Receipt& receipt) {
   return receipt.expires_ms != 0 &&
          receipt.expires_ms <= service.context.storage.store_time().passed_ms();
@@ -46,7 +46,8 @@ struct Held {
   Standing standing;
 };
 
-// Returns nullopt if the call was rejected, forwarded or deferred.
+// Looks up the delivery that the request's receipt names. On nullopt, the caller must not respond:
+// the call has been rejected, forwarded to another broker, or scheduled to run again.
 template <class Request>
 std::optional<Held> find(Service& service, const CallPtr& call, const Request& request) {
   const auto receipt = Receipt::parse(request.receipt());
@@ -76,8 +77,8 @@ std::int64_t meant_ms(const Service& service, const Call& call, const Held& held
   return check_invisible(delay_ms, 0) ? delay_ms : asked_ms;
 }
 
-// Responds once all the messages are visible again. If leadership moves first, the next leader gets
-// the call.
+// Ends the invisible time of all the messages, then responds. If this broker loses its leadership
+// meanwhile, the call is forwarded to the next leader.
 void make_visible(Service& service, const CallPtr& call, const std::vector<Held>& all) {
   const auto pending = std::make_shared<std::size_t>(all.size());
   for (const Held& held : all) {
@@ -198,12 +199,14 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
   const std::string &group = request.group().name(), &topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, call->chosen_set)) return;
   PopService& pops = service.context.messaging.pops;
-  // A failed renewal is ignored, because the next renewal comes before the invisible time ends.
+  // A failure to extend the invisible time is ignored, because the calling broker repeats this
+  // request before that time runs out.
   const auto ignore = [](const auto&) {};
   wire::KeepResponse response;
   set_ok(*response.mutable_status());
-  // The leader decides whether the client is alive. Behind a proxy, the client's calls may reach
-  // any broker, but every broker reports the client to the leader.
+  // silent_ms is how long the calling broker has not heard from the client. Behind a proxy, the
+  // client might be talking to other brokers instead. They all report their clients to the leader,
+  // so only the leader can tell whether the client is gone.
   constexpr std::int64_t kSilentMaxMs = 86'400'000;
   const std::int64_t heard_us =
       call->began_us - std::clamp<std::int64_t>(request.silent_ms(), 0, kSilentMaxMs) * 1000;

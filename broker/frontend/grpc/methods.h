@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The methods of the service. Before a handler runs, its request is parsed, the names in it are
-// checked, and its user has the rights that it needs. Log shard only.
+// The handlers of the gRPC messaging service. A handler runs only after the request has been
+// parsed, its topic and group names validated, and its user authorized. Log shard only.
 #pragma once
 
 #include <span>
@@ -15,7 +15,7 @@ class Service;
 struct Method {
   enum class Kind : std::uint8_t {
     kOneRequest,
-    kManyRequests,  // each message of the stream is a call
+    kManyRequests,  // a client stream; each of its messages is handled as a separate request
     kInternal,      // only brokers call it
   };
   std::string_view name;

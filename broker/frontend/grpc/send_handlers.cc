@@ -32,8 +32,9 @@ const std::string& order_key(const wire::Message& message) {
   return system.message_group().empty() ? system.lite() : system.message_group();
 }
 
-// Returns the key that is hashed to choose the queue, or an empty key if any queue will do. A
-// retried send has the same key, so it reaches the broker set that can detect the duplicate.
+// Returns the key that is hashed to choose the queue, or an empty key if any queue will do. With
+// deduplication, even unordered messages get a key, because a retried send is recognized only by
+// the broker set that stored the original.
 std::string_view placement_key(const Route& route, const wire::Message& message) {
   if (!order_key(message).empty() || std::ranges::none_of(route.sets, &Route::Set::deduplicates)) {
     return order_key(message);
@@ -63,8 +64,8 @@ struct Place {
   std::int32_t queue_id = 0;
 };
 
-// The broker chooses the queue, because client libraries hash keys differently. Returns nullopt if
-// no queue is writable.
+// Chooses the queue for a send; nullopt if none is writable. The client's choice is ignored,
+// because clients in different languages would hash the same key to different queues.
 std::optional<Place> choose(Service& service, const Route& route, std::string_view key) {
   std::vector<const Route::Set*> sets, avoided;
   for (const Route::Set& set : route.sets) {
@@ -82,7 +83,8 @@ std::optional<Place> choose(Service& service, const Route& route, std::string_vi
   return Place{(*set)->name, static_cast<std::int32_t>(at)};
 }
 
-// Returns nullopt if the call was rejected or deferred.
+// Returns the broker set and queue for a send. On nullopt, the caller must not respond: the call
+// has been rejected, or will run again once the topic's route is available.
 std::optional<Place> place_for(Service& service, const CallPtr& call, const wire::Message& first) {
   if (!call->chosen_set.empty()) return Place{call->chosen_set, call->chosen_queue};
   const Route* const route = service.relay.route_for(call, first.topic().name());
@@ -284,7 +286,7 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
                              : "expected the transaction id of a send or of a check"});
   const bool commits = request.resolution() == wire::COMMIT;
   if (!commits && request.resolution() != wire::ROLLBACK)
-    return call->succeed();  // a transaction check will follow
+    return call->succeed();  // the outcome is still unknown; a transaction check will ask again
   const std::string& topic = request.topic().name();
   if (!service.relay.stays_here(call, topic, id->set)) return;
   HandlerContext& context = service.context;
@@ -299,8 +301,8 @@ void on_end_transaction(Service& service, const CallPtr& call, wire::EndRequest&
         {wire::INTERNAL_SERVER_ERROR,
          "it is unknown whether the outcome of the transaction was stored", Cause::kMaybeStored});
   }
-  // Every outcome is treated as the response to a transaction check, because some clients do not
-  // say whether it is one.
+  // Always set from_check, because some clients do not mark their answers to transaction checks.
+  // Without it, an answer that arrives after the message's check immunity time would be rejected.
   context.messaging.transactions.end(
       {.producer_group = topic,
        .message_id = request.message_id(),

@@ -45,7 +45,8 @@ void Service::on_stream(const std::shared_ptr<GrpcStream>& stream) {
       on_request(*method, stream, request);
     };
     stream->on_last_message = [stream] { stream->finish(); };
-    return stream->write({});  // Rust clients wait for the headers
+    // An empty write sends the response headers. Rust clients do not proceed until they have them.
+    return stream->write({});
   }
   on_only_request(stream, [this, method, stream](std::string_view request) {
     on_request(*method, stream, request);

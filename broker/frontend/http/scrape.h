@@ -31,8 +31,8 @@ struct ScrapeResult {
 class Scrape {
  public:
   static constexpr std::size_t kItemsPerIteration = 25;
-  // After this time, no further group or topic is started in the same event loop iteration.
-  // Limiting their number is not enough, because a topic may have many queues.
+  // After collecting metrics for this long, the shard leaves the remaining groups or topics for a
+  // later loop iteration. kItemsPerIteration is not enough, because one topic can have many queues.
   static constexpr std::int64_t kIterationUs = 2000;
   static constexpr std::chrono::milliseconds kTimeMax{8000};  // Prometheus times out after 10 s
 

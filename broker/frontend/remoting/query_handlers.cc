@@ -40,8 +40,8 @@ void answer(const remoting::LateReply& late, const FoundMessages& found) {
                  .with("indexLastUpdatePhyoffset", found.last.position.v));
 }
 
-// An invalid lastKey (the paging cursor) is rejected, as in RocketMQ with an index that supports
-// paging. RocketMQ's default index ignores lastKey.
+// Rejects an invalid lastKey (the paging cursor). RocketMQ does the same when it is configured with
+// an index that supports paging.
 void on_query(RemotingContext& context, Exchange& exchange,
               const protocol::QueryMessageHeader& header) {
   if (const auto queue = resolve_queue(context, header.topic); queue && queue->is_linked()) {

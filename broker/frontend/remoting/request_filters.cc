@@ -33,8 +33,8 @@ bool may_access(RemotingContext& context, const Row& row, Exchange& exchange) {
   return context.access.admit(row.traits, exchange);
 }
 
-// A user who exceeds the connection quota may still send heartbeats, complete earlier work, and
-// raise the quota (ADR 0044).
+// A user with too many connections is still allowed to send heartbeats, to finish work in progress
+// (such as acks and transaction commits), and to request a higher quota (ADR 0044).
 bool is_exempt_from_connection_quota(protocol::RequestCode code) {
   using enum protocol::RequestCode;
   static constexpr std::array kExempt = {kAckMessage,
@@ -70,7 +70,8 @@ constexpr std::array<RequestTable::Filter, 5> kFilters = {
 
 std::span<const RequestTable::Filter> request_filters() { return kFilters; }
 
-// Forwarded requests are skipped, because the forwarding broker counts the client's connection.
+// Forwarded requests are exempt, because the client is connected to the forwarding broker, which
+// applies the quota itself.
 Verdict check_connection_quota(RemotingContext& context, Exchange& exchange) {
   const std::string_view user = context.access.quota_user(exchange);
   if (user.empty() || exchange.request().ext.find(kForwardedUser)) {

@@ -56,8 +56,8 @@ std::size_t growth_by(const ClientManager& known, const ClientChannel& client,
   for (const protocol::ConsumerData& consumer : heartbeat.consumers) {
     const ConsumerGroup* const online = known.consumers(consumer.group_name);
     bytes += growth_by_member(online, consumer.group_name, client);
-    // A topic that is listed twice counts as a new subscription the second time, which is faster
-    // than computing the exact growth.
+    // If the heartbeat repeats a topic, each repetition is charged as a whole new subscription.
+    // This overestimates the memory, but is cheaper than an exact count.
     std::set<std::string_view> topics;
     for (const protocol::SubscriptionData& subscription : consumer.subscriptions) {
       const bool is_repeated = !topics.insert(subscription.topic).second;

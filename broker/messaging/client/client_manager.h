@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tracks connected producers and consumers by group, and their subscriptions, from heartbeats. The
-// tables are in memory, and reconnecting clients rebuild them. SubscriptionReplicator replicates
-// the subscriptions. Tells a group's consumers to rebalance when it changes. Log shard only.
+// Tracks connected producers and consumers by group, and their subscriptions. The tables are built
+// in memory from heartbeats; SubscriptionReplicator replicates only the subscriptions. When a
+// group's members or topics change, its consumers are told to rebalance. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -36,8 +36,8 @@ struct ClientChannel {
   std::int32_t version = 0;
   std::string address;  // "ip:port"
   std::string_view protocol = "remoting";
-  // Tells whether the client has a permission for a topic. Any client can join any producer group,
-  // so membership alone must not entitle it to transaction checks for the group's messages.
+  // Tests the client's ACL permission for a topic, before the client is sent a transaction check.
+  // Being in the producer group proves nothing, because any client can join any such group.
   TopicCheck may{};
   std::int64_t last_heartbeat_ms = 0;
   std::size_t topics_hash = 0;  // a hash of a consumer's subscribed topics, or 0 if unknown
@@ -46,7 +46,8 @@ struct ClientChannel {
 struct Subscription {
   protocol::SubscriptionData data;
   std::int64_t last_seen_ms = 0;
-  // With CONSUME_FROM_LAST_OFFSET, the committed position when the subscription was first seen.
+  // Where a CONSUME_FROM_LAST_OFFSET group starts if it has no stored offset: the end of the
+  // committed log when this subscription was first seen.
   std::optional<LogPosition> begins_at{};
   SessionId reported_by = 0;
 };
@@ -103,14 +104,15 @@ class ClientManager final : private LifecycleListener {
   const std::map<std::string, ProducerGroup, std::less<>>& all_producers() const {
     return producers_;
   }
-  // Call after deleting the group's offsets. An online group with CONSUME_FROM_LAST_OFFSET then
-  // starts at the messages that are stored from now on.
+  // Makes an online CONSUME_FROM_LAST_OFFSET group whose offsets were just deleted start at the
+  // current end of its queues, rather than where they ended when it first subscribed.
   void begin_anew(std::string_view group);
   // Groups with a live subscription of `topic`, sorted.
   std::vector<std::string> groups_subscribing(std::string_view topic) const;
 
  private:
-  // Created on first use, because Proposals exists only after the storage has started.
+  // Creates the replicator on first use. It needs storage.proposals(), which does not exist until
+  // the storage has started.
   SubscriptionReplicator& replicator();
   void on_leading(Term term) override;
   void on_following() override;
@@ -127,7 +129,8 @@ class ClientManager final : private LifecycleListener {
   };
   Result<void> admit(Heartbeat& heartbeat);
   void keep_alive(const Heartbeat& refused);
-  bool take_part(Heartbeat& heartbeat);  // returns true when the heartbeat is complete
+  // Registers the next batch of the heartbeat's groups. Returns true if none remain.
+  bool take_part(Heartbeat& heartbeat);
   void take_consumer(Heartbeat& heartbeat, const protocol::ConsumerData& data);
   void take_producers(const Heartbeat& heartbeat);
   void go_on_with_heartbeats();
@@ -169,7 +172,7 @@ class ClientManager final : private LifecycleListener {
   // Heartbeats that are too large for one loop iteration. The front entry is being processed.
   std::deque<Heartbeat> long_heartbeats_;
   memory::MemoryBudget memory_budget_, waiting_budget_;
-  // The memory of the client tables, including the growth reserved for long_heartbeats_.
+  // The memory of the client tables, plus what the queued heartbeats are expected to add to them.
   std::size_t bytes_ = 0;
   std::size_t waiting_bytes_ = 0;  // the memory that long_heartbeats_ itself uses
   std::set<std::string> groups_to_notify_;

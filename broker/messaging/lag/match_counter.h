@@ -33,8 +33,8 @@ class MatchCounter final : private state::StateMachine::Listener {
     std::optional<std::int64_t> running_since_us{};  // set while the scan runs in the background
     int futile_fetches = 0;
 
-    // Counts the matches in [offset, goal). Matches in the unexamined part are extrapolated, and
-    // that estimate is at least 1.
+    // Counts the messages in [offset, goal) that match the filter. For offsets not scanned yet, it
+    // adds an estimate, rounded up to at least 1, from the share of matches so far.
     MatchSpans::Count count_from(QueueOffset offset) const;
   };
 
@@ -83,7 +83,9 @@ class MatchCounter final : private state::StateMachine::Listener {
   std::map<std::pair<std::string, std::string>, TopicScans> scans_;  // by topic and group
   std::deque<std::weak_ptr<Scan>> waiting_;
   std::unique_ptr<runtime::Timer> slice_timer_;
-  FilterBudget inline_budget_ = FilterBudget::for_request();  // shared by all calls of scan()
+  // Limits the filtering that all calls of scan() together do synchronously, until the budget is
+  // refilled at renew_budget_us_. Further work runs in the background.
+  FilterBudget inline_budget_ = FilterBudget::for_request();
   std::int64_t renew_budget_us_ = 0;
   Lifetime lifetime_;
 };

@@ -25,8 +25,8 @@ struct LiteConsumer {
   std::string group, name;
   auto operator<=>(const LiteConsumer&) const = default;
 };
-// A wildcard group consumes all lite topics of a topic. This value serves both as the LiteConsumer
-// name that its clients share and as the lite topic name in their subscriptions.
+// As the lite topic name in a subscription, this means all lite topics of the topic. The clients of
+// a group that subscribes this way count as one LiteConsumer, whose name is also this value.
 inline constexpr std::string_view kEveryLite = "*";
 
 class LiteEvents final : private LifecycleListener, private storage::CommitObserver {
@@ -57,14 +57,15 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   // messages or offsets. To find that lite topic again, the consumer's subscriptions are rescanned
   // once the consumer has nothing else to read.
   void left_out(const LiteConsumer& consumer) { consumers_[consumer].has_left_out = true; }
-  // Counts a delivery. If a pop has skipped a lite topic (left_out()), the subscriptions are
-  // rescanned after a fixed number of deliveries, so that busy lite topics cannot starve that one.
+  // Counts a delivery to the consumer. A lite topic that a pop had to skip (see left_out()) is
+  // tried again after a fixed number of deliveries, so that busy lite topics cannot starve it.
   void count_delivery(const LiteConsumer& consumer);
 
-  // Rescans all of the consumer's subscriptions, after they or an offset have changed.
+  // Makes take() search all of the consumer's subscribed lite topics for unconsumed messages again.
+  // Needed after its subscriptions or its group's offsets have changed.
   void look_everywhere(const LiteConsumer& consumer);
   void forget(const LiteConsumer& consumer) { consumers_.erase(consumer); }
-  // The number of lite topics that are listed for reading, summed over all consumers.
+  // The number of lite topics that are waiting to be returned by take(), over all consumers.
   std::size_t size() const;
 
  private:
@@ -72,11 +73,13 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   void on_leading(Term /*term*/) override { consumers_.clear(); }
   struct Queues {
     std::deque<std::string> order;
-    StringSet names;           // the elements of `order`
-    std::string looked_up_to;  // the last lite topic that was scanned
+    StringSet names;  // the elements of `order`
+    // The search of the subscriptions for unconsumed messages resumes after this lite topic.
+    std::string looked_up_to;
     bool looked_everywhere = false;
     bool has_left_out = false;
-    int deliveries = 0;               // the number of deliveries since has_left_out was set
+    // Counts this consumer's deliveries since a pop had to skip a lite topic; see left_out().
+    int deliveries = 0;
     std::uint64_t last_delivery = 0;  // the value of deliveries_ at this consumer's last delivery
 
     void restart_scan() {

@@ -20,7 +20,8 @@ constexpr std::chrono::seconds kSilencePeriod{10};
 using protocol::LiteAction;
 using protocol::ResponseCode;
 
-// The offset at which the group continues, or nullopt to keep its current offset.
+// Converts the start point that a subscriber asks for into an offset in the lite topic `queue`.
+// Returns nullopt if the consumer group should keep its current offset.
 std::optional<QueueOffset> begin_at(const MessagingContext& context, std::string_view queue,
                                     const protocol::LiteOffset& wanted) {
   const auto* const lite = context.storage.state().lites().find_queue(queue);
@@ -57,8 +58,8 @@ std::size_t subscriptions_touched(const MessagingContext& context,
   return count;
 }
 
-// Limits the work and memory that a request causes. Its size in bytes is no bound, because a short
-// entry can affect many subscriptions and can be repeated.
+// Rejects a request that would take too much work or memory. Limiting its size in bytes would not
+// be enough, because each short entry can affect many subscriptions.
 Verdict check_size(const MessagingContext& context,
                    const std::vector<protocol::LiteSubscription>& wanted) {
   constexpr std::size_t kEntriesMax = 1000, kNameBytesMax = 512;
@@ -83,7 +84,8 @@ Verdict check_size(const MessagingContext& context,
 
 }  // namespace
 
-// The effects of one request. Clients that lose a lite topic are notified after the commit.
+// The changes that one subscription request will make. `losses` lists the clients whose lite topic
+// another client takes over; they are notified once the changes are committed.
 struct LiteSubscribing::Plan {
   std::string_view user;
   struct Loss {

@@ -43,9 +43,9 @@ std::optional<LogPosition> LiteLeases::needed_before(LogPosition limit) const {
   return std::ranges::min(leases, {}, &Lease::not_before).not_before;
 }
 
-// A light message queue holds messages of several topics, and a message's topic is known only after
-// relocate_in() has read the record. Messages that relocate_in() has not tried to read are ignored
-// here. Otherwise one busy queue would keep the messages of every topic from expiring.
+// Whether popped, unacknowledged messages keep `topic` from expiring up to `limit`. A light message
+// queue mixes topics, so its messages count only once relocate_in() has tried to read their topic
+// from the log. If they all counted, one busy queue would block the expiry of every topic.
 bool LiteLeases::needs_before(std::string_view topic, LogPosition limit) const {
   return std::ranges::any_of(maybe_before(topic, limit), [&](const Lease& lease) {
     return protocol::is_lite_queue(lease.of.topic) ||
@@ -75,8 +75,8 @@ void LiteLeases::go_on_later(Round round) {
 }
 
 void LiteLeases::go_on(Round round) {
-  // Records of a lite topic point to earlier ones. Finding a message follows at most 64 such
-  // pointers, and each record on the way might have to be loaded from the disk or the bucket.
+  // Limits the reads from disk or bucket for one message. A lite topic's records are linked
+  // backward, and reaching a message follows up to 64 links, each of which might need a read.
   constexpr int kFetchesMax = 128;
   if (round.left.empty() || !context_.storage.leading()) return round.done();
   const Lease next = round.left.back();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Knows which messages have been taken by POP for a day without being acknowledged. The log does
-// not say when a message was first taken, so each leader counts from its own first pop of a queue.
-// Leader only, log shard only.
+// Tracks which messages are still unacknowledged a day after they were first popped. The log does
+// not record that first time, so a new leader starts counting when it first serves a pop from the
+// queue. Leader only, log shard only.
 #pragma once
 
 #include <chrono>
@@ -22,8 +22,8 @@ class PopAges {
   // where moving an old message to a retry topic would break the order.
   void forget(const state::QueueKey& of) { marks_.erase(of); }
   void clear() { marks_.clear(); }
-  // Each queue has one start time, for all messages popped up to that time. Where those are all
-  // acknowledged, this sets the start time to `now_us`, to cover the messages popped since.
+  // Ages are tracked for one batch per queue: the messages popped before a recorded time. For each
+  // queue whose batch is fully acknowledged, starts a new one with all messages popped by `now_us`.
   void follow(const state::PopTable& windows, std::int64_t now_us);
 
   // Unacknowledged messages below the returned offset were first popped at least kAgeMax ago.

@@ -24,7 +24,8 @@ namespace gantry::broker {
 
 class StaleLeaseMover final : public RetentionHold {
  public:
-  // An unacknowledged message is moved once its group is this many messages past it.
+  // An unacknowledged message is moved to a retry topic once its consumer group has popped this
+  // many later messages from the same queue.
   static constexpr std::int64_t kSpanMax = 1'000'000;
 
   StaleLeaseMover(MessagingContext& context, PopService& pops, LeaseRelocator& relocator);
@@ -32,7 +33,8 @@ class StaleLeaseMover final : public RetentionHold {
   std::string_view needs() const override { return "unacknowledged POP messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
-  // Moves the messages that are about to expire. `done` receives whether all were moved.
+  // Moves the topic's popped, unacknowledged messages below start.offsets to retry topics, so that
+  // they survive when that range expires. `done` receives whether all were moved.
   void move_before(const std::string& topic, const state::TopicStart& start,
                    std::move_only_function<void(bool)> done);
 

@@ -52,7 +52,8 @@ std::int64_t CreationQuota::created_by(std::string_view user, const protocol::Qu
   return count;
 }
 
-// Counts the names under the quota's prefix, and stops once the limit is exceeded.
+// For a quota named "PREFIX*", counts the topics or groups whose names start with PREFIX. Stops
+// counting once the quota's limit is exceeded.
 std::int64_t CreationQuota::named_like(const protocol::Quota& quota,
                                        std::span<const std::string> more) const {
   const std::string_view prefix = std::string_view(quota.name).substr(0, quota.name.size() - 1);
@@ -103,8 +104,8 @@ Verdict CreationQuota::check(std::string_view user, QuotaKind kind,
                              ->refusal(protocol::ResponseCode::kNoPermission, limit));
 }
 
-// set_creator() is proposed even with an empty user. It then changes nothing, but its callback
-// signals that the new topics or groups are committed and can leave pending_.
+// Counts new topics or groups against their quotas, in pending_, until they are committed. The
+// set_creator() callback signals that commit, so it is proposed even if there is no user to record.
 void CreationQuota::note(std::string_view user, QuotaKind kind,
                          std::span<const std::string> names) {
   Pending created{

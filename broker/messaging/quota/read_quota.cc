@@ -23,8 +23,8 @@ std::int32_t lowered_to(double balance, std::int32_t most) {
   return static_cast<std::int32_t>(std::clamp(balance, 1.0, static_cast<double>(most)));
 }
 
-// Returns the two keys under which a consumer's rank among those waiting for tokens is stored: one
-// for the queue being read, and one for this consumer of that queue.
+// Returns two keys into places_, which remembers the order in which throttled consumers are served.
+// The group's consumers of the queue share the first key; the second is this consumer's own.
 std::pair<std::uint64_t, std::uint64_t> place_keys(const ReadQuota::Line& line,
                                                    ReadQuota::Reader reader) {
   const std::uint64_t of_queue = hashed_key(line.account->number(), line.is_cold, reader.queue);
@@ -151,9 +151,9 @@ void ReadQuota::wait(const Line& line, Waiter waiter) {
   }
 }
 
-// Resumes the first waiting request if the quota allows it. A consumer could starve if it never has
-// a request waiting when tokens arrive. So after each request served with tokens, one consumer that
-// was skipped this way is allowed to read a message without tokens.
+// Resumes the first waiting request if the quota has tokens. A consumer whose requests always time
+// out just before its turn would starve. So after each request served with tokens, one consumer
+// that has missed its turn is allowed to read even if no tokens are left.
 bool ReadQuota::serve_next(const Line& line) {
   const auto found = lines_.find(line);
   if (found == lines_.end()) return false;
@@ -174,8 +174,8 @@ bool ReadQuota::serve_next(const Line& line) {
   return true;
 }
 
-// Iterates over a copy of the keys, because resuming a request can change lines_: the request may
-// wait for another account, or its response may end a session.
+// Iterates over a copy of the keys, because resuming a request can change lines_: the request might
+// start to wait for another quota, or end its session and so remove other waiting requests.
 void ReadQuota::serve_lines() {
   std::vector<Line> lines;
   for (const auto& entry : lines_) lines.push_back(entry.first);

@@ -42,7 +42,8 @@ class ReadQuota final : private LifecycleListener {
     // The most that the request may read. Both limits are at least 1.
     std::int32_t messages = INT32_MAX, bytes = INT32_MAX;
     std::optional<Line> line, cold_line;
-    // True for a light message queue. The topics that its messages were sent to are charged too.
+    // True when reading a light message queue. Each message then also counts against the quota of
+    // its source: the topic to which it was sent.
     bool has_sources = false;
 
     // Returns the quota for which a request that has found messages must wait, or null if it need
@@ -70,17 +71,19 @@ class ReadQuota final : private LifecycleListener {
 
   Allowance allowance(const QuotaTicket& ticket, std::string_view user, std::string_view topic,
                       std::string_view group);
-  // Applies the quotas of the topics of `records`, which were read from a light message queue.
-  // Returns true if that lowered `allowance`; the caller must then repeat the read.
+  // `records` come from a light message queue. Lowers `allowance` to fit the quotas of the topics
+  // to which they were sent. Returns true if it did; the caller must then read again with less.
   bool limit_by_sources(const QuotaTicket& ticket, std::string_view records, Allowance& allowance);
   void charge(const Allowance& allowance, std::int64_t messages, std::string_view records,
               bool is_cold);
 
-  // Reserves memory for a waiter. If too many wait, counts a rejection and returns null.
+  // Reserves memory for a request that must wait for tokens. Returns null if too many requests are
+  // waiting already. Counts the request as delayed or rejected in the quota's statistics.
   memory::Pool::Claim claim(const Line& line, std::size_t bytes);
   void wait(const Line& line, Waiter waiter);
-  // Gives the reader a rank among the consumers waiting for tokens, without queuing a request.
-  // Returns true if a later consumer has overtaken it and it is now allowed to read without tokens.
+  // Reserves the reader's turn among the consumers waiting for tokens, without queuing a request.
+  // Returns true if that turn has already passed and the reader is allowed to make up for it now,
+  // even if the quota has no tokens.
   bool is_due(const Line& line, Reader reader);
 
   // Maps each group that a quota has recently delayed to a label of that quota, such as "topic

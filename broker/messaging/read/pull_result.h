@@ -37,8 +37,9 @@ struct PullResult {
   bool lagging = false;       // the records are too old to be in memory
   bool is_offloaded = false;  // the read went to the bucket, not the local CommitLog
   bool has_finished_block = false;
-  std::size_t offloaded_block_bytes = 0;  // the size of the last block read
-  std::int64_t oldest_store_ms = 0;       // the store time of the first message
+  // The size of the last block (a run of one queue's records in a segment) that this read used.
+  std::size_t offloaded_block_bytes = 0;
+  std::int64_t oldest_store_ms = 0;  // the store time of the first message
 
   // If set, the read returned no messages because this data is not in memory. The caller must fetch
   // it and then read again from `next_begin`.

@@ -22,9 +22,11 @@ constexpr Logger kLog("pull");
 // A pull first reads a small batch of consume queue entries. If it needs more, its filter evidently
 // skips many entries, so further batches are larger.
 constexpr std::size_t kEntriesAtFirst = 64, kEntriesPerRead = 256;
-// Records are prefetched this many entries ahead, because they lie far apart in the CommitLog.
+// While one consume queue entry is processed, the record this many entries ahead is loaded into the
+// CPU cache. A queue's records lie too far apart for the CPU to prefetch them itself.
 constexpr std::size_t kEntriesAhead = 4;
-// When a record must be fetched from disk, the records for kRequestsAhead pulls are read with it.
+// A disk read also loads the records for the consumer's next pulls, up to kRequestsAhead pulls in
+// all. It looks at up to kEntriesToPlan consume queue entries to find them.
 constexpr std::size_t kRequestsAhead = 8, kEntriesToPlan = 1024;
 constexpr std::size_t kReservedBytesMax = 512 << 10;
 
@@ -101,8 +103,8 @@ PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, R
   }
   if (offset <= result.max) return result;
   if (context_.storage.leading() && (stored != nullptr || offset > table.first_light_offset())) {
-    // An older Gantry release deleted this queue and restarted its offsets at 0. Rewind the
-    // consumer.
+    // The offset is past the end because an older Gantry release deleted this queue and recreated
+    // it from offset 0. Rewind the consumer, which would otherwise miss the new messages.
     result.next_begin = result.min;
   } else {
     // The queue was deleted, or this follower lags. The consumer keeps its offset.
@@ -192,7 +194,9 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
     result.offloaded_block_bytes = next->piece.record_bytes;
     budget.spend_ns(kLookNs);
     tier::StoredRecord stored = next->record;
-    if (!stored.block) result.has_finished_block = true;  // a skipped block counts as finished
+    // A null block means that records were skipped, for example because no tag in them matched.
+    // Report that like a block read to its end, so that read-ahead moves on.
+    if (!stored.block) result.has_finished_block = true;
     is_full = !stored.block && budget.is_spent();
     for (; stored.block && !is_full && stored.index < stored.block->entries.size();
          ++stored.index) {

@@ -22,9 +22,9 @@ constexpr int kDeliveriesPerRun = 512;
 constexpr milliseconds kRetryAfter{200};
 constexpr std::size_t kRelocationsAtOnce = 64;
 
-// Converts a delayed message's properties into those of a timer with TIMER_OUT_MS = `out_ms`.
-// Removes any earlier delivery time or recall key. If the result is too long, also removes the
-// region, cluster and trace properties.
+// Converts a delayed message's properties into those of a timer with TIMER_OUT_MS = `out_ms`,
+// replacing any delivery time or recall key that they already contain. If the result exceeds the
+// size limit for properties, drops the region, cluster and trace properties.
 std::string as_timer(std::string_view stored, std::int64_t out_ms) {
   namespace property = protocol::property;
   auto properties = protocol::Properties::parse(stored);
@@ -55,10 +55,10 @@ Scheduler::Source::Next DelayLevel::begin() {
   return kAtOnce;
 }
 
-// A level's next offset to deliver can exceed the end of its queue if the log has lost its newest
-// records, or if an earlier release imported such an offset from Apache RocketMQ. In the second
-// case, no message sent after the import has been delivered, so delivery resumes at the first of
-// those messages.
+// Rewinds the next offset to deliver if it lies past the end of this delay level's queue. That
+// happens if the log has lost its newest records, or if an earlier release imported a bad offset
+// from Apache RocketMQ. A bad import has blocked all deliveries since, so after an import this
+// rewinds to the first message stored after it; otherwise, to the end of the queue.
 void DelayLevel::correct_offset_beyond_end() {
   index::ConsumeQueue* const waiting = queue();
   const QueueOffset end = waiting == nullptr ? QueueOffset(0) : waiting->max();
@@ -93,12 +93,14 @@ void DelayLevel::propose_correction() {
 // writes no record, so the new offset must be proposed separately.
 void DelayLevel::save_progress() {
   if (!std::exchange(has_skipped_, false)) return;
-  // If this fails, the next delivery saves the offset, or the next leader skips the same messages.
+  // A failure is harmless: the next delivery also saves the offset, and if the leader changes
+  // before that, the new one just skips the same messages again.
   context_.storage.proposals().set_delay_offset({level_, next_}, [](const Result<void>&) {});
 }
 
 void DelayLevel::on_message(const protocol::RecordView& record, std::int64_t deliver_ms) {
-  // If a run is already scheduled, it is for an earlier message, which must be delivered first.
+  // If delivery is already scheduled or waits for a disk read, an earlier message is pending. The
+  // new message is delivered after that one, and needs no wake-up of its own.
   if (!active() || armed() || fetching_) return;
   wake(due_in({record.position, record.store_timestamp_ms, deliver_ms}));
 }
@@ -115,7 +117,7 @@ milliseconds DelayLevel::due_in(const Stored& message) const {
 Scheduler::Source::Next DelayLevel::run() {
   if (correction_ == Correction::kNeeded) propose_correction();
   if (context_.storage.is_importing() || correction_ != Correction::kNone) return kRetryAfter;
-  // Importing an Apache RocketMQ store may have advanced the committed offset.
+  // Skip the messages that Apache RocketMQ had already delivered before its store was imported.
   next_ = std::max(next_, context_.storage.state().delays().next(level_));
   std::optional<Wait> wait;
   for (int i = 0; i < kDeliveriesPerRun && !wait; ++i) wait = deliver_head();
@@ -251,7 +253,8 @@ void DelayLevel::relocate(LogPosition limit, std::move_only_function<void()> don
       }));
 }
 
-// One record both advances this level and creates the timer. Returns false if the append fails.
+// Stores the delayed message again as a timer. The same record advances this delay level's offset,
+// so a crash cannot leave both copies pending. Returns false if the append fails.
 bool DelayLevel::make_timer(const index::QueueEntry& entry, std::string_view bytes) {
   const auto stored = protocol::decode_record(bytes);
   const auto target = stored ? storage::real_target(stored->properties) : std::nullopt;

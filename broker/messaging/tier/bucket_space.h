@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tracks whether the bucket is full. Servers report that in many ways, so a bucket counts as full
-// while it serves reads and rejects writes. Plain value.
+// Tracks whether the bucket is full. Object stores have no common error code for that, so a bucket
+// counts as full while it serves reads but rejects writes. Does no I/O.
 #pragma once
 
 namespace gantry::broker {
@@ -10,7 +10,8 @@ class BucketSpace {
   bool is_full() const { return refusals_ >= 2; }
   // True from when the bucket fills up until all expired messages have been removed.
   bool is_reclaiming() const { return is_reclaiming_; }
-  // False after the full bucket has rejected a rewritten segment, until allow_rewrites() is called.
+  // Whether to try uploading a copy of a segment without its expired messages. Once such an upload
+  // has failed, this is false until the bucket has room or allow_rewrites() is called.
   bool may_rewrite() const { return may_rewrite_ || !is_full(); }
 
   void note_refusal() {

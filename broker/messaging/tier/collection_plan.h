@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses the segments to examine for expired messages, so that the others are not read again. The
-// leader uses a new plan in each term. Log shard only.
+// Tracks which segments in the bucket might hold expired messages, so that garbage collection need
+// not read all segments each time. The leader starts afresh in each term. Log shard only.
 #pragma once
 
 #include <memory>
@@ -13,16 +13,16 @@ namespace gantry::broker {
 
 class CollectionPlan {
  public:
-  // Adds a segment to the plan if it is new, was passed to retry_later(), or covers a log range in
-  // which a topic's messages have expired since the last call. Also adds the segments known to
-  // contain expired messages since `dirty_before_ms` or earlier.
+  // Schedules a segment for examination if it is new, was passed to retry_later(), or covers a log
+  // range in which messages have expired since the last call. Also schedules each segment in which
+  // expired messages were found, but left in place, at or before the time `dirty_before_ms`.
   void update(const state::StateMachine& state, std::int64_t dirty_before_ms);
   // Removes the next segment from the plan. Returns null if there is none.
   const state::Segment* take(const state::TierTable& tier);
   void retry_later(LogPosition from) { failed_.insert(from); }
   bool has_failures() const { return !failed_.empty(); }
-  // Returns the position from which each topic's messages are kept, as of the last update(). That
-  // is recent enough for every segment in the plan.
+  // Returns, for each topic, the log position below which its messages had expired at the last
+  // update(). If more have expired since, the next update() adds their segments to the plan again.
   std::shared_ptr<const tier::RetainedTopics> retained() const { return retained_; }
 
  private:

@@ -10,15 +10,16 @@
 
 namespace gantry::broker {
 
-// Where the next upload starts. It lies before the local log if the oldest files are lost.
+// Returns the log position at which the next upload to the bucket starts. It is below log().begin()
+// if log files were lost before they were uploaded.
 LogPosition upload_start(storage::StoreView& storage);
-// Recreates log files that were lost before their upload, and starts their repair. Leader only;
-// blocks.
+// Replaces log files that were lost before their upload with files of zeros, and reports them as
+// corrupt so that the log repair refills them. Blocks on disk I/O. Leader only.
 Result<void> recreate_lost_files(storage::StoreView& storage);
 // Whether the next upload must wait for a repair, or for an operator to accept a loss.
 bool upload_awaits_repair(storage::StoreView& storage);
-// Reports the corruption that an upload has found, so that it is repaired. `seen_at` is the end of
-// the log when the upload was planned.
+// Requests a repair of the corruption that an upload has found. `seen_at` is the end of the log
+// when the upload was planned. A topic recreated since then has new queues, which are left alone.
 void report_damage(storage::StoreView& storage, const tier::FoundDamage& damage,
                    LogPosition seen_at);
 // Describes the known corruption for the operator. Empty if there is none.

@@ -15,14 +15,17 @@ state::TierSettings tier_settings_of(const config::BrokerConfig& config);
 
 class SharedSettings {
  public:
-  // Returns nullopt if the member is unreachable, or runs an earlier release.
+  // Returns a voter's configured settings, or nullopt if it is unreachable or its release is too
+  // old to report them.
   using AskVoter = std::function<std::optional<state::TierSettings>(const raft::MemberId&)>;
   SharedSettings(MessagingContext& context, AskVoter ask)
       : context_(context), ask_(std::move(ask)) {}
 
-  // Returns nullopt if a voter's settings are unknown. Nothing may be deleted then.
+  // Returns the largest value of each setting among all voters. Returns nullopt if a voter's
+  // settings are unknown; the caller must then delete nothing from the bucket.
   std::optional<state::TierSettings> effective() const;
-  // Proposes the effective settings if they have changed. Does nothing on a follower.
+  // Writes the result of effective() to the log if it differs from the replicated settings. Does
+  // nothing on a follower.
   void replicate();
 
  private:

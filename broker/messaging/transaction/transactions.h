@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Transactional messages: outcomes from producers, checks, and compatibility with Apache RocketMQ
-// at shutdown. MessageSender stores the half messages, and the replicated state records which
-// transactions are open. Log shard only.
+// Handles producers' commits and rollbacks, and sends transaction checks. At shutdown, it writes
+// the records that Apache RocketMQ would need to take over the open transactions. MessageSender
+// stores the half messages, and the replicated state tracks which are open. Log shard only.
 #pragma once
 
 #include <functional>
