@@ -32,8 +32,9 @@ using Congested = std::function<bool()>;
 template <class Held>
 class BacklogScheduler {
  public:
-  // The bounds of a time slice for serving consumers. A slice that waited N us for other work runs
-  // for N us, so consumers catch up even while producers keep the shard busy.
+  // The shortest and longest time slice for serving consumers. Within these bounds, a slice lasts
+  // as long as other work has delayed it, so consumers catch up even while producers keep the shard
+  // busy.
   static constexpr std::int64_t kSliceUsMin = 250, kSliceUsMax = 5000;
   static constexpr std::size_t kPerSessionMax = 256;
   static constexpr std::size_t kBytesMax = 2U << 20;
@@ -42,8 +43,9 @@ class BacklogScheduler {
                    std::function<bool(const Held&)> must_wait, std::function<void(Held)> run)
       : loop_(loop), clock_(clock), must_wait_(std::move(must_wait)), run_(std::move(run)) {}
 
-  // Queues a request. If a limit is reached, the session's oldest request runs at once to make
-  // room. If memory is still short, `held` runs at once too.
+  // Queues `held`. If its session has kPerSessionMax queued requests or the memory budget is used
+  // up, the session's oldest request is served at once to make room. If `held` still does not fit,
+  // it is served at once too.
   void add(Held held);
   void take_all(std::vector<Held>& out);
   void drop_session(SessionId session) { lines_.erase(session); }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serializes JSON for a response. Strings from other processes may not be UTF-8, for which a plain
-// dump() throws.
+// Serializes JSON for a response, replacing invalid UTF-8. Strings from other processes can contain
+// such bytes, which would make a plain dump() throw.
 #pragma once
 
 #include <nlohmann/json.hpp>

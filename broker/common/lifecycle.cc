@@ -40,9 +40,9 @@ void Lifecycle::session_ended(SessionId session) {
   notify(reverse(stages_), &Listener::on_session_ended, session);
 }
 
-// Notifies kReplication first and kFrontend last, because the front end announces the broker's new
-// role. The stages in between stop their work when leadership ends, so they are notified in reverse
-// order, as at shutdown.
+// Tells the services, stage by stage, that this member is now a follower. Replication is told
+// first, and the front end last because it announces the new role. The other stages react by
+// stopping their work, so they are told in reverse order, as at shutdown.
 void Lifecycle::on_following() {
   const std::span all(stages_);
   notify(all.first(1), &Listener::on_following);

@@ -39,8 +39,9 @@ void answered(Services& services, Exchange& exchange) {
   exchange.reply(Handle(services, exchange));
 }
 
-// typed() adapts a handler that takes a parsed header, and rejects a request that lacks a required
-// field. The handler either responds itself or returns its response.
+// Deduces a handler's header type for typed() below. typed() parses that header, rejects the
+// request if parsing fails, and otherwise calls the handler. The handler either responds itself or
+// returns its response.
 template <auto Handle>
 struct HeaderOf;
 template <class Services, class Header, class Answer,

@@ -108,14 +108,15 @@ class StateMachine {
   // old log file can be deleted.
   StepResult apply_timer_move(LogPosition record_end, LogPosition position);
 
-  // Records a message in its lite topic or light message queue. Call it only for a newly applied
-  // record, after any apply_delay_step() or apply_timer_step() for that record. The message is
-  // ignored if the feature level is too low, or if its lite topic is not in a topic of type LITE.
+  // Adds a message to its lite topic or light message queue. This function does not detect replays,
+  // so call it only the first time that a record is applied, and after any apply_delay_step() or
+  // apply_timer_step() for it. The message is ignored if the feature level is too low, or if its
+  // lite topic's parent is not of type LITE.
   void apply_lite(LogPosition record_end, const LiteMessage& message);
 
-  // Opens the transaction of a half message. Below the feature level kTransactionsLevel it returns
-  // kDuplicate instead: such a message was written by Apache RocketMQ, and its transaction is
-  // opened when RocketMQ's metadata is imported.
+  // Opens the transaction of a half message. Below the feature level kTransactionsLevel, only
+  // Apache RocketMQ can have written the message, and the import of RocketMQ's metadata opens the
+  // transaction. This call then opens nothing and returns kDuplicate.
   StepResult apply_half(LogPosition record_end, OpenTransaction half);
   // Applies a record that ends the transaction of the half message at `half`.
   StepResult apply_transaction_end(LogPosition record_end, LogPosition half);
@@ -136,8 +137,9 @@ class StateMachine {
   // that the snapshot lies at a record boundary as late as possible.
   void advance(LogPosition end);
 
-  // Rewinds applied() when the log turns out to end before it, so that new records at those
-  // positions are applied. The tables are kept, but epochs from `end` on are removed.
+  // Moves applied() back to `end` when the log turns out to end there. Otherwise new records below
+  // the old applied() would be ignored as replays. The tables are not rolled back, but the epochs
+  // and segments beyond `end` are removed.
   void restart_at(LogPosition end);
 
   const TopicTable& topics() const { return topics_; }
@@ -158,7 +160,7 @@ class StateMachine {
   const TierTable& tier() const { return tier_; }
   const ClockSteps& clock_steps() const { return clock_steps_; }
   const EpochTable& epochs() const { return epochs_; }
-  // The newest membership record. It has no members if the log holds none.
+  // The newest applied membership record, or an entry without members if there is no such record.
   const raft::MembershipLog::Entry& membership() const { return membership_; }
   LogPosition trim_position() const { return trim_; }
   // Returns the position before which no message is retained, in the log or in object storage.
@@ -171,7 +173,7 @@ class StateMachine {
   // The log position at which the latest import of Apache RocketMQ's metadata finished, or 0. It is
   // recorded only from the feature level kTransactionsLevel on.
   LogPosition last_import() const { return last_import_; }
-  // Every record that ends at or before this position is in the tables.
+  // Every record that ends at or before this position has been applied.
   LogPosition applied() const { return applied_; }
 
   // The hash of this member's tables, taken when the leader last asked the members to compare their

@@ -31,8 +31,9 @@ class Storage final : public StoreView {
   // Locks the data directory, opens the files and recovers. It blocks. Call it on the shard, or
   // before the shard starts.
   Result<void> open();
-  // Starts the replica. A single broker leads as soon as its first record is committed.
-  // `store_host` is the broker address in new records. `transport` must outlive this object.
+  // Starts Raft. A broker without peers leads as soon as the first record of its term is committed.
+  // `store_host` is the broker address to write into new records. `transport` must outlive this
+  // object.
   Result<void> start(const protocol::RecordHost& store_host, replog::PeerTransport& transport);
   // Flushes everything, and leaves the directory in a state that Apache RocketMQ recognizes as a
   // clean shutdown.

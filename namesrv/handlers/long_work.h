@@ -25,8 +25,8 @@ class LongWork {
   // Returns true if a task that holds `bytes` fits into the memory budget. Call it on the shard.
   virtual bool has_capacity_for(std::size_t bytes) const = 0;
   // Runs `work` on the background thread and then `done` on the shard. Tasks run in the order of
-  // submission. `bytes` is the memory that both callbacks hold; they may be destroyed on the
-  // background thread. Call this on the shard, and only if has_capacity_for(bytes).
+  // submission. Both callbacks must be safe to destroy on the background thread; `bytes` is the
+  // memory that they hold together. Call this on the shard, and only if has_capacity_for(bytes).
   virtual void run(std::size_t bytes, Task work, Part done) = 0;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells the preStop hook of the broker's container whether to proceed or wait (shutdown_rules.h).
-// The sidecar outlives the broker. Thread-safe.
+// Tells the preStop hook of the broker's container whether the broker can stop now or must wait
+// (shutdown_rules.h). It runs in the sidecar, which stops after the broker. Thread-safe.
 #pragma once
 
 #include <chrono>

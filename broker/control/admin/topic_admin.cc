@@ -195,8 +195,8 @@ void put_topics(HandlerContext& context, std::string_view user, std::vector<Topi
     const std::string name = change.config.topic_name;
     if (const auto queue = resolve_queue(context, name); queue && queue->is_linked()) {
       const bool is_restricted = (queue->config.perm & ~change.config.perm) != 0;
-      // This kind of queue has no settings of its own. A request that removes no permission and
-      // changes no attribute succeeds without effect.
+      // A lite topic or light message queue has no settings of its own. A request that would remove
+      // a permission or set an attribute is rejected; any other succeeds without effect.
       if (!is_restricted && change.attributes.empty()) continue;
       return done(refuse(ResponseCode::kInvalidParameter, Cause::kBadSettings,
                          fmt::format("{} has no settings of its own", name)));
@@ -248,15 +248,16 @@ void delete_topics(HandlerContext& context, std::vector<std::string> topics, Whe
     add_retry_topics(context, topic, names);
     context.stats.dropped_with_topic += context.storage.state().pops().leases_of({}, topic);
   }
-  // One command holds a limited number of names. Retry topics are deleted first and the requested
-  // topics last, so that a tool can repeat a request that failed halfway.
+  // Split a long list into several commands, starting at its end, where the retry topics are. If
+  // the request fails halfway, the requested topics then still exist, and a tool can repeat it.
   constexpr std::ptrdiff_t kPerCommand = 200;
   while (std::ssize(names) >= kPerCommand + std::ssize(topics)) {
     context.storage.proposals().delete_topics({names.end() - kPerCommand, names.end()}, {});
     names.erase(names.end() - kPerCommand, names.end());
   }
-  // The response waits for registrations in flight, because tools next delete the route at the
-  // NameServers. A late registration that still lists the topic would restore the route for good.
+  // Respond only after this broker's in-flight NameServer registrations have finished. The tool's
+  // next step is to delete the topic's route at the NameServers, and a registration arriving after
+  // that would restore the route permanently.
   context.storage.proposals().delete_topics(
       std::move(names),
       when_applied([&context, failure, done = std::move(done)](Verdict verdict) mutable {

@@ -16,9 +16,10 @@ namespace {
 
 constexpr int kInFlightMax = 8;
 constexpr std::size_t kTextBytesMax = 4096;
-// Queries time out quickly, because a stalled member delays later requests and this broker's
-// shutdown. Changes get more time than the target member itself allows for them, because a tool
-// would repeat a change that timed out here while it was still running.
+// Timeouts for HTTP requests that are relayed to another member. The one for queries is short,
+// because waiting for a stalled member delays later requests and this broker's shutdown. The one
+// for changes exceeds the other member's own timeout; otherwise a tool might be told of a failure
+// and repeat a change that is still running.
 constexpr std::chrono::milliseconds kQuestionTimeout{2000}, kChangeTimeout{12000};
 
 struct Route {

@@ -70,8 +70,8 @@ RaftPeers::~RaftPeers() {
 Result<void> RaftPeers::listen(const std::string& client_address, std::uint16_t http_port) {
   client_address_ = client_address;
   http_port_ = http_port;
-  // raftInitialMembers is checked only if the store is empty, because only then is it used to form
-  // a broker set. An existing set may briefly have two or four members.
+  // Validate raftInitialMembers only if the store is empty, because only then can the list form a
+  // new broker set. The check rejects two or four members, which an existing set can briefly have.
   if (!config_.raft_initial_members.empty() && storage_.log().end().v == 0) {
     GANTRY_TRY(raft_transport::check_initial_members(config_.raft_initial_members));
   }
@@ -144,7 +144,8 @@ Result<void> RaftPeers::open() {
   return {};
 }
 
-// `port` may be 0 until the Raft port is open.
+// Computes the Raft and HTTP addresses that this member advertises. `port` is the Raft port; it can
+// be 0 while that port is not open.
 Result<void> RaftPeers::set_address(std::uint16_t port) {
   std::string host = config_.broker_ip1;
   raft_address_ = net::HostPort{host, port}.text();
@@ -159,9 +160,9 @@ Result<void> RaftPeers::set_address(std::uint16_t port) {
 }
 
 Result<void> RaftPeers::start() {
-  // The Raft port may be needed although listen() left it closed: replaying the log may have added
-  // members. Also, members that were removed by force after a loss of quorum must be able to
-  // connect and learn of their removal.
+  // listen() leaves the Raft port closed for a broker without peers. Open it now if replaying the
+  // log has added members, or if members were removed by force after a loss of quorum: those must
+  // be able to connect to learn of their removal.
   const raft::Membership& membership = storage_.replica().core().membership();
   if (membership.members.size() != 1 || !membership.recoveries.empty()) GANTRY_TRY(open());
   started_ = true;
@@ -219,7 +220,8 @@ void RaftPeers::invite(const std::string& address) {
 }
 
 void RaftPeers::formed(const raft::Membership& membership) {
-  if (storage_.replica().formed()) return;  // a leader reached this member first
+  // This member might already have received the membership from a leader.
+  if (storage_.replica().formed()) return;
   if (const auto done = storage_.replica().form(membership); !done) {
     kLog.error("the broker set cannot be formed: {}", done.error().message);
   }
@@ -241,10 +243,9 @@ void RaftPeers::log_given_up(const raft::Membership& newer) const {
       newer.recoveries.back().id, fmt::join(voters, ", "), storage_.log().end().v);
 }
 
-// Tells the Raft core which broker set each connected peer claims to be in; the core otherwise
-// ignores non-members. Anyone could connect and make such a claim. Without the Raft secret, a
-// joining broker therefore trusts only the peers that it has dialled (raftInitialMembers) and the
-// members of their set.
+// Tells the Raft core which broker set each connected peer claims to be in, and whether to trust
+// the claim, since anyone could connect. A peer is trusted if it has proved that it knows the Raft
+// secret. A broker that is in no set yet also trusts the peers that it has dialled itself.
 void RaftPeers::introduce_peers() {
   const bool joining = !storage_.replica().formed();
   std::vector<raft::Introduction> introductions;

@@ -47,9 +47,9 @@ RemovalWatch::~RemovalWatch() { peers_.unwatch(this); }
 
 void RemovalWatch::look() {
   if (!removed_ || !context_.config.set_removed_store_aside) return;
-  // Rename the store only if the member was removed before this start. A member that has caught up
-  // or knows a leader was still in the set after starting; if removed, it exits and keeps its
-  // store.
+  // The store is renamed, to make way for an empty one, only if this member was removed from the
+  // set before the process started. Having caught up or knowing a leader shows that it was not. A
+  // member that is removed while running exits and leaves its store in place.
   const raft::Core& core = context_.storage.replica().core();
   if (core.has_caught_up() || !core.leader().empty()) return;
   const auto membership =

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rules for forwarding a request to a leader that remoting and gRPC have in common: where the
-// leader is, how often a request may be forwarded, and when it is too old for that. Each protocol
-// keeps its own queue of waiting requests, because their clients' timeouts and retries differ.
-// Log shard only.
+// Forwarding rules shared by remoting and gRPC: where the leader is, how many hops a request may
+// take, and when a request is too old to be forwarded. Each protocol keeps its own queue of waiting
+// requests, because their clients' timeouts and retries differ. Log shard only.
 #pragma once
 
 #include <chrono>
@@ -25,17 +24,20 @@ inline constexpr std::string_view kAfterStallRemark =
 
 class LeaderRoute {
  public:
-  // Leadership may move while a request is in flight. The limit prevents forwarding loops.
+  // How many times one request can be forwarded. It needs several hops if leadership moves while it
+  // is in flight; the limit prevents endless loops.
   static constexpr std::int32_t kHopsMax = 3;
 
-  // The stall detector uses system_clock(), because the timers of the loop follow that clock.
+  // stalls_ detects a stalled event loop by a timer that fires late, so it must read the same clock
+  // as the loop's timers: system_clock().
   LeaderRoute(runtime::Loop& loop, std::function<std::string()> address)
       : address_(std::move(address)), stalls_(loop, system_clock()) {}
 
   // The remoting address of this broker set's leader; empty if it is not known.
   std::string address() const { return address_(); }
-  // Returns true shortly after the event loop has stalled. Writes must then be rejected, not
-  // forwarded: their client may already have retried elsewhere and sent newer writes.
+  // Whether the event loop has just resumed from a stall. If so, reject writes instead of
+  // forwarding them: their client might have timed out and sent newer writes through another
+  // broker, so the old ones would be stored out of order.
   bool is_after_stall() const { return stalls_.is_after_stall(); }
 
  private:

@@ -19,11 +19,11 @@ constexpr std::chrono::milliseconds kPeriod{250};
 constexpr std::int64_t kAfterFarewellMs = 1000;
 // Messages are redelivered after this time if nothing shows that their consumer has received them.
 constexpr std::int64_t kUnconfirmedMaxUs = 120'000'000;
-// A call made at least this long after a response shows that the client was running when the
-// response arrived.
+// How long a response is assumed to take to reach the client. If the client makes another call
+// after that time, the broker concludes that the client was alive to receive the response.
 constexpr std::int64_t kArrivalUs = 500'000;
-// A client's deadline is assumed to end this much earlier than the broker's, because the client
-// started counting when it sent the request.
+// Subtracted from a call's deadline to estimate when the client gives up. The client's timeout
+// starts when it sends the call, but the broker's only when the call arrives.
 constexpr std::int64_t kDeadlineMarginUs = 250'000;
 
 std::string queue_of(const wire::ReceiveRequest& request) {
@@ -66,8 +66,8 @@ void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
       lifetime_.guard([this, send = std::move(call.on_answer), group, topic,
                        queue = queue_of(request), renews = request.auto_renew()](
                           Call& answered, wire::Code status, std::string frames) mutable {
-        // If the call was forwarded, the broker that the client is connected to renews the
-        // messages.
+        // Skip a call that another broker has forwarded (it has no stream), because that broker
+        // renews the invisible time of the messages.
         if (status == wire::OK && (answered.stream != nullptr || answered.is_cancelled())) {
           const std::int64_t now_us = service_.context.clock.steady_us();
           const auto batch =
@@ -107,8 +107,9 @@ void Leases::note_heard(const Call& call) {
              [&](const Batch& batch) { return call.began_us >= batch.began_us + kArrivalUs; });
 }
 
-// Sets was_client_running on the client's batches for which `is_proof` returns true. Only a call
-// made before a batch's deadline can show that the client read the batch in time.
+// Uses `call` as evidence that its client was alive to receive earlier batches of messages. A batch
+// is marked was_client_running if `is_proof` accepts it and `call` began before the batch's
+// ReceiveMessage deadline; after that deadline, the client would have discarded the response.
 void Leases::confirm_if(const Call& call, const std::function<bool(const Batch&)>& is_proof) {
   if (count_ == 0 || call.stream == nullptr) return;
   const auto found = holders_.find(call.caller.key());
@@ -186,8 +187,8 @@ void Leases::release(const Call& call, const std::string& group) {
   const std::string consumer = consumer_of(call.caller, group);
   while (consumers_.contains(consumer)) {
     const BatchPtr batch = consumers_.at(consumer).begin()->second;
-    // The leader does not renew the invisible time for a client that has left. Clearing `holder`
-    // omits the time of the client's last call from the request, so the leader skips that check.
+    // Without a holder, keep() does not ask the leader to check that the client is alive. This
+    // client is leaving, so the check could make the leader refuse the new invisible time.
     batch->holder = nullptr;
     keep(batch, kAfterFarewellMs);
     forget_all(*batch);
@@ -223,8 +224,9 @@ void Leases::renew_due() {
   if (count_ == 0) timer_.reset();
 }
 
-// If the client seems gone, renewal pauses, but the batch is remembered until its messages become
-// visible. The client might call again: a proxy could merely have closed its idle Telemetry stream.
+// Extends the invisible time of the batch's messages. If the client seems gone, the renewal is
+// skipped, but the batch is kept until its messages become visible: the client might be alive
+// behind a proxy that has merely closed its idle Telemetry stream.
 void Leases::renew(const BatchPtr& batch, std::int64_t now_us) {
   const config::BrokerConfig& config = service_.context.config;
   const std::int64_t invisible_ms =

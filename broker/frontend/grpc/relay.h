@@ -27,26 +27,28 @@ class Relay final : private net::ConnectionHandler {
 
   // Returns a route with at least one set, or null if the call was rejected or deferred.
   const Route* route_for(const CallPtr& call, const std::string& topic);
-  // Returns true if this broker leads `set` and the handler may continue. Otherwise the call was
-  // forwarded, deferred or rejected.
+  // Returns true if this broker leads `set` and the caller should serve `call` now. On false, this
+  // function has forwarded the call, queued it for a retry or rejected it.
   bool stays_here(const CallPtr& call, const std::string& topic, const std::string& set,
                   std::int32_t queue_id = -1);
-  // Serves the call again in a moment, or rejects it with `problem` if its deadline is too close.
+  // Retries `call` after a short pause. If the call's deadline is too close for that, rejects the
+  // call with `problem`.
   void again(const CallPtr& call, const Problem& problem);
   // For a few seconds, sends that may go to any broker set will avoid `set`.
   void avoid(const std::string& set);
   bool answers(const Route::Set& set) const;
   bool own_leader_answers() const;
 
-  // Calls that still wait at the former leader of this set move to the new one.
+  // After a short delay, closes the connections to this broker set's former leaders. The forwarded
+  // calls that they have not answered are then retried at the new leader.
   void on_leader_changed();
 
   // Handles a call that another broker has forwarded.
   void on_call(Exchange& exchange);
 
  private:
-  // The forwarded sends of one message group or lite topic that await a response. They all go to
-  // the same address, and so keep their order.
+  // Counts the forwarded, unanswered sends of one FIFO message group or lite topic. To preserve
+  // their order, a later send waits for them if it would go to another address or in another term.
   struct InFlight {
     std::string address;
     Term term;
@@ -54,7 +56,9 @@ class Relay final : private net::ConnectionHandler {
   };
 
   Term term_of(const std::string& set) const;
-  // `address` is the call's destination, or empty if the call would be served here.
+  // Returns true if `call` could overtake an earlier send of its FIFO message group or lite topic,
+  // and in that case passes it to again(). `address` is the call's destination, or empty for this
+  // broker.
   bool waits_for_earlier(const CallPtr& call, const std::string& set, std::string_view address);
   void on_forwarded(const CallPtr& call, const std::string& topic, const Route::Set& to,
                     Result<protocol::Command> answer);
@@ -81,7 +85,7 @@ class Relay final : private net::ConnectionHandler {
   StringMap<std::size_t> in_flight_bytes_;
   StringMap<std::int64_t> avoided_until_us_;  // keyed by broker set name
   std::unordered_map<net::ConnectionId, net::Connection*>
-      dialled_;  // outgoing connections on which a command has arrived
+      dialled_;  // for replying to commands that other brokers relay to gRPC clients
   Lifetime lifetime_;
   net::RemotingClient client_;
 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // GET /v1/leadership tells clients such as the sidecar whether this member leads. With
-// ?known=STATE&waitMillis=N it long-polls for a change. It is served from before recovery until the
-// HTTP server stops. A member claims leadership only while its event loop responds, because a
-// stalled leader may have been replaced without knowing.
+// ?known=STATE&waitMillis=N it long-polls for a change. The endpoint works even while the store is
+// not open. A member claims leadership only while its event loop responds, because a stalled leader
+// might have been replaced without knowing.
 #pragma once
 
 #include <cstddef>

@@ -67,7 +67,8 @@ std::size_t bytes_of(const protocol::Command& request) {
   return bytes;
 }
 
-// Assumes the worst case: more fields are added, and every header character must be escaped.
+// Whether the request stays within the maximum frame size when forwarded. The estimate leaves room
+// for the header fields that forwarding adds, and for JSON-escaping every header character.
 bool fits_into_a_frame(const protocol::Command& request) {
   constexpr std::size_t kAddedBytes = 4096, kEscapeBytes = 6;
   const std::size_t header = bytes_of(request) - request.body.size();
@@ -127,7 +128,8 @@ void LeaderForwarder::on_raft_changed() {
 }
 
 // After a delay, makes long-polling consumers reconnect, so that they reach the new leader. Other
-// clients are disconnected after a forwarded request, but these consumers rarely send one.
+// clients reconnect because this member closes a connection after forwarding its requests, but
+// these consumers rarely send a request that needs forwarding.
 void LeaderForwarder::move_consumers_later() {
   move_timer_.reset();
   if (context_.storage.raft().is_elected() || !leader_has_address()) return;
@@ -185,8 +187,8 @@ void LeaderForwarder::refuse_after_stall(const LateReply& late) {
   late.reply(ResponseCode::kServiceNotAvailable, Cause::kNoLeader, std::string(kAfterStallRemark));
 }
 
-// A request waits if this member is about to lead, is transferring leadership, or has just lost its
-// leader.
+// Whether a request can be queued here until a leader is ready. It can if the queue has room and
+// this member is about to lead, is transferring leadership, or has just lost its leader.
 bool LeaderForwarder::may_wait() const {
   if (waiting_.size() >= kWaitingMax || waiting_bytes_ >= kWaitingBytesMax) return false;
   const replog::RaftStatus status = context_.storage.raft();
@@ -221,7 +223,8 @@ void LeaderForwarder::wait(Waiting entry) {
   if (!sweep_timer_) sweep_timer_ = context_.loop.every(kWaitingSweepPeriod, [this] { sweep(); });
 }
 
-// Releases the waiting requests once this member accepts appends or knows another leader.
+// Serves the waiting requests if this member now accepts writes, or forwards them if another member
+// leads. Otherwise they keep waiting.
 void LeaderForwarder::settle_waiting() {
   const std::string leader = route_.address();
   if (!context_.storage.accepting() && (leader.empty() || context_.storage.raft().is_elected())) {
@@ -248,7 +251,8 @@ void LeaderForwarder::serve(const Waiting& entry) {
   if (auto ok = check_fence(request); !ok) return entry.late.reply(ok.error());
   net::Connection* connection = entry.late.connection();
   if (connection != nullptr) return serve_(*connection, request);
-  // A client may disconnect right after a one-way request, such as a consumer's last commit.
+  // The client has disconnected. Serve a one-way request anyway, because clients close right after
+  // sending one, such as a consumer's last offset commit.
   if (!entry.late.oneway()) return;
   net::ClosedConnection closed(context_.loop, entry.late.connection_id());
   serve_(closed, request);
@@ -326,8 +330,8 @@ void LeaderForwarder::on_forwarded(const std::string& address, Waiting entry,
   const bool is_first_forwarder = !entry.request.find(kFencingToken);
   if (is_first_forwarder && reply->code == protocol::to_int(ResponseCode::kServiceNotAvailable)) {
     if (!tokens_.learn_from({}, *reply)) {
-      // The receiver may have passed the request on and then timed out. Invalidate the request's
-      // token, so that the leader does not serve it after newer requests.
+      // Despite the error, the request might still be on its way to the leader. Advance the fencing
+      // token, so that the leader rejects this request if it arrives after newer ones.
       tokens_.abandon();
     } else if (context_.clock.steady_us() < entry.until_us && late.connection() != nullptr) {
       wait(std::move(entry));

@@ -25,14 +25,16 @@ class LitePlaces final : private LifecycleListener, private storage::CommitObser
 
   struct Place {
     QueueOffset offset;
-    LogPosition previous;  // the preceding message, or state::LiteMessage::kNoPrevious
+    // The log position of the queue's preceding message, or state::LiteMessage::kNoPrevious.
+    LogPosition previous;
   };
   Place next(std::string_view queue) const;
   // Assigns `offset` to the record at [position, end).
   void take(std::string_view queue, QueueOffset offset, LogPosition position, LogPosition end);
 
  private:
-  // After a role change, each in-flight record is either committed or lost.
+  // Both forget the uncommitted records: by the time this member leads again, each of them is
+  // either in the replicated state or lost.
   void on_following() override;
   void on_leading(Term /*term*/) override { on_following(); }
   struct Newest {

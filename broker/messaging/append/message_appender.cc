@@ -27,8 +27,8 @@ OutgoingMessage written_again(const protocol::RecordView& record) {
 
 void restore_further_queues(const MessagingContext& context, OutgoingMessage& message) {
   message.lite = lite_of(context, message.topic, message.properties);
-  // The light message queues were checked when the message was sent, so they apply even if the
-  // broker's settings have changed since.
+  // The broker's settings for light message queues are deliberately not checked again: a message
+  // that was accepted for such queues enters them even if the settings have changed since.
   if (!message.lite.empty() || !can_feed_light_queues(message.topic)) return;
   message.light_queues =
       protocol::find_property(message.properties, protocol::property::kLiteQueue).value_or("");
@@ -83,8 +83,9 @@ Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
   protocol::append_property(lite_properties_, protocol::property::kLiteOffset,
                             std::to_string(place.offset.v));
   const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
-  // A delayed message may lack room for the added properties if its topic became LITE after the
-  // send. Store it without its lite topic, because an error would block the deliveries after it.
+  // If the topic became LITE after a delayed message was sent, no room was reserved for the two
+  // properties above. If they do not fit, deliver the message only to the parent topic, because an
+  // error would block all later delayed messages.
   if (has_waited && !properties_fit(lite_properties_)) return append(message);
   message.properties = lite_properties_;
   if (!has_waited && place.previous != state::LiteMessage::kNoPrevious) {
@@ -167,8 +168,8 @@ Result<std::size_t> MessageAppender::check(const OutgoingMessage& message) {
   if (!message.light_queues.empty() || !message.lite.empty()) {
     constexpr std::size_t kNameBytes = 70;  // room for the names of the added properties
     constexpr std::int64_t kBatchBytesMax = 64 << 20;
-    // The added properties hold offsets and log positions as decimal text. None has more digits
-    // than the furthest position that the log can reach with this append.
+    // An upper bound on the length of each decimal offset or log position in the added properties:
+    // no such number exceeds the furthest position that the log can reach with this append.
     const std::size_t number_bytes =
         std::to_string(log.end().v + log.file_bytes() + kBatchBytesMax).size() + 1;
     added = kNameBytes +

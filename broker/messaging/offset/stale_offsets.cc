@@ -12,7 +12,8 @@ namespace {
 
 constexpr Logger kLog("offsets");
 constexpr std::size_t kServedQueuesMax = 100'000;
-// All consumers of a group are assumed to reconnect within this time after the first has done so.
+// After a fork, a group's offsets are checked for staleness for at least this long from when the
+// group is first served, because its other consumers can still reconnect with stale offsets.
 constexpr std::int64_t kReconnectUs = 90'000'000;
 
 GroupQueue pulled_queue(const PullRequest& pull) { return {pull.group, pull.topic, pull.queue_id}; }
@@ -22,7 +23,8 @@ GroupQueue pulled_queue(const PullRequest& pull) { return {pull.group, pull.topi
 bool commits_offsets(const state::StateMachine& state, const PullRequest& pull) {
   const state::GroupSubscriptions* const known = state.subscriptions().find(pull.group);
   if (known == nullptr) {
-    // deleted_under() finds a group that had stored offsets when the topic was deleted.
+    // The group's consumer type is unknown. Assume that it stores offsets on the broker if this
+    // pull commits one, or if it had stored offsets when an earlier topic of this name was deleted.
     return pull.has(PullRequest::kFlagCommitOffset) ||
            state.forks().deleted_under(pull.group, pull.topic) != nullptr;
   }
@@ -58,12 +60,13 @@ StaleOffsets::Served& StaleOffsets::served(std::uint64_t key) {
   return entry->second;
 }
 
-// Finds the first fork that a group at offset `from` has not consumed past, and returns the queue's
-// end offset at that fork.
+// Returns the first offset that the queue has reused for new messages after a fork. Considers only
+// the earliest fork that a group at offset `from` has not passed; returns nullopt if there is none.
 std::optional<QueueOffset> StaleOffsets::next_fork(const GroupQueue& queue,
                                                    QueueOffset from) const {
   const state::StateMachine& state = context_.storage.state();
-  // A group at the oldest retained message is treated as not having consumed past any fork.
+  // A group can be at the oldest retained message without having consumed anything, so that offset
+  // does not show that it has passed a fork.
   const QueueBounds bounds =
       queue_bounds(context_, queue.topic, queue.queue_id).value_or(QueueBounds());
   if (from <= bounds.min) from = QueueOffset(0);
@@ -90,7 +93,7 @@ std::optional<StaleOffsets::Guard> StaleOffsets::find_guard(const GroupQueue& qu
     return std::nullopt;
   }
   Guard guard{queue, session};
-  // The stored offset of a broadcasting group says nothing about its consumers.
+  // Ignore the stored offset of a broadcasting group, because each of its consumers keeps its own.
   const state::GroupSubscriptions* const known = state.subscriptions().find(group);
   if (known == nullptr || known->message_model != protocol::MessageModel::kBroadcasting)
     guard.stored = context_.storage.offsets().query(group, topic, queue_id);
@@ -131,8 +134,8 @@ std::optional<QueueOffset> StaleOffsets::redirect(const PullRequest& pull) {
   const auto guard = guard_of(queue, pull.session);
   if (!guard || guard->may_seek || is_valid(*guard, pull.offset)) return std::nullopt;
   if (guard->stored || commits_offsets(context_.storage.state(), pull)) return guard->restart;
-  // This consumer may store its offsets itself, so its offset is certainly stale only if it is
-  // beyond the end of the queue.
+  // This consumer might manage its own offsets and have chosen this one deliberately. Correct it
+  // only if it lies beyond the end of the queue, which only the leader knows for certain.
   if (pull.offset <= guard->queue_end || !context_.storage.leading()) return std::nullopt;
   return guard->restart;
 }
@@ -143,8 +146,8 @@ bool StaleOffsets::admit(const GroupQueue& queue, QueueOffset offset, SessionId 
   const auto guard = guard_of(queue, session);
   if (!guard || is_valid(*guard, offset) || (of_any_session && offset <= guard->served_to))
     return true;
-  // If the group's stored offset was lost too, store the restart offset, so that redirect()
-  // corrects the consumer's next pull.
+  // The commit is stale. If the group has no stored offset, store the one at which it must
+  // continue; without a stored offset, redirect() might let the consumer's next stale pull through.
   if (!guard->stored)
     context_.storage.offsets().commit(queue.group, queue.topic, queue.queue_id, guard->restart);
   static RateLimit limit(10'000);

@@ -24,8 +24,9 @@ void HeldPops::hold(HeldPop pop) {
   if (pop.request.only_asks) {
     place = consumers.begin();
   } else if (!consumers.empty() && is_later(consumers.back())) {
-    // A request that was woken but found no message returns to its place in the order of arrival.
-    // The search is limited, because one message may wake thousands of requests.
+    // This request is older than the last one in the list, as when it was woken but found no
+    // message. Insert it in order of arrival, but search only kStepsMax entries, because one
+    // message can cause thousands of such insertions.
     constexpr int kStepsMax = 64;
     place = consumers.begin();
     for (int steps = 0; !is_later(*place) && steps < kStepsMax; ++place) {
@@ -115,7 +116,8 @@ void HeldPops::take_one(std::string_view group, std::string_view topic, std::int
 
 void HeldPops::take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out) {
   const std::string_view names = retry_topic.substr(protocol::kRetryTopicPrefix.size());
-  // The group and the topic may both contain the separator, so try every split.
+  // `names` is "group_topic" or "group+topic". Group and topic names can contain '_' themselves, so
+  // try every split.
   for (std::size_t at = 0; at < names.size(); ++at) {
     if (names[at] == '_' || names[at] == '+')
       take_one(names.substr(0, at), names.substr(at + 1), -1, out);

@@ -23,11 +23,11 @@ constexpr std::size_t kUncommittedBytesPerSession = 4U << 20;
 // A pop is retried for at most this long after its deadline. Any later, its client might have given
 // up, and the popped messages would become invisible without reaching anyone.
 constexpr std::int64_t kLookOnMs = 1000;
-// A pop is allowed to start disk reads and downloads for this long after its deadline, because
-// clients wait this much longer than their poll time for a response.
+// A pop can still start reading from disk or object storage this long after its poll time has
+// ended, because a client's request timeout is this much longer than its poll time.
 constexpr std::int64_t kFetchOnMs = 10'000;
 
-// POP uses the permission rules and filters of pulls.
+// Converts a POP request to a pull request, to reuse the permission checks and filters of pulls.
 PullRequest as_pull(const PopRequest& request, std::string_view expression_type,
                     std::string_view expression) {
   PullRequest pull;
@@ -132,8 +132,9 @@ void PopService::resume_from_backlog(HeldPop pop) {
   execute(std::move(pop));
 }
 
-// Responses that wait for their commit will need connection buffers. They may claim only a quarter
-// of the buffer budget, so that a slow disk does not make the broker close connections.
+// Whether the connection buffers have room for another POP response of `bytes`. Responses that
+// await their commit are limited to a quarter of the buffer budget. Otherwise they would pile up
+// behind a slow disk, and the broker would close connections to make room for them.
 bool PopService::has_capacity_for(std::size_t bytes) const {
   if (context_.buffers == nullptr) return true;
   return uncommitted_.bytes() < context_.buffers->bytes_max() / 4 &&
@@ -145,7 +146,8 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   const std::uint32_t wanted = pop.request.messages_max;
   pop.request.messages_max = std::min(wanted, static_cast<std::uint32_t>(allowance.messages));
   pop.request.bytes_max = allowance.bytes;
-  // While the quota for cold (old) messages is used up, queues with recent messages are still read.
+  // Cold messages (offloaded, or too old to be in memory) have their own quota. If this consumer
+  // would have to wait for it, skip the queues with such messages and read the others.
   pop.request.skips_cold =
       allowance.cold_line && !quotas_.reads.is_due(*allowance.cold_line, reader_of(pop.request));
   PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
@@ -155,7 +157,8 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   return found;
 }
 
-// The pop has taken nothing yet, so no invisible time runs while it waits.
+// Suspends the pop until the exhausted read quota in `line` admits it, or until it times out. No
+// messages are leased to it yet, so the wait does not use up their invisible time.
 void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
   ReadQuota& quota = quotas_.reads;
   const std::int64_t deadline_ms = pop.deadline_ms + (pop.request.poll_ms == 0 ? kLookOnMs / 2 : 0);
@@ -179,7 +182,8 @@ void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
 }
 
 void PopService::execute(HeldPop pop) {
-  // If the group was deleted during the wait, the next request recreates it or is rejected.
+  // Leadership or the group can be lost while a pop waits. Answer as for an empty poll; the
+  // client's next request then goes through the usual checks.
   if (!context_.storage.leading() ||
       context_.storage.proposals().find_group(pop.request.group) == nullptr) {
     return respond(pop, ResponseCode::kPollingTimeout);
@@ -210,8 +214,9 @@ void PopService::execute(HeldPop pop) {
                          });
   }
   if (pop.request.only_asks) {
-    // A notification request does not advance the group's offset, so a read that stopped early
-    // would stop at the same place again. Tell the client instead that messages may exist.
+    // A notification request only asks whether messages exist. If the read stopped early without
+    // finding any (found.more), answer yes anyway: this request does not advance the group's
+    // offset, so another read would stop at the same place.
     if (batch.messages == 0 && !found.more) return hold(std::move(pop), false);
     drop_queues_without_messages(batch);
     reader_.put_back(pop.request, batch);
@@ -252,8 +257,8 @@ std::vector<state::PopStep> PopService::begin_takes(std::vector<state::PopStep> 
   return steps;
 }
 
-// Commits the group's progress past filtered-out messages. Also commits `gone`, which acknowledges
-// messages that no longer exist.
+// Commits the group's offsets past the messages that its filter has skipped, together with the acks
+// in `gone`, which end the leases of messages that no longer exist.
 void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
                                std::move_only_function<void()> done) {
   std::vector<state::PopStep> steps = begin_takes(std::move(gone), batch);
@@ -271,8 +276,9 @@ void PopService::fetch(HeldPop pop, Missing missing) {
   }
   fetch_missing(context_, std::move(missing),
                 lifetime_.guard([this, pop = std::move(pop)](const Result<void>& fetched) mutable {
-                  // After a failed fetch, a pop reads again and skips the failing queue. Only a pop
-                  // of lite topics gets the error.
+                  // Read again even if the fetch has failed, because the read then skips the
+                  // failing queue. A pop of lite topics is the exception: it fails with the fetch's
+                  // error.
                   if (fetched || pop.request.lite_consumer.empty()) return execute(std::move(pop));
                   respond(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
                 }));
@@ -331,7 +337,9 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     redelivery_timers_.set(queue.of);
   }
   if (!applied) {
-    const bool led = applied.error().code == ErrorCode::kUnavailable;  // leadership was lost
+    // kUnavailable means that leadership was lost. Report an empty poll, so that the client
+    // retries.
+    const bool led = applied.error().code == ErrorCode::kUnavailable;
     return respond(pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
                    numbered(applied.error()));
   }
@@ -341,8 +349,8 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     keep_taken(batch);
   }
   drop_queues_without_messages(batch);
-  // If the commit gave this pop no messages, retry it. The retry can end the same way, so it runs
-  // in a later loop iteration and only until the deadline.
+  // The batch is empty if none of its leases took effect at the commit. Retry the pop after a pause
+  // and for a limited time, because the same can happen again.
   if (batch.messages == 0) return hold(std::move(pop), true);
   for (const PoppedQueue& queue : batch.queues) {
     pop.request.in_order ? ages_.forget(queue.of)
@@ -367,8 +375,8 @@ void PopService::wake_another(const PopRequest& request) {
   }
 }
 
-// Removes the messages that were not recorded as popped, because the group's offset moved between
-// the read and the commit.
+// Keeps only the messages for which the commit has created a lease. A message gets none if the
+// group's offset moved between the read and the commit.
 void PopService::keep_taken(PopBatch& batch) const {
   std::string records;
   std::size_t at = 0;
@@ -422,8 +430,8 @@ void PopService::ack(std::vector<Acks> all, WhenDone done) {
            lifetime_.guard([this, queues = std::move(queues), done = when_applied(std::move(done))](
                                const Result<void>& applied) mutable {
              for (const state::QueueKey& of : queues) {
-               // Free the queue's redelivery timer now instead of when it fires, because there may
-               // be very many lite topics.
+               // If the queue has no POP state left, set() removes its redelivery timer. Otherwise
+               // obsolete timers would pile up, since lite topics can be very numerous.
                if (of.topic.starts_with(protocol::kLightPrefix)) redelivery_timers_.set(of);
                wake(of);
              }
@@ -465,7 +473,8 @@ void PopService::renew(const state::QueueKey& of, state::PopFinish::Delivery del
 void PopService::dead_letter(const state::QueueKey& of, state::PopFinish::Delivery delivery,
                              LogPosition position, WhenDone done) {
   const auto lite = protocol::split_lite_queue(of.topic);
-  // The position comes from the consumer, so the record's topic must be verified.
+  // The consumer supplies `position`, so check the topic of the record there. Otherwise a consumer
+  // could copy any topic's messages into its own dead-letter topic and read them.
   auto is_its_topic = [own = std::string(lite ? lite->topic : of.topic)](
                           std::string_view topic, access::Actions) { return topic == own; };
   retries_.dead_letter(

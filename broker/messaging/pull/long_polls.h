@@ -50,8 +50,9 @@ class LongPolls {
     return static_cast<bool>(request.stall);
   }
 
-  // `take(Index&, std::vector<Request>&)` moves requests into the vector. They resume at the end of
-  // the loop iteration. Returns false if there were none.
+  // Calls `take(Index&, std::vector<Request>&)`, which moves the requests to wake from the index
+  // into the vector. Those requests resume at the end of the loop iteration. Returns false if
+  // `take` has moved none.
   bool wake(auto&& take) {
     if (index_.size() == 0) return false;
     const std::size_t before = woken_.added().size();

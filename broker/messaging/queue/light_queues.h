@@ -13,7 +13,8 @@
 
 namespace gantry::broker {
 
-// A light message queue exists even when empty. A topic of the same name takes precedence.
+// Whether `name` refers to a light message queue. Such queues need not be created, so every valid
+// name does, unless a topic of that name exists.
 inline bool is_light_queue(const MessagingContext& context, std::string_view name) {
   return context.config.enable_lmq && protocol::is_valid_light_queue_name(name) &&
          context.storage.proposals().find_topic(name) == nullptr;

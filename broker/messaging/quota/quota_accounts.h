@@ -24,19 +24,20 @@ struct QuotaUsage {
   std::uint64_t delayed = 0, refused = 0;                   // numbers of requests
 };
 
-// Consumers that wait for an account's tokens get increasing sequence numbers from ReadQuota. This
-// struct records how far ReadQuota has got in serving them.
+// Consumers that have exhausted a read quota wait in line for it, ordered by a sequence number that
+// ReadQuota gives them. This struct records how far that line has been served.
 struct LineProgress {
   // Consumers with a lower sequence number have been served, or were skipped because they had no
   // request waiting.
   std::uint64_t called = 0;
-  // Allows serving one consumer without tokens, if it was skipped earlier because it had no request
-  // waiting.
+  // If true, one consumer that missed its turn, because it had no request waiting then, can be
+  // served although the token bucket is empty.
   bool may_overdraw = false;
 };
 
-// Holds the token buckets and connections that count against a quota. All names that match a prefix
-// quota share one account. Under the default quota, each user, topic or group has its own.
+// Holds the token buckets and connections that count against a quota. All users, topics or groups
+// that match a quota named "prefix*" share one account. Under the default quota ("*"), each of them
+// has its own account.
 class QuotaAccount {
  public:
   const protocol::Quota& quota() const { return quota_; }
@@ -75,8 +76,8 @@ class QuotaAccounts {
  public:
   explicit QuotaAccounts(MessagingContext& context);
 
-  // Returns the quota for `name`, or null if no quota applies or `name` is empty. Super users are
-  // exempt from prefix and default quotas.
+  // Returns the quota for `name`, or null if no quota applies or `name` is empty. A super user is
+  // subject only to a quota with its exact name, not to "prefix*" or "*".
   const protocol::Quota* match(protocol::QuotaKind kind, std::string_view name) const;
   // Finds or creates the account for `name`; returns null if no quota applies. An account is never
   // evicted while a caller holds the pointer.

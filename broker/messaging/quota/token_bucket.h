@@ -10,8 +10,8 @@ namespace gantry::broker {
 
 class TokenBucket {
  public:
-  // Refills and returns the tokens. Every call passes the rate, so that a changed quota also
-  // applies to existing debt.
+  // Adds the tokens earned since the last call and returns the balance, which can be negative. The
+  // rate is a parameter so that a changed quota takes effect at once.
   double balance(std::int64_t per_second, std::int64_t now_us) {
     const auto rate = static_cast<double>(per_second);
     tokens_ = std::min(rate, tokens_ + rate * static_cast<double>(now_us - at_us_) / 1e6);

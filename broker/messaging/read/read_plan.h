@@ -30,11 +30,13 @@ class ReadPlan {
   bool wants(const index::QueueEntry& entry) const {
     return !entry.blank() && filter_.matches(entry.tags_code);
   }
-  // Returns the end of a byte range to read in one call. The range covers the first entry's record
-  // and the matching records that follow it without a gap. Returns nullopt if reading whole blocks
-  // of the log file is better.
+  // Returns the end of a byte range that covers the first entry's record and the matching records
+  // that follow it without a gap. Returns nullopt if the caller should read whole blocks of the log
+  // file instead: the record is too large, or the range is small and other wanted records lie
+  // nearby.
   std::optional<LogPosition> run_end(Entries entries, ReadLimits limits);
-  // Plans the fetch when the first record is not in memory. Reads ahead up to `ahead` entries.
+  // Returns the parts of the log to load from disk when the first entry's record is not in memory.
+  // Read-ahead extends them to at most `ahead` matching records.
   Missing to_fetch(Entries entries, ReadLimits limits, std::size_t ahead) const;
 
  private:

@@ -31,14 +31,15 @@ constexpr milliseconds kRetryTimersAfter{200};
 // was suspended.
 constexpr std::int64_t kWaitMaxMs = 1000;
 constexpr std::int32_t kTimerQueue = 0;  // The timer topic has only this queue.
-// A timer is postponed by at most this much at a time, since the clock may be corrected meanwhile.
+// A timer that fires before its wall-clock delivery time is postponed by at most this much and then
+// checked again. Otherwise it would be very late if a wrong wall clock were corrected meanwhile.
 constexpr std::int64_t kPostponeMaxMs = 3'600'000;
 constexpr std::size_t kMovesAtOnce = 64;
 constexpr std::size_t kHandedOverMax = 10'000;
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
-// Whether the properties added at delivery still fit. MessageSender reserves space for them, but
-// earlier releases and Apache RocketMQ did not.
+// Whether `properties` has room for the enqueue and dequeue timestamps that a timer gets at
+// delivery. MessageSender reserves that room, but earlier releases and Apache RocketMQ did not.
 bool has_capacity_for_notes(std::string_view properties) {
   constexpr std::size_t kNotesBytes = 80;
   return properties.size() + kNotesBytes + protocol::kCrcPropertyBytes <=
@@ -61,7 +62,8 @@ TimerDelivery::~TimerDelivery() { context_.storage.remove_observer(*this); }
 
 // --- storing -------------------------------------------------------------------------------------
 
-// The result is later than every delivered timer, even if a former leader's clock was ahead.
+// Returns the TIMER_OUT_MS for a timer that is due in `wait_ms`. The result exceeds that of every
+// delivered timer, because otherwise the new timer would count as already delivered.
 std::int64_t TimerDelivery::out_ms_in(std::int64_t wait_ms) const {
   const std::int64_t deliver_ms = context_.storage.store_time().passed_ms() + wait_ms;
   return std::max(timer_out_ms(context_.config, deliver_ms), newest_.out_ms + 1);
@@ -117,8 +119,8 @@ Scheduler::Source::Next TimerDelivery::begin() {
 
 bool TimerDelivery::waits(const TimerEntry& timer) const {
   if (timer.key.position < moved_below_) return false;
-  // Also check the committed state: importing an Apache RocketMQ store marks timers as delivered
-  // there without updating this object.
+  // This object's own progress can be out of date, because importing an Apache RocketMQ store marks
+  // timers as delivered only in the replicated timer table. So check both.
   const state::TimerTable& committed = context_.storage.state().timers();
   if (timer.recall) return timer.key.out_ms >= std::max(time_ms_, committed.delivered().out_ms);
   return timer.key > newest_ && committed.waits(timer.key);
@@ -151,8 +153,8 @@ TimerDelivery::Wait TimerDelivery::wait_for_part() {
   const auto from_ms = window_.next_part_ms();
   armed_for_ms_ = from_ms.value_or(kNever);
   if (!from_ms && !recalled_.empty() && uncommitted_from_ms_ == kNever) {
-    // No timer is left to cancel, so mark the recall records as done. Otherwise they would be
-    // copied to the end of the log whenever their file is to be deleted.
+    // No timer is left to cancel, so advance time_ms_ past the recall records, which marks them as
+    // done. Otherwise they would stay pending and be relocated whenever their log file expires.
     recalled_.clear();
     ++time_ms_;
   }
@@ -175,7 +177,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::take_first() {
     return std::nullopt;
   }
   if (const Wait wait = wait_until_due(timer.key.out_ms); *wait.next > milliseconds(0)) return wait;
-  // An uncommitted record may be an earlier timer, or a recall of this one.
+  // Wait for uncommitted timer records that are due no later than this timer: one of them might
+  // have to be delivered first, or might cancel this timer.
   if (uncommitted_from_ms_ <= timer.key.out_ms) {
     held_ = true;
     return Wait{kWhenWoken};
@@ -230,8 +233,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
     kLog.error("the timer message at {} has no target topic and is skipped", timer.position.v);
   } else if (!recalled(target->topic, unique_key)) {
     const std::int64_t early_ms = too_early_ms(*stored);
-    // Two leaders' clocks can differ slightly. If the timer is only a little early, just wait,
-    // because postpone() would append another record.
+    // A timer can fire slightly early if a leader with a different clock stored it. Wait out a
+    // short difference, because postpone() would append another record.
     if (early_ms > 0 && early_ms <= kWaitMaxMs) return Wait{milliseconds(early_ms)};
     const auto done =
         early_ms > 0 ? postpone(*stored, timer, early_ms) : send_to_topic(*stored, *target, timer);
@@ -385,7 +388,8 @@ void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> 
         if (!lookup.complete()) return;
         std::size_t bytes = 0;
         for (std::size_t i = 0; i < next.size(); ++i) {
-          // After a temporary read error, the timer stays pending and keeps its log file.
+          // Stop relocating after a temporary read error. The timer stays pending at its old
+          // position, which keeps that log file from being deleted.
           if (is_transient_failure(records[i])) return done();
           const std::string record = std::move(records[i]).value_or("");
           bytes += record.size();
@@ -398,7 +402,8 @@ void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> 
       }));
 }
 
-// Returns false if the append fails.
+// Copies the timer's record, `bytes`, to the end of the log, unless the record is corrupt or the
+// timer is no longer pending. Returns false only if the append fails.
 bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
   const auto record = protocol::decode_record(bytes);
   const auto facts = record ? storage::RecordFacts::of(record->properties) : storage::RecordFacts{};
@@ -426,7 +431,9 @@ bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
 
 // --- Apache RocketMQ -----------------------------------------------------------------------------
 
-// Reads the timer index, because queue entries that RocketMQ wrote carry no time.
+// Returns the `max` pending timers with the lowest log positions. It scans the timer index instead
+// of the timer topic's consume queue, whose entries lack the delivery time if Apache RocketMQ wrote
+// them.
 Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size_t max) const {
   storage::TimerIndex& index = context_.storage.timers();
   std::map<LogPosition, TimerEntry> first;
@@ -447,8 +454,9 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
   return first;
 }
 
-// If Apache RocketMQ takes over this store, it delivers everything in the timer queue from one
-// offset on. To avoid duplicates, pending timers are rewritten after all delivered ones.
+// Prepares the store for a switch back to Apache RocketMQ, which would deliver every message in the
+// timer queue from a given offset on. If delivered timers lie among the pending ones, the pending
+// ones are copied to the end of the queue, so that RocketMQ delivers none twice.
 void TimerDelivery::on_stopping() {
   const storage::StoreView& storage = context_.storage;
   const index::ConsumeQueue* const queue =
@@ -478,7 +486,8 @@ void TimerDelivery::on_stopping() {
   } else if (mixed) {
     from = queue->max();
     for (const auto& [position, timer] : waiting) {
-      // An unreadable timer stays pending, because it may yet be repaired.
+      // Give up if a timer's record is unreadable. Skipping it would lose the timer, although the
+      // record might still be repaired.
       const std::string bytes = bytes_at(position);
       if (bytes.empty() || !write_again(timer, bytes)) return;
     }

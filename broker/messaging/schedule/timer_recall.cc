@@ -17,7 +17,8 @@ namespace {
 namespace property = protocol::property;
 using protocol::ResponseCode;
 
-// A recall handle stores the timer's TIMER_OUT_MS plus 1.
+// Returns the TIMER_OUT_MS of the timer to recall. The send has put that value plus 1 in the
+// handle.
 std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
   return saturating_sub(handle.deliver_ms, 1);
 }
