@@ -13,8 +13,9 @@
 namespace gantry::broker {
 namespace {
 
-// The data fetched between two runs of the handler is limited, because it must stay cached until
-// the handler reads it. Other readers may still evict it, so a fetch can be repeated a few times.
+// Limits the log bytes and the parts of segments that are fetched at once. All of them must fit in
+// the caches until the function given to look_up() runs again and reads them. Other readers can
+// still evict the data first, so the same fetch is allowed several times.
 constexpr std::size_t kRoundBytesMax = 2U << 20, kRoundPiecesMax = 8;
 constexpr int kFetchesMax = 5, kPieceFetchesMax = 20;
 
@@ -132,7 +133,8 @@ void LogLookup::run(std::shared_ptr<Round> round) {
   std::size_t bytes = 0;
   for (const replog::Log::Missing& range : lookup.missing_) {
     if (!now.empty() && bytes + range.size > kRoundBytesMax) break;
-    bytes += range.size + replog::LogReader::kBlockBytes;  // whole blocks are read
+    // Add one block, because the reader rounds the range up to whole blocks.
+    bytes += range.size + replog::LogReader::kBlockBytes;
     now.push_back(range);
   }
   round->waiting = now.size() + lookup.pieces_.size();

@@ -43,21 +43,24 @@ class LogLookup {
   // Returns false if requested data was not in memory. The handler must then return without side
   // effects, because look_up() runs it again after fetching the data.
   bool complete() const { return missing_.empty() && pieces_.empty() && !deferral_ && !failure_; }
-  // Returns the error if reading from the bucket failed. The handler then does not run again, and
-  // must fail its request.
+  // Returns the error if reading from the bucket failed. The current run of the handler is then its
+  // last, so the handler must respond with an error now.
   const std::optional<Error>& failure() const { return failure_; }
 
-  // A handler calls defer() if it may get a better result later. After the handler returns, `wait`
-  // receives `resume`, which reruns the handler and must not be called inline. defer() does nothing
-  // once the lookup has been deferred too often.
+  // defer() makes look_up() run the handler again later, for example when a count of messages that
+  // the handler wants to report is still being computed. After the handler returns, `wait` is
+  // called and must schedule `resume`, which reruns the handler; it must not call `resume`
+  // directly. After too many deferrals, defer() does nothing, and the handler must respond with
+  // what it has.
   using Wait = std::function<void(std::function<void()> resume)>;
   void defer(Wait wait) {
     if (deferrals_left_ > 0) deferral_ = std::move(wait);
   }
   void forbid_deferrals() { deferrals_left_ = 0; }
 
-  // Requests that `piece`, a part of a segment, be fetched from the bucket. Returns false, and
-  // requests nothing, if this lookup is to continue without that data.
+  // Requests that `piece`, a part of a segment, be fetched from the bucket. Returns false if the
+  // handler must do without the piece: always with HistoryUse::kNever, and with kIfAvailable while
+  // downloads are failing.
   bool need(const tier::Piece& piece);
   // find_offloaded() runs `search` and caches the message it finds under the key `question`. It
   // returns nullopt if no message matches, if this lookup skips the bucket, or if data must be
@@ -69,14 +72,14 @@ class LogLookup {
   // Returns the store time of the record at `position`, or nullopt if the record is absent,
   // unreadable or not fetched yet.
   std::optional<std::int64_t> store_time_ms(LogPosition position);
-  // Returns the verified bytes of the record. Fails with kNotFound, kCorrupt, or kBusy if the
-  // record is not fetched yet. Replicated commands yield kNotFound, because clients can ask for any
-  // position and some commands contain passwords.
+  // Returns the verified bytes of the record. Errors include kBusy (not fetched yet), kCorrupt and
+  // kNotFound. A record that holds a replicated command is reported as kNotFound, because clients
+  // can ask for any position and some commands contain passwords.
   Result<std::string> record(LogPosition position);
-  // link() calls `read` on the record at `position` to get the position of another record that it
-  // points to. No record is kept. Returns nullopt if there is no such pointer, or the record is
-  // unreadable or not fetched yet. Results are cached by position alone, so all calls on one lookup
-  // must pass the same `queue`.
+  // The records of a lite topic or light message queue form a linked list. link() follows one link:
+  // it returns the position that `read` extracts from the record at `position`, without copying the
+  // record. Returns nullopt if the record has no link, is unreadable or is not fetched yet. Results
+  // are cached by position alone, so all calls on one lookup must pass the same `queue`.
   using ReadLink = std::optional<LogPosition> (*)(std::string_view queue,
                                                   const protocol::RecordView&);
   std::optional<LogPosition> link(LogPosition position, std::string_view queue, ReadLink read);
@@ -85,7 +88,8 @@ class LogLookup {
   friend void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
   struct Round;
   static void run(std::shared_ptr<Round> round);
-  // Requests a fetch. Returns false if the range has been fetched too often without success.
+  // Schedules a disk read of the log range `missing`. Returns false instead if this lookup has
+  // already read that range kFetchesMax times and still does not find it in memory.
   bool note(const replog::Log::Missing& missing);
 
   bool is_offloaded(LogPosition position) const {

@@ -27,7 +27,7 @@
 
 namespace gantry::ops {
 
-// The state of the cluster at the start of a pass.
+// The state of a GantryCluster at the start of one round of reconciliation.
 struct ClusterView {
   std::string name{};  // the name of the GantryCluster resource
   std::string name_space{};
@@ -41,8 +41,8 @@ struct ClusterView {
   // another Kubernetes namespace. Entries are KIND/NAME=NAMESPACE, separated by commas or spaces.
   std::string transfers{};
 
-  // Returns true if this cluster manages the resource. If it is unclear which cluster the resource
-  // belongs to, the namespace's first cluster takes it in order to report that error.
+  // Returns true if this cluster manages the resource. A resource that could belong to several
+  // clusters goes to the alphabetically first, so that exactly one cluster reports the ambiguity.
   bool serves(const CustomResource& resource) const;
   // Returns true if the namespace has several clusters, spec.cluster is unset, and status.cluster
   // does not name an existing cluster.
@@ -60,16 +60,16 @@ struct PendingDeletions {
 
 class ResourceReconciler {
  public:
-  // All arguments must outlive the reconciler, which belongs to the thread of `client`.
+  // All arguments must outlive the reconciler. Use the reconciler only on the thread of `client`.
   ResourceReconciler(ManagedKind& kind, kube::ApiClient& client, kube::Events& events,
                      client::Connections& connections, client::NameServer& names);
 
   void note_deleted(const kube::Object& object, const ClusterView& cluster,
                     PendingDeletions& deletions);
 
-  // Reconciles all resources once. Removes an entry from `deletions` once its topic, group or user
-  // is deleted, or if its resource was recreated or was not the owner. Returns false if work
-  // remains and the call should be repeated soon.
+  // Reconciles all resources once, and carries out `deletions` on the brokers. An entry leaves
+  // `deletions` when it is done, or when nothing is to be deleted because the resource exists again
+  // or did not own the topic, group or user. Returns false if the call should be repeated soon.
   bool pass(const kube::CopyView& resources, const ClusterView& cluster,
             PendingDeletions& deletions, const std::stop_token& stop);
 
@@ -82,14 +82,16 @@ class ResourceReconciler {
     Condition ready;
     std::vector<Condition> others{};
     nlohmann::json more = nlohmann::json::object();  // additional status fields
-    std::string drift{};                             // the manual changes that were found
+    // Describes how the brokers differed from a spec that had already been applied to them.
+    std::string drift{};
   };
   std::string name_of(const CustomResource& resource) const;
   std::vector<Claim> claims(const kube::CopyView& resources, const ClusterView& cluster) const;
   void look(const ClusterView& cluster);
   Result<void> write_owners();
-  // Of several resources that name the same topic, group or user, picks the one to manage it.
-  // Returns null if it is reserved for a Kubernetes namespace that contains none of `rivals`.
+  // `rivals` are resources that name the same topic, group or user. Returns the one that gets to
+  // manage it. Only resources in the Kubernetes namespace of its recorded owner, if any, or in a
+  // namespace to which it was transferred are eligible. Returns null if none is.
   const Claim* holder_among(std::span<const Claim> rivals, const ClusterView& cluster) const;
   std::string why_taken(const Claim& claim, const Claim* holder, const ClusterView& cluster) const;
   bool is_owner(const Claim& claim) const;
@@ -117,17 +119,20 @@ class ResourceReconciler {
   ManagedKind& kind_;
   ResourceQuotas quotas_{kind_.name_field()};
   OwnerRecords owners_{kind_.name_field()};
-  // Maps the uid of a deleted resource to whether its deletionPolicy keeps the user on the brokers.
+  // Maps the uid of a deleted GantryUser resource to true if its deletionPolicy was Retain, in
+  // which case the user account stays enabled on the brokers.
   std::map<std::string, bool> was_retained_;
-  // Maps a resource's uid to the time since which the API server has forbidden reading it.
+  // Maps a resource's uid to the time when reading the resource began to fail with HTTP 403. If
+  // that lasts long enough, the resource counts as deleted.
   std::map<std::string, std::int64_t> forbidden_since_us_;
   kube::Events& events_;
   client::Connections& connections_;
   client::NameServer& names_;
   kube::ApiClient& client_;
-  // look() clears `leader` in each broker set whose leader is unreachable.
+  // A copy of ClusterView::sets, in which `leader` is empty if that leader is unreachable.
   std::vector<BrokerSet> sets_;
-  // The value of sets_ when the owner records were last written to all broker sets.
+  // The broker sets that have been told which resource owns each topic, group or user. If the
+  // cluster's sets differ from these, pass() runs even without resources, to tell the new sets.
   std::vector<BrokerSet> checked_sets_;
   std::int64_t old_definition_until_ms_ = 0;
   bool settled_ = true;

@@ -47,7 +47,8 @@ class MembershipReconciler {
 
  private:
   void run(const std::stop_token& stop);
-  // lead() and too_few_pods() return what the broker set is waiting for, or an empty string.
+  // lead() and too_few_pods() return a text for administrators that says why the broker set has not
+  // reached its desired state, or an empty string if there is nothing to report.
   std::string lead(const SetState& set, const std::stop_token& stop);
   std::string too_few_pods(const SetState& set);
   // Fails only if permission is denied. Pods that cannot be read for another reason are omitted.
@@ -73,7 +74,8 @@ class MembershipReconciler {
   // Maps the ordinal of a missing pod to the time when it was first found missing.
   std::map<int, std::int64_t> missing_since_us_;
   std::int64_t broker_gone_since_us_ = 0;  // 0 while the broker is running
-  // What the broker set is waiting for, as last reported to the broker.
+  // The text last sent to the broker that says why the membership does not match the StatefulSet
+  // yet.
   std::string told_;
   std::jthread thread_;
 };

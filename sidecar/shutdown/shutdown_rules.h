@@ -22,7 +22,7 @@ namespace gantry::sidecar {
 using membership_client::SetMember;
 using membership_client::SetState;
 
-// The step for which the preStop hook requests permission.
+// What the preStop hook wants the broker to do next.
 enum class Leaving : std::uint8_t {
   kDrains,  // transfer leadership
   kStops,   // end the process, after draining
@@ -34,7 +34,8 @@ struct ShutdownDecision {
   std::string why{};  // human-readable
 };
 
-// The broker in this pod. See membership_client::SetClient, which has the same calls.
+// The calls that the sidecar makes to the broker in its pod. They are documented in
+// membership_client::SetClient.
 class OwnBroker {
  public:
   virtual ~OwnBroker() = default;
@@ -56,8 +57,9 @@ class ShutdownRules {
   // `left` is the time until Kubernetes kills the pod.
   ShutdownDecision judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
   ShutdownDecision judge_restart(Leaving leaving, std::chrono::seconds left);
-  // Used instead of judge() if the StatefulSet cannot be read. The wait is limited, because if the
-  // whole broker set is terminating, the leader never permits this member to stop.
+  // Decides when the StatefulSet cannot be read, so that it is unknown why the pod terminates.
+  // Waits for the leader's permission to stop, as for a restart, but only for a limited time: if
+  // the whole broker set is terminating, the permission never comes.
   ShutdownDecision judge_in_doubt(Leaving leaving, std::chrono::seconds left);
 
  private:
@@ -69,7 +71,7 @@ class ShutdownRules {
   OwnBroker& broker_;
   const Clock& clock_;
   std::int64_t no_leader_us_ = 0;  // steady time since which there is no leader, or 0
-  // Steady time of the first decision that was made without knowing the StatefulSet, or 0.
+  // Steady time of the first call to judge_in_doubt(), or 0 before that call.
   std::int64_t in_doubt_us_ = 0;
   bool spared_ = false;  // the leader has permitted this member to stop
 };

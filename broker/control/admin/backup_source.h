@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Provides the contents of a backup: the committed log and the state at its end. Any member can do
-// so while it serves. Log shard only.
+// Provides the contents of a backup: the committed log, and a snapshot at the end of that log.
+// Works on the leader and on followers, while they keep serving clients. Log shard only.
 #pragma once
 
 #include <memory>

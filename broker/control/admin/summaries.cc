@@ -31,7 +31,8 @@ std::int64_t missed_messages(const HandlerContext& context, const protocol::Cons
   std::int64_t missed = 0;
   for (const auto& [queue, offsets] : stats.offset_table) {
     const auto bounds = queue_bounds(context, queue.topic, queue.queue_id);
-    // Offset 0 is skipped, because it may mean that the group has never consumed from the queue.
+    // A group that has never consumed from the queue also shows offset 0. Do not count the queue's
+    // deleted messages as missed by such a group.
     if (!bounds || offsets.consumer_offset <= 0) continue;
     missed += std::max<std::int64_t>(0, bounds->min.v - offsets.consumer_offset);
   }

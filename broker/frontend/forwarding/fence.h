@@ -21,19 +21,21 @@ inline constexpr std::string_view kFencingToken = "gantryFence";
 // Issues the fencing tokens that a broker attaches to the requests it forwards.
 class FencingTokens {
  public:
-  // `forwarder` identifies this broker, also across restarts. `now_ms` seeds the counter in the
-  // tokens, so that the counter keeps growing after a restart.
+  // `forwarder` identifies this broker, also across restarts. Tokens carry a counter that must
+  // never decrease, even after a restart, so its initial value is derived from the wall clock,
+  // `now_ms`.
   FencingTokens(std::string forwarder, std::int64_t now_ms);
 
   // Returns the newer of `known` and the term that the leader of broker set `set` last reported.
   // For this broker's own set, pass the current Raft term as `known`.
   Term term_of(std::string_view set, Term known) const;
   std::string token(Term term) const;
-  // Call this after giving up on a forwarded request that might still be in flight. Later tokens
-  // carry a higher counter; once the leader has seen one of them, it rejects the abandoned request.
+  // Increments the counter that this broker puts in its tokens. Call it after giving up on a
+  // forwarded request that might still be in flight. Once the leader has seen the new counter, it
+  // rejects lower ones, so the abandoned request cannot be served after newer requests.
   void abandon() { ++epoch_; }
-  // Returns true if `response` says that the leader has rejected the token. The request may then be
-  // repeated with a new token.
+  // If `response` rejects a token as outdated, adopts the term and counter that the leader expects
+  // and returns true. The request was then not served, and is safe to repeat with a new token.
   bool learn_from(std::string_view set, const protocol::Command& response);
 
  private:
@@ -51,7 +53,8 @@ class Fence {
 
  private:
   Term term_;
-  StringMap<std::int64_t> epochs_;  // forwarder -> the highest epoch seen from it during term_
+  // Maps each forwarding broker to the highest counter seen in its tokens during term_.
+  StringMap<std::int64_t> epochs_;
 };
 
 }  // namespace gantry::broker

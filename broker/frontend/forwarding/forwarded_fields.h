@@ -9,7 +9,8 @@ namespace gantry::broker {
 inline constexpr std::string_view kForwardedBornHost = "gantryBornHost";
 // The number of times that the request has been forwarded; see LeaderRoute::kHopsMax.
 inline constexpr std::string_view kForwardHops = "gantryForwardHops";
-// The user of a forwarded request. Only members may send this field.
+// The user name of the client that originally sent a forwarded request. Only brokers are allowed to
+// send this field, because a client could use it to impersonate another user.
 inline constexpr std::string_view kForwardedUser = "gantryUser";
 
 }  // namespace gantry::broker

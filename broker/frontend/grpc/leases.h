@@ -28,10 +28,10 @@ class Leases {
  public:
   explicit Leases(Service& service);
 
-  // Wraps on_answer of a ReceiveMessage call, to keep renewing the invisible time of the delivered
-  // messages, or to make them visible again if the response is lost.
+  // Watches for the response to a ReceiveMessage call. If the response cannot be sent, its messages
+  // become visible again. Otherwise their invisible time is renewed, if the request asks for that.
   void watch(Call& call, const wire::ReceiveRequest& request);
-  // Called for every call of a client, as evidence that the client is running.
+  // Records that the client is running. Must be called for each gRPC call that the client makes.
   void note_heard(const Call& call);
   // Stops renewing a message's invisible time, for example because the consumer has acked it.
   void forget(const Call& call, const std::string& group, const std::string& receipt);
@@ -40,7 +40,8 @@ class Leases {
                          std::string_view message_id) const;
   // Makes the messages of a stopping client visible again after a short delay.
   void release(const Call& call, const std::string& group);
-  // Makes messages that were not delivered visible again, also if the leader changes.
+  // Asks the current leader to make messages visible again that were popped but then left out of
+  // the response to the consumer.
   void give_back(const Caller& caller, const std::string& group, const std::string& topic,
                  const std::vector<std::string>& receipts);
 
@@ -76,14 +77,16 @@ class Leases {
   void forget(const std::string& consumer, const std::string& receipt);
   void forget_all(const Batch& batch);
   void renew_due();
-  // Renews the invisible time at the leader. A time of 0 makes the messages visible at once.
+  // Asks the leader to keep the batch's messages invisible for `invisible_ms` from now. 0 makes
+  // them visible at once.
   void keep(const BatchPtr& batch, std::int64_t invisible_ms);
 
   Service& service_;
   const std::size_t count_max_;
   memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t count_ = 0;
-  // Maps a consumer (group and client) to the receipts that it holds, each with its batch.
+  // Maps a consumer (group and client) to the receipt handles of its unacked messages, and each
+  // handle to the response that delivered the message.
   StringMap<ByReceipt> consumers_;
   StringMap<std::weak_ptr<Holder>> holders_;  // keyed by Caller::key()
   std::unique_ptr<runtime::Timer> timer_;

@@ -26,10 +26,12 @@ constexpr int kPropertiesMax = 128;
 constexpr std::size_t kPropertyBytesMax = 16U << 10;
 constexpr std::size_t kGroupBytesMax = 63;
 constexpr std::int64_t kFirstCheckMaxMs = 3'600'000;
-constexpr std::size_t kUnpackedBytesMax = 12U << 20;  // the response must fit a remoting frame
+// Limits a decompressed message body. The response to a forwarded gRPC call travels between brokers
+// in one remoting frame, whose size is limited.
+constexpr std::size_t kUnpackedBytesMax = 12U << 20;
 
-// gRPC clients can neither set nor see system properties as user properties. As an exception,
-// producers may set the property that lists light message queues.
+// Whether `name` is reserved. Such properties are hidden from gRPC consumers and rejected among a
+// producer's user properties, except that producers are allowed to set kLiteQueue.
 bool is_system_property(std::string_view name) {
   using namespace property;
   static const std::unordered_set<std::string_view> kNames = {kKeys,
@@ -73,7 +75,8 @@ bool is_system_property(std::string_view name) {
   return kNames.contains(name) || name.starts_with("__GANTRY");
 }
 
-// Stored properties use two control characters as separators.
+// Control characters are forbidden in properties, because a stored record uses two of them to
+// separate the names and values.
 bool has_control_character(std::string_view text) {
   return std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7F; });
 }
@@ -192,7 +195,9 @@ std::string md5_of(std::string_view bytes) {
   return text;
 }
 
-// A body that cannot be decompressed is marked as GZIP, so that no client treats it as plain.
+// Copies the record's body into `message`, decompressed. If decompression fails, the compressed
+// bytes are sent and labeled GZIP, whatever their format, so that no client takes them for the
+// payload.
 void fill_body(wire::Message& message, const protocol::RecordView& record) {
   wire::SystemProperties& system = *message.mutable_system();
   system.set_encoding(wire::IDENTITY);
@@ -263,7 +268,8 @@ std::string stored_properties(const wire::Message& message) {
   if (system.has_due()) add(property::kTimerDeliverMs, std::to_string(to_ms(system.due())));
   if (system.type() != wire::TRANSACTION) return text;
   add(property::kTranMsg, "true");
-  // The topic serves as the producer group, so any of its producers may get the transaction check.
+  // gRPC producers have no producer group, so the topic name is used as one. The broker can then
+  // send the transaction check to any producer of the topic.
   add(property::kProducerGroup, message.topic().name());
   if (const std::int64_t seconds = to_ms(system.first_check()) / 1000; seconds > 0) {
     add(property::kCheckImmunityTime, std::to_string(seconds));

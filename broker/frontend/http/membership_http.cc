@@ -250,7 +250,7 @@ http::Response MembershipHttp::ask_leader(
 http::Response MembershipHttp::change(const http::Request& request, Change change) {
   struct Outcome {
     std::promise<Result<void>> result;
-    std::string leader;  // the target of a redirect; empty if unknown
+    std::string leader;  // the leader's HTTP address; empty if unknown
     bool serving = false, redirect = false;
   };
   auto outcome = std::make_shared<Outcome>();

@@ -12,8 +12,8 @@
 
 namespace gantry::broker {
 
-// `half` must name its real topic. The body is the message as it will be delivered, but with the
-// half message's position and offset, which the producer sends back.
+// `half` must have the REAL_TOPIC property. The request's body is the message under that topic, but
+// with the half message's position and offset, by which the producer's reply identifies it.
 protocol::Command check_message(const protocol::RecordView& half, std::int32_t checks,
                                 std::string_view broker_name);
 

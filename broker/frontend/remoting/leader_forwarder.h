@@ -49,12 +49,14 @@ class LeaderForwarder final : private LifecycleListener {
                   Serve serve, std::function<void()> send_consumers_away);
   ~LeaderForwarder() override;
 
-  // Returns true to serve the request here. Otherwise it waits, or was forwarded or rejected.
+  // Returns true if the caller should serve the request now. Returns false if the request has been
+  // forwarded, rejected, or queued until there is a leader; the caller must then not respond.
   bool admit(const Row& row, Exchange& exchange);
-  // Serves a request that passed admit() earlier and was then deferred by its handler. Returns
-  // false, without responding, if this member no longer accepts appends.
+  // Runs a request's handler again, after the log data that it needed has been read from disk.
+  // Returns false, without responding, if this member has lost or is transferring its leadership.
   bool serve_again(protocol::Command request, const LateReply& late);
-  // Call this when the store closes. From then on, pulls and other reads are forwarded too.
+  // Makes this member forward even pulls and other reads, which it normally serves itself. Used
+  // during shutdown, when the local store is closed.
   void forward_everything() { forwards_everything_ = true; }
 
   struct Stats {
@@ -71,7 +73,8 @@ class LeaderForwarder final : private LifecycleListener {
     protocol::Command request;
     LateReply late;
     std::int64_t until_us;
-    bool prefers_leader;  // a read that is served here if no leader appears in time
+    // The request is a read that this member answers itself if no leader is known by `until_us`.
+    bool prefers_leader;
   };
 
   bool is_served_here(const Row& row) const;
@@ -88,7 +91,8 @@ class LeaderForwarder final : private LifecycleListener {
   void sweep();
   void forward(const std::string& address, Waiting entry);
   void on_forwarded(const std::string& address, Waiting entry, Result<protocol::Command> reply);
-  // Whether clients use an address that moves with the leadership.
+  // Whether an address is configured that always points to the current leader, such as that of a
+  // Kubernetes Service.
   bool leader_has_address() const {
     return !context_.config.leader_advertised_address.empty() ||
            !context_.config.leader_external_address.empty();

@@ -11,7 +11,7 @@ namespace gantry::broker {
 
 std::span<const RequestTable::Filter> request_filters();
 
-// Counts the connection for its user. Fails if that exceeds the user's quota.
+// Counts the connection toward its user's connection quota. Fails if that exceeds the quota.
 Verdict check_connection_quota(RemotingContext& context, Exchange& exchange);
 
 }  // namespace gantry::broker

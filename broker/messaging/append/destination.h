@@ -15,11 +15,11 @@ namespace gantry::broker {
 // Returns `queue_id` if consumers still read that queue, and otherwise the id of a readable queue.
 std::int32_t readable_queue(const protocol::TopicConfig& topic, std::int32_t queue_id);
 
-// Returns `wanted` with a readable queue, or nullopt if the topic, or the group that owns a retry
-// topic, has been deleted.
+// Returns `wanted`, with another queue id if consumers no longer read that queue. Returns nullopt
+// if the topic was deleted, or if it is the retry topic of a deleted group.
 std::optional<storage::RealTarget> find_destination(const MessagingContext& context,
                                                     storage::RealTarget wanted);
-// Counts and logs a message for which there is no destination.
+// Counts and logs a pending message that is dropped because its topic or group was deleted.
 void count_dropped(MessagingContext& context, std::string_view topic);
 
 }  // namespace gantry::broker

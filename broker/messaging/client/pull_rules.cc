@@ -31,10 +31,10 @@ std::expected<MessageFilter, PullRefusal> filter_of(const MessagingContext& cont
 }
 
 // Builds the filter from the subscription of the group's online clients, or else from the
-// replicated subscription, because the clients may be about to reconnect. An outdated filter would
-// skip messages. So if the pull's subscription version is newer, or missing as with Go clients, the
-// broker does not filter, and the client filters by tag as usual. RocketMQ instead rejects a newer
-// version until the next heartbeat, for up to 30 s.
+// replicated subscription, which covers clients that have not sent this broker a heartbeat yet. A
+// subscription that might be older than the client's is not used, because it could skip messages
+// that the client wants. A pull by tag is then served unfiltered, and the client filters as usual.
+// RocketMQ instead rejects such a pull until the next heartbeat, for up to 30 s.
 std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& context,
                                                        const ConsumerGroup* group,
                                                        const PullRequest& pull) {
@@ -69,7 +69,9 @@ std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& c
   const bool is_the_clients =
       by_online || (pull.sub_version > 0 && at_least_as_new(data.sub_version, pull.sub_version));
   if (is_the_clients) return filter_of(context, data);
-  // Clients filter by tag themselves, but not by SQL, so only a pull by tag may go unfiltered.
+  // The broker's copy of the subscription might be outdated. A pull by tag is safe to serve
+  // unfiltered, because clients check tags again. They do not evaluate SQL, so a pull by SQL is
+  // rejected.
   const bool by_tag = data.is_tag_type() && (pull.expression_type.empty() ||
                                              pull.expression_type == protocol::kExpressionTypeTag);
   if (by_tag) return MessageFilter();

@@ -45,7 +45,7 @@ class GroupFilters final : private LifecycleListener {
   void forget_deleted();
 
  private:
-  // Forgets all filters. Requests now go to another leader, so the filters would become stale.
+  // Clears requested_ when this member stops leading. Only the leader keeps it up to date.
   void on_following() override;
   void remember(const PullRequest& request);
 

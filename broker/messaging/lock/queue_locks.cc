@@ -28,8 +28,9 @@ std::int64_t QueueLocks::next_stamp(std::int64_t store_time_ms) {
   return last_stamp_ms_;
 }
 
-// Drops expired locks, at most once per lease period, and returns the smallest timestamp of the
-// remaining locks. Every replicated lock with an earlier timestamp has therefore expired.
+// Returns a timestamp such that every lock last renewed before it has expired, and can be removed
+// from the replicated state. Recomputes it at most once per lease_ms_, dropping the expired local
+// locks.
 std::int64_t QueueLocks::void_before(std::int64_t now_ms) {
   if (now_ms - swept_ms_ <= lease_ms_) return void_before_ms_;
   swept_ms_ = now_ms;

@@ -27,14 +27,16 @@ class StaleOffsets {
   bool admit_commit(const PullRequest& pull) {
     return admit({pull.group, pull.topic, pull.queue_id}, pull.commit_offset, pull.session, false);
   }
-  // Checks a commit that is not part of a pull. It may arrive on another connection than the pulls,
-  // so offsets that were served to any session of the group are accepted.
+  // Returns false if an offset that is committed outside a pull is stale and must be ignored. A
+  // client can commit and pull on different connections, so an offset that was served to any
+  // session of the group is accepted.
   bool admit_commit(const GroupQueue& queue, QueueOffset offset, SessionId session) {
     return admit(queue, offset, session, true);
   }
-  // Whether the group's offsets in this queue are checked for staleness. If so, the consumer must
-  // not be sent to another member, because only this member knows which offsets it has served. That
-  // holds even after the group has passed the fork, because followers learn of the progress later.
+  // Whether this member checks that the group's offsets in this queue do not date from before a
+  // fork. If so, do not suggest that the consumer pull from a follower, which does not know the
+  // offsets served here and would reject them. Stays true after the group's stored offset has
+  // passed the fork, because followers learn of that offset only later.
   bool is_guarded(const GroupQueue& queue) {
     return has_forks() && (served_.contains(key_of(queue)) || find_guard(queue, 0));
   }
@@ -44,7 +46,8 @@ class StaleOffsets {
   // consumer chooses the offset itself.
   void note_begins(const GroupQueue& queue, std::optional<QueueOffset> offset);
   enum class Told : std::uint8_t {
-    // The client got the offset from a search by time or a reset. It is accepted for any group.
+    // The broker gave the client this offset in a search by time or an offset reset. The client is
+    // allowed to pull from it, whether or not its group has a stored offset.
     kTarget,
     // The client asked for the queue's end offset. Clients also do that without meaning to consume
     // from there, so a pull at that offset is accepted only from a group without a stored offset.
@@ -57,7 +60,9 @@ class StaleOffsets {
   // The offsets that were served to a group, or to one of its sessions.
   struct Served {
     QueueOffset end{};
-    QueueOffset begins_at{};  // the start offset from note_begins(), valid for all sessions
+    // Where the group was told to start when it had no stored offset. Offsets up to this one are
+    // accepted from every session of the group.
+    QueueOffset begins_at{};
     std::int64_t since_us = 0;
   };
   struct Guard {
@@ -68,7 +73,8 @@ class StaleOffsets {
     QueueOffset valid_to{};   // the highest offset that is accepted from this session
     QueueOffset served_to{};  // the highest offset served to any session of the group
     QueueOffset queue_end{};
-    // The session has consumed past the fork, so it may pull at any offset.
+    // The group has consumed past the fork, and this session has been served valid offsets. A jump
+    // to another offset is therefore a deliberate seek, and is allowed.
     bool may_seek = false;
   };
 
@@ -89,9 +95,9 @@ class StaleOffsets {
 
   MessagingContext& context_;
   RecreatedTopics recreated_;
-  // Records the offsets given to groups and sessions. Keys are hashes (key_of(), told_key()) to
-  // save memory, because light message queues can be very numerous. Evicting an entry can cause
-  // duplicate deliveries, but no loss.
+  // The offsets that this broker has given to groups and sessions, which are thus known not to be
+  // stale. Keys are hashes (key_of(), told_key()), to save memory. If an entry is evicted, its
+  // consumer can be sent back to an earlier offset, which repeats messages but loses none.
   std::unordered_map<std::uint64_t, Served> served_;
   std::deque<std::uint64_t> oldest_first_;
 };

@@ -29,10 +29,12 @@ struct PopRequest {
   bool begins_at_end = false;  // a group without an offset begins at the last message
   // If set, a queue yields no new messages until its popped messages are acknowledged.
   bool in_order = false;
-  // The client's attempt id. With in_order, a request that repeats the id gets the same messages.
+  // An id that the client reuses when it retries this request. With in_order, the retry gets the
+  // same messages again.
   std::string attempt{};
-  bool only_asks = false;  // a notification request: reports messages, but takes none
-  SessionId session = 0;   // the request is dropped when this session ends
+  // RocketMQ's NOTIFICATION request: it asks whether messages are available, without popping any.
+  bool only_asks = false;
+  SessionId session = 0;  // the request is dropped when this session ends
   // If not empty, the request reads the lite topics of `topic` to which the consumer of this name
   // subscribes. Each lite topic is read in order.
   std::string lite_consumer{};
@@ -40,11 +42,12 @@ struct PopRequest {
   std::function<bool()> is_cancelled{};
   Congested congested{};
   std::int64_t bytes_max = INT64_MAX;  // The response size that the read quotas allow.
-  // Skips queues whose next messages are cold (old), while the quota for cold reads is used up.
+  // Skip queues whose next messages are too old to be in memory. Set while the quota for reading
+  // such messages is used up.
   bool skips_cold = false;
   std::uint64_t client = 0;  // distinguishes the consumers that share a session
-  // Set while a queue's data is loaded from disk or the bucket, so that the request then continues
-  // at that same queue.
+  // The request's place in the round robin over the queues. Saved while a queue's data is loaded
+  // from disk or the bucket, so that the request afterwards continues at that queue.
   std::optional<PopRotation> resumes_at{};
   std::string user{};  // The user whose quotas apply, or empty for no user.
 };
@@ -66,26 +69,29 @@ struct PoppedQueue {
 };
 
 struct PopBatch {
-  // A queue of a priority topic may appear twice: with new messages, and with redeliveries.
+  // In a topic of type PRIORITY, one queue can have two entries: one for its new messages and one
+  // for its redeliveries.
   std::vector<PoppedQueue> queues;
   std::string records;  // The records of all messages, concatenated in the order of `queues`.
   std::uint32_t messages = 0;
   std::int64_t popped_ms = 0;
-  // Identifies the period of leadership in which the batch was read. A local counter, not the Raft
-  // term.
+  // A local count of leadership changes (not the Raft term) at the time of the read. It reveals
+  // whether leadership has changed before the pop is committed.
   std::uint64_t term = 0;
   std::int64_t left = 0;  // messages remaining in the queues that were read
-  // The read stopped at a size, filter or quota limit, or at data that must be fetched first.
+  // More messages might be available: the read stopped at a limit on size, filtering time or quota,
+  // or at data that is not in memory.
   bool is_cut_short = false;
-  // The read reached old messages, to which the quota for cold reads applies.
+  // The read reached messages too old to be in memory. A separate quota limits such "cold" reads.
   bool is_cold = false;
 };
 
 struct PopResponse {
   protocol::ResponseCode code;
   std::string remark{};
-  // Set with kSuccess. A notification request gets an empty batch if the read stopped early and
-  // messages may exist. The receiver may move the records out.
+  // Non-null if `code` is kSuccess. For PopRequest::only_asks the batch can be empty, which means
+  // that the read stopped early and messages might exist. The callback is allowed to move from
+  // `records`.
   PopBatch* batch = nullptr;
   bool was_held = false;
 };

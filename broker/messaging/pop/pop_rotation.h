@@ -10,13 +10,14 @@ namespace gantry::broker {
 struct PopRotation {
   std::uint32_t next = 0;  // the index of the queue at which the next pop begins
   std::uint8_t pops = 0;   // Counts the group's pops, modulo 100.
-  // Normally a queue's redeliveries are read before its new messages. If that leaves no room for
-  // new messages, the order is reversed for the next cycle through the queues.
+  // Whether new messages are read before redeliveries, which normally go first. Set for one cycle
+  // through the queues after redeliveries have filled a response, so that new messages do not
+  // starve.
   bool prefers_new = false;
   bool has_displaced_new = false;
   std::uint8_t turns_until_read_ahead = 0;
 
-  // Returns true for `percent` out of every 100 pops, evenly spaced.
+  // Whether the current pop belongs to an evenly spaced sample of `percent` out of every 100 pops.
   bool is_among(std::uint32_t percent) const { return pops * percent % 100 < percent; }
   void count_pop() { pops = static_cast<std::uint8_t>((pops + 1) % 100); }
   void move_past(std::size_t served, bool displaced_new) {

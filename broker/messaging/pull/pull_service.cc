@@ -18,15 +18,17 @@ using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kBackpressurePeriod{5};
 constexpr std::size_t kSmallPullResponseBytes = 64 << 10;
-// A pull that is more than this many messages behind its queue's end is queued in backlog_ instead
-// of being served directly.
+// A pull that is more than this many messages behind its queue's end goes to backlog_, which serves
+// such pulls in short time slices so that their large responses do not delay other requests.
 constexpr std::int64_t kBacklogMessages = 256;
-// The minimum timeout for waiting on a quota. It also applies to pulls without long polling.
+// A pull whose read quota is used up times out no sooner than this, even without long polling.
 constexpr std::int64_t kQuotaWaitMinMs = 1000;
-// A pull fails after this many disk reads without progress: three seconds on a failing disk.
+// A pull fails after this many consecutive disk reads that do not advance its offset. On a failing
+// disk, they take about three seconds.
 constexpr int kFutileFetchesMax = 30;
-// The limit for downloads without progress is higher, because finding a message of a lite topic may
-// lead through 64 segments.
+// A pull fails after this many consecutive downloads from the bucket that do not advance its
+// offset. The limit is high, because finding one message of a lite topic can require reading 64
+// segments.
 constexpr int kFutileDownloadsMax = 300;
 
 ResponseCode response_code(PullStatus status, QueueOffset requested) {
@@ -87,8 +89,8 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   const auto allowed = rules_.may_pull(request);
   if (!allowed) return std::unexpected(allowed.error());
   if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
-    // Reject the pull if its offset cannot be stored, or the consumer would silently lose its
-    // progress.
+    // The pull also commits a consumer offset. Reject the pull if that offset cannot be stored,
+    // because otherwise the consumer would lose its progress without noticing.
     const auto admitted =
         context_.storage.offsets().admit(request.group, request.topic, request.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
@@ -100,15 +102,16 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   // Free these strings: they may be large, and the filter no longer needs them.
   std::string().swap(request.subscription);
   std::string().swap(request.expression_type);
-  // Commit the offset before the pull waits. A later commit could overwrite a newer offset.
+  // Commit the offset now. If that were done after long polling, it could overwrite a newer offset
+  // that the consumer has committed in the meantime.
   commit_offset(request);
   HeldPull pull{.request = std::move(request),
                 .filter = std::move(*filter),
                 .done = std::move(done),
                 .congested = std::move(congested),
                 .arrived_us = context_.clock.steady_us()};
-  // A pull queues behind its session's pulls in backlog_. Otherwise new pulls could keep the
-  // connection congested, and the queued pulls would never run.
+  // If this session already has pulls waiting in backlog_, queue behind them. They run only while
+  // the connection is not congested, so responses to pulls that overtook them could starve them.
   if (backlog_.has(pull.request.session) || has_backlog(pull.request)) {
     backlog_.add(std::move(pull));
   } else {
@@ -122,7 +125,8 @@ bool PullService::has_backlog(const PullRequest& request) const {
   return queue != nullptr && request.offset.v < queue->max().v - kBacklogMessages;
 }
 
-// Like a RocketMQ slave, a follower ignores the offset. The client also commits it at the leader.
+// Stores the consumer offset that a pull carries. A follower ignores it, like a RocketMQ slave.
+// That loses nothing, because the client also sends its offsets to the leader separately.
 void PullService::commit_offset(const PullRequest& request) {
   if (request.has(PullRequest::kFlagCommitOffset) && request.commit_offset.v >= 0 &&
       context_.storage.leading() && stale_offsets_.admit_commit(request)) {
@@ -232,7 +236,8 @@ void PullService::execute(HeldPull pull, Pass pass) {
     return fetch(std::move(pull), *std::move(result.missing));
   }
   pull.futile_fetches = 0;
-  // The filter matched nothing up to the end of the queue, so the next pull begins there.
+  // The read has skipped non-matching messages and reached the end of the queue. Report "no match"
+  // instead of "no new message", so that the client at once pulls again from the end.
   if (result.status == PullStatus::kOffsetOverflowOne && pull.read_from > request.offset) {
     result.status = PullStatus::kNoMatchedMessage;
   }
@@ -266,16 +271,16 @@ void PullService::execute(HeldPull pull, Pass pass) {
   respond(pull, result, code);
 }
 
-// Accounts for a pull that must wait for the disk or for buffer space. If too many pulls wait
-// already, rejects the pull and returns false.
+// Counts the pull toward the limit on pulls that wait for the disk, the bucket or buffer space. If
+// the limit is reached, responds with kSystemBusy and returns false.
 bool PullService::may_stall(HeldPull& pull) {
   if (polls_.admit_stalled(pull)) return true;
   pull.done({.code = ResponseCode::kSystemBusy});
   return false;
 }
 
-// Small responses are always sent. Large ones wait for buffer space, or they would make the broker
-// close the connections of other clients that are reading at full speed.
+// Whether the response can be sent now. A large one must fit the memory budget that all connections
+// share, because exceeding the budget makes the broker close connections, even of healthy clients.
 bool PullService::has_capacity_for(const PullResult& result) const {
   return result.records.size() <= kSmallPullResponseBytes || context_.buffers == nullptr ||
          context_.buffers->ensure_capacity(reader_.memory_of(result));
@@ -288,7 +293,8 @@ void PullService::serve_backpressured() {
     HeldPull pull = std::move(backpressured_.front());
     backpressured_.pop_front();
     execute(std::move(pull), Pass::kWoken);
-    if (backpressured_.size() == left) return;  // the pull was queued again
+    // Stop if execute() has put the pull back, because its response still does not fit.
+    if (backpressured_.size() == left) return;
     if (context_.clock.steady_us() >= end_us) return;
   }
   backpressure_timer_.reset();
@@ -301,10 +307,11 @@ void PullService::on_session_ended(SessionId session) {
                 [&](const HeldPull& pull) { return pull.request.session == session; });
 }
 
-// Returns the brokerId from which to pull messages that are no longer in memory. The leader returns
-// the live follower with the longest log, or else 0. A follower returns its own id, but 0 while
-// draining, since clients would dial its dead address until their next route update.
-// whichBrokerWhenConsumeSlowly is ignored, because it might not be the id of any member.
+// Returns the brokerId to suggest to a consumer whose next messages are no longer in memory. The
+// leader suggests the live follower with the longest log, or itself (0) if there is none. A
+// follower suggests itself, unless it is draining: then it suggests the leader, because clients
+// would keep dialing the follower after it has stopped. The group's whichBrokerWhenConsumeSlowly is
+// ignored, because it might not be the id of any member.
 std::int64_t PullService::reader_of_old_messages(const replog::RaftStatus& status) {
   const auto number_of = [&](const raft::MemberId& id) -> std::int64_t {
     const raft::Member* member = status.membership().find(id);

@@ -17,11 +17,13 @@ namespace gantry::broker {
 struct FoundMessages {
   std::string records;  // newest first, as many as fit into a response
   index::KeyIndexLast last{};
-  bool is_cut_short = false;       // older offloaded messages were not searched
+  // The search of the bucket stopped early, so older matches might be missing from `records`.
+  bool is_cut_short = false;
   std::optional<Error> failure{};  // a bucket error, which invalidates the other fields
 };
 
-// `done` runs later, unless the query is rejected. An empty `may_read` allows every message.
+// Starts a search whose result goes to `done`. If an error is returned, `done` is never called.
+// `may_read`, if set, returns false for messages to leave out of the result.
 Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
                     std::function<bool(const protocol::RecordView&)> may_read,
                     std::move_only_function<void(const FoundMessages&)> done);
@@ -30,8 +32,9 @@ Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
 void find_at(MessagingContext& context, LogPosition position,
              std::move_only_function<void(const FoundMessages&)> done);
 
-// Reads the local matches at `positions`, followed by the matches of `query` in the bucket. `done`
-// gets the records that `wanted` accepts, in order, as many as fit into a response.
+// Reads the records at `positions`, which the caller has found in the local log, and then searches
+// the bucket for older messages that match `query`. `done` gets those for which `wanted` returns
+// true, in that order, as many as fit into a response.
 void read_matches(MessagingContext& context, tier::MessageQuery query,
                   std::vector<LogPosition> positions,
                   std::function<bool(const protocol::RecordView&)> wanted,

@@ -24,8 +24,8 @@ struct NamedQueue {
   // All lite topics and light message queues share one placeholder configuration.
   const protocol::TopicConfig& config;
 
-  // Whether the queue is a linked list of records that belong to other topics and expire with those
-  // topics. All other queues have a consume queue and their own retention.
+  // Whether the queue has no consume queue, and is instead a linked list of records in the log.
+  // Each such record belongs to an ordinary topic, whose retention applies to it.
   bool is_linked() const { return kind == QueueKind::kLiteTopic || kind == QueueKind::kLightQueue; }
   // The count includes read-only and write-only queues.
   std::int32_t queue_count() const {
@@ -37,8 +37,8 @@ struct NamedQueue {
   protocol::QueueSubjects subjects() const { return protocol::subjects_of(name); }
 };
 
-// Lite topics and light message queues resolve even if they have no messages. A topic of the same
-// name takes precedence.
+// Returns nullopt if `name` is unknown. The name of a lite topic or light message queue is found
+// even before its first message. If an ordinary topic has the same name, that topic is returned.
 std::optional<NamedQueue> resolve_queue(const MessagingContext& context, std::string_view name);
 
 // Rejects a pull or pop that names a lite topic. Consumers must subscribe to lite topics instead.

@@ -27,8 +27,9 @@ inline bool is_of_deleted_topic(const MessagingContext& context,
          record.position < topics.retained_from(record.topic);
 }
 
-// Whether a stored record has expired or was purged. Without retention per topic, the messages of a
-// deleted topic can still be looked up, as in Apache RocketMQ.
+// Whether a record counts as deleted although it is still stored, because it has expired or its
+// topic was purged. Deleting its topic has that effect only if has_topic_retention(); otherwise the
+// record can still be looked up, as in Apache RocketMQ.
 inline bool is_expired(const MessagingContext& context, const protocol::RecordView& record) {
   const state::TopicTable& topics = context.storage.state().topics();
   if (const state::TopicStart* const start = topics.start(record.topic)) {
@@ -45,7 +46,8 @@ inline bool is_expired(const MessagingContext& context, const protocol::RecordVi
 inline bool is_in_its_queue(MessagingContext& context, const protocol::RecordView& record,
                             LogPosition position) {
   if (is_expired(context, record)) return false;
-  // Offloaded segments contain only real messages.
+  // A record from the bucket cannot be an imitation inside another message's body, because segments
+  // are read by whole message. So it need not be checked against the consume queue.
   if (position < context.storage.log().begin()) {
     return context.storage.state().tier().segment_at(position) != nullptr;
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits uninterrupted filtering work, because other clients wait meanwhile. It adds up estimates
-// instead of reading a clock, so the same request always gets the same response.
+// Limits how long the shard filters messages at a stretch, because other clients wait meanwhile.
+// The time is estimated from the work done, not measured, so that filtering stops at a reproducible
+// point.
 #pragma once
 
 #include <cstddef>

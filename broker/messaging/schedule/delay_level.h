@@ -27,9 +27,10 @@ class DelayLevel final : private Scheduler::Source {
   QueueOffset next() const { return next_; }
   index::ConsumeQueue* queue() const;  // Returns null if the level has never been used.
 
-  // The position of the first message that waits, if it is below `limit`.
+  // Returns the position of the first undelivered message if it is below `limit`, or else nullopt.
   std::optional<LogPosition> needed_before(LogPosition limit) const;
-  // Turns the messages that wait below `limit` into timers with the same delivery time.
+  // Stores the undelivered messages at positions below `limit` again, as timers with the same
+  // delivery time, so that their old log files can be deleted.
   void relocate(LogPosition limit, std::move_only_function<void()> done);
 
  private:
@@ -41,7 +42,8 @@ class DelayLevel final : private Scheduler::Source {
 
   Next begin() override;
   Next run() override;
-  // The functions below return a Wait to end the run, or nullopt to go on to the next message.
+  // Makes run() stop delivering; `next` says when to run again. A function that returns nullopt
+  // instead of a Wait lets run() go on to the next message.
   struct Wait {
     Next next;
   };
@@ -64,9 +66,10 @@ class DelayLevel final : private Scheduler::Source {
   const std::int32_t level_;
   QueueOffset next_;
   bool fetching_ = false;
-  // The progress of resetting a committed delivery offset that lies beyond the end of the queue.
+  // The replicated offset of the next message to deliver can lie beyond the end of the queue, as
+  // after data loss. Delivery then pauses until a corrected offset is committed (kNone).
   enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
-  // Messages were skipped, and the new value of `next_` has not been proposed yet.
+  // `next_` has moved past undeliverable messages, and its new value has yet to be replicated.
   bool has_skipped_ = false;
   std::unique_ptr<runtime::Timer> relocate_timer_;
   Lifetime lifetime_;

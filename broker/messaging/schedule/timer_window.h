@@ -23,13 +23,15 @@ class TimerWindow {
   // Returns the earliest loaded timer, or null if none is loaded and fill() is needed.
   const storage::TimerEntry* first() const { return heap_.empty() ? nullptr : &heap_.front(); }
   void pop();
-  // Adds a newly stored timer. If it is due after the loaded time range, a later fill() loads it.
+  // Adds a newly stored timer if it is due within the time range already loaded. Otherwise does
+  // nothing, because a later fill() finds the timer in the index.
   void add(const storage::TimerEntry& timer);
 
-  // Returns the start of the time range that fill() loads next, or nullopt if no timers remain. Use
-  // when first() is null.
+  // Returns a lower bound for the delivery times of the timers that are not loaded yet, or nullopt
+  // if there are no such timers.
   std::optional<std::int64_t> next_part_ms() const;
-  // Continues to load the next time range from the index. Returns true once the range is complete.
+  // Loads the timers of the next time range from the index, a limited number per call. Returns true
+  // when the whole range is loaded, or false if another call is needed.
   Result<bool> fill(const state::TimerTable& progress);
 
  private:
@@ -44,7 +46,7 @@ class TimerWindow {
   struct Part {
     std::int64_t slot = 0;
     QueueOffset at;
-    std::int64_t end_ms = 0;  // timers from this time on are left to the next part
+    std::int64_t end_ms = 0;  // the exclusive end of the time range
     std::vector<storage::TimerEntry> found;
   };
   std::optional<Part> part_;

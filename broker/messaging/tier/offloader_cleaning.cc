@@ -16,8 +16,9 @@ std::string reserve_folder(const std::string& lineage) { return lineage + "/rese
 
 }  // namespace
 
-// When this broker set takes over another set's data in the bucket, as after a restore, the other
-// set's recovery points and segments are kept for tierDeleteAfter.
+// Whether it is safe to delete the bucket data that this broker set took over from another set, as
+// in a restore. The time tierDeleteAfter must have passed since then, and this set must have its
+// own recovery point, unless recovery points are disabled.
 bool Offloader::may_delete_inherited(const state::TierSettings& settings) const {
   const auto& since_ms = with_.prefix.rights().inherited_since_ms;
   return since_ms && with_.recovery.is_established() &&
@@ -46,9 +47,10 @@ bool Offloader::erase_former_points(const state::TierSettings& settings) {
   return true;
 }
 
-// Unused segments are kept for tierDeleteAfter, to allow for reads in flight, lagging followers and
-// late writes of a former leader. They are also kept while a recovery point refers to them, except
-// in a full bucket. There the wait would never end, because no newer recovery point fits.
+// Deletes segments that have been unused for the time tierDeleteAfter. The delay allows for reads
+// in flight, lagging followers and late writes of a former leader. A segment is also kept while a
+// recovery point refers to it, unless the bucket is full: then no newer recovery point could be
+// written to replace that one, and the space would never be freed.
 bool Offloader::delete_garbage(const state::TierSettings& settings) {
   const std::int64_t freed_before_ms =
       context_.storage.store_time().passed_ms() - 1000 * settings.delete_after_s;
@@ -83,7 +85,8 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
         return deleted;
       },
       [this, first_freed_at = due.front().freed_at](std::vector<std::string> deleted) {
-        // Deleting replaced segments has freed space, so retry the rewrites that did not fit.
+        // Segments are rewritten to drop deleted messages. If the old copy of such a segment was
+        // just deleted, there is free space again, so retry the rewrites that did not fit.
         if (first_freed_at <= last_replaced_at_)
           next_reclaim_us_ = failures_[kCollect].retry_us = 0;
         commit({Change::Kind::kForget, std::move(deleted)});
@@ -91,8 +94,9 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
   return true;
 }
 
-// Writes filler objects, which are deleted when a full bucket needs room to rewrite a segment. They
-// take at most a quarter of the size of all segments.
+// Reserves space in the bucket by writing objects of zeros, up to a quarter of the size of all
+// segments. They are deleted when the bucket is full, because shrinking a segment needs room for
+// its new copy before the old copy can go.
 bool Offloader::fill_reserve() {
   const std::int64_t file_bytes = context_.storage.log().file_bytes();
   const std::int64_t piece_bytes = std::min<std::int64_t>(4 << 20, file_bytes);

@@ -10,11 +10,11 @@ namespace {
 
 constexpr Logger kLog("tier");
 constexpr std::int64_t kPruneOnlySeconds = 600;
-// Writing a recovery point keeps log files open, which holds their disk space even if they are
-// deleted. It therefore reads at most this many files at a time.
+// The most log files that are open at once for writing a recovery point. The number is small,
+// because deleting a file does not free its disk space while the file is open.
 constexpr std::size_t kFilesPerPoint = 3;
-// A recovery point that needs more than kFilesPerPoint log files waits this long for the Offloader
-// to upload them.
+// If more than kFilesPerPoint log files would have to be copied into a recovery point, wait up to
+// this long first. Files that the Offloader uploads meanwhile need not be copied in full.
 constexpr std::int64_t kBacklogWaitUs = 20'000'000;
 constexpr std::int64_t kOverdueIntervals = 5, kOverdueSecondsMin = 20;
 
@@ -67,8 +67,9 @@ LogPosition RecoverySchedule::dedup_begin() const {
   return oldest == nullptr ? context_.storage.log().committed() : oldest->position;
 }
 
-// Returns the range of the log that the next recovery point covers. While any member runs an
-// earlier release, this is the whole local log, as that release expects.
+// Returns the range of the log that the next recovery point covers. Below kRelocationLevel this
+// includes local files that are already offloaded, because older releases expect a recovery point
+// to hold the whole local log.
 RecoverySchedule::Writer::Range RecoverySchedule::range() {
   const state::StateMachine& state = context_.storage.state();
   const replog::Log& log = context_.storage.log();
@@ -117,9 +118,10 @@ void RecoverySchedule::advance() {
   if (context_.storage.state().applied() > wanted.end) return;
   const std::vector<LogPosition> files = writer_->files_to_read(wanted);
   if (files.size() <= kFilesPerPoint) return write(source_of(wanted, files));
-  // Too many log files remain to read at once, so process a single one now. Begin with the oldest
-  // offloaded file, from which only undelivered records, such as timers, are copied. Files that are
-  // not offloaded go newest first, because the Offloader might upload the oldest ones meanwhile.
+  // Too many log files remain to open at once, so copy just one into the recovery point now.
+  // Offloaded files go first; only their records that are still needed, such as pending timers, are
+  // copied. The other files must be copied in full. They go newest first, because the Offloader
+  // might upload the oldest meanwhile, which saves copying those.
   const bool extracts = files.front() < wanted.begin;
   if (!extracts && context_.clock.steady_us() - due_since_us_.value_or(0) < kBacklogWaitUs) return;
   const std::size_t next = extracts ? 0 : files.size() - 2;
@@ -177,7 +179,8 @@ void RecoverySchedule::write(Writer::Source source) {
       written);
 }
 
-// Old recovery points are deleted even after a failure, because the bucket may be full.
+// Records the failure to write a recovery point. Old recovery points are still deleted, because if
+// the cause is a full bucket, that makes room for the next attempt.
 void RecoverySchedule::fail(const Error& error) {
   if (const auto& damage = writer_->damage())
     context_.storage.log_repair().report_damage(damage->from, damage->to);

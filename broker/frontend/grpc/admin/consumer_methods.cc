@@ -63,7 +63,8 @@ Outcome<Group> find_group(Cluster& cluster, const std::string& name, const std::
   return group;
 }
 
-// The groups that match the request's group, its topic, or both.
+// Returns the groups that consume the request's topic, narrowed to the request's group if it names
+// one. Without a topic, returns just that group.
 Outcome<std::vector<Group>> find_groups(Cluster& cluster, const wire::RelationsRequest& request) {
   const std::string &topic = request.topic().name(), &wanted = request.group().name();
   Names names;
@@ -107,7 +108,7 @@ Outcome<ConsumerRunningInfo> ask_client(Cluster& cluster, const auto& request, b
   return ask_member(cluster, *group, request.client_id(), with_stack);
 }
 
-// Falls back to the group's subscriptions if the client does not respond.
+// Asks client `id` for its subscriptions. If it does not respond, returns those of its group.
 std::vector<SubscriptionData> subscriptions_of(Cluster& cluster, const Group& group,
                                                const std::string& id, wire::Status& status) {
   const auto info = ask_member(cluster, group, id, false);
