@@ -38,8 +38,9 @@ int main(int argc, char** argv) {
   if (enables_proxy && !gantry::config::is_given(server.inputs(), "grpcServerPort")) {
     server.inputs().overrides.emplace_back("grpcServerPort=8081");
   }
-  // A removed member renames its store and restarts. Only one restart is allowed, because a store
-  // that cannot be renamed would cause an endless loop.
+  // A broker that was removed from its set renames its store directory and calls this to start
+  // again with an empty store. Only the first BrokerApp gets the function: otherwise a failing
+  // rename would make the broker restart forever.
   std::function<void()> start_again = gantry::process::ask_to_start_again;
   return server.run(
       [&] { return gantry::config::load_broker_config(server.inputs()); },

@@ -10,8 +10,9 @@
 
 namespace gantry::broker {
 
-// When a message from a light message queue is retried, RETRY_TOPIC names that queue. This property
-// records the topic that the message was sent to, for permission checks.
+// This message property holds the topic that a retried message was first sent to, for permission
+// checks. It is set only for messages from a light message queue, whose RETRY_TOPIC property holds
+// the queue's name instead of the topic's.
 inline constexpr std::string_view kSourceTopicProperty = "__GANTRY_SOURCE_TOPIC";
 
 // Whether the name `retry_topic` can be parsed as a retry topic of some existing group.

@@ -62,13 +62,14 @@ class BrokerStats {
   static constexpr std::array<std::int64_t, 12> kPutBounds = {0,    10,   50,   100,  200,  500,
                                                               1000, 2000, 3000, 4000, 5000, 10000};
 
-  // Limits the rate samples to `bytes` of memory, and the per-group counters to `bytes` / 2. Both
-  // are unlimited by default.
+  // Limits the memory for the counter samples from which rates are computed to `bytes`, and the
+  // memory for the per-group counters to `bytes` / 2. Both are unlimited by default.
   void limit(std::size_t bytes);
   // Drops what was counted for topics and groups that do not exist any more.
   using Exists = std::function<bool(std::string_view name)>;
   void keep_only(const Exists& topic_exists, const Exists& group_exists);
-  // The daily totals exclude system topics, as in RocketMQ. Call this before counting.
+  // Sets the test for system topics, which the daily totals exclude, as in RocketMQ. Call this
+  // before any message is counted, because the result is cached per topic.
   void set_system_topics(Exists is_system) { is_system_topic_ = std::move(is_system); }
 
   TopicStats& topic(std::string_view name) {
@@ -116,8 +117,8 @@ class BrokerStats {
   const StatsItem& found() const { return found_; }
   const StatsItem& missed() const { return missed_; }
   const StatsItem& transferred() const { return transferred_; }
-  // Counts one response to a consumer. `spent_ms` runs from the request or, with long polling, from
-  // the arrival of the messages.
+  // Counts one response to a consumer. `spent_ms` is the time since the request arrived or, with
+  // long polling, since the awaited messages arrived.
   void count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
                  std::size_t bytes, std::int64_t spent_ms);
   struct Day {

@@ -17,7 +17,7 @@ void StatsItem::push(std::vector<Sample>& samples, const Sample& sample, std::in
 
 void StatsItem::sample(std::int64_t now_ms, std::int64_t value, std::int64_t times) {
   const Sample s{now_ms, value, times};
-  // A new counter is assumed to have been zero one period ago.
+  // A rate needs two samples, so give a new counter an earlier sample of zero.
   if (minute_.empty() && value != 0) sample(now_ms - 10 * kSecond, 0, 0);
   push(minute_, s, 10 * kSecond, 7);
   push(hour_, s, 600 * kSecond, 7);

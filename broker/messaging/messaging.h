@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The services that handle messages, consumer groups and clients, whatever protocol the clients
-// speak. This class constructs them and gives each its collaborators. They need no socket. Log
-// shard only.
+// Constructs and connects the services that handle messages, consumer groups and clients. The
+// services are independent of the wire protocol, and can run without a network. Log shard only.
 #pragma once
 
 #include "broker/messaging/append/message_appender.h"
@@ -43,9 +42,9 @@ class Messaging final : private LifecycleListener {
   // Drops the counters of deleted topics and groups. The owner calls it periodically.
   void forget_deleted();
 
-  // Each service depends on the services declared before it. Two callbacks reach later services:
+  // A service normally depends only on those declared before it. Two callbacks are exceptions:
   // `lite_events` wakes consumers that wait in `pops`, and `tiering` runs `retention` after an
-  // upload.
+  // upload to the bucket.
   Quotas quotas{context_};
   GroupResolver groups{context_, quotas.creations};
   LitePlaces lite_places{context_};

@@ -44,7 +44,8 @@ class LeaderElector {
 
  private:
   void run(const std::stop_token& stop);
-  // Reads the Lease, and acquires or renews it if allowed. After an error, the holder is unknown.
+  // Reads the Lease, and acquires or renews it unless another process holds it and it has not
+  // expired. Finding another holder is not an error.
   ApiResult<void> look(const std::stop_token& stop);
   ApiResult<void> take(const Object* lease, const std::stop_token& stop);
   void give_back();
@@ -55,7 +56,9 @@ class LeaderElector {
   const Clock& clock_;
   ApiClient client_;
   Objects leases_;
-  std::string seen_version_;        // the Lease's last seen resourceVersion under another holder
+  // The Lease's resourceVersion when another process was last seen holding it. Each renewal changes
+  // the version.
+  std::string seen_version_;
   std::int64_t seen_since_us_ = 0;  // when seen_version_ was first seen
   std::atomic<std::int64_t> held_until_us_ = 0;
   std::jthread thread_;

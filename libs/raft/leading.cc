@@ -92,7 +92,8 @@ void Core::send_appends(const MemberId& to, Progress& progress) {
     }
     const auto bound = bounds_.bound(progress.next(), options_.append_bytes_max);
     if (!bound) break;
-    // The log may extend beyond end_, because on_appended() reports appends in batches.
+    // `bound` can exceed end_, because records reach the log before on_appended() tells Core of
+    // them.
     send_append(to, progress, progress.next(), std::min(*bound, end_));
   }
 }
@@ -106,9 +107,9 @@ void Core::send_append(const MemberId& to, Progress& progress, LogPosition from,
   append.leader_end = end_;
   append.epochs = epochs_.starting_in(from, end);
   append.memberships = memberships_.starting_in(from, end);
-  // Send a lagging follower the newest committed membership even before its log reaches that
-  // record. With an obsolete membership, the follower could win an election without the current
-  // voters.
+  // Send a lagging follower the newest committed membership, even if its log does not reach the
+  // membership's record yet. Otherwise the follower would count votes by an obsolete membership,
+  // and could win an election without a quorum of the current voters.
   const MembershipLog::Entry& newest = memberships_.all().front();
   if (newest.start >= end && newest.end.v > 0) append.memberships.push_back(newest);
   progress.sent(end);
@@ -207,7 +208,8 @@ void Core::on_install_answer(const Message& message, const InstallAnswer& answer
   send_appends(message.from, *progress);
 }
 
-// The snapshot transfer is making progress, so postpone the resend.
+// A follower's answer shows that the snapshot transfer is progressing, so postpone the timeout
+// after which the snapshot is sent again.
 void Core::on_snapshot_answer(const Message& message) {
   Progress* progress = progress_of(message);
   if (progress != nullptr && progress->state() == Progress::State::kSnapshot) {
@@ -268,8 +270,9 @@ void Core::advance_commit() {
   output_.commit_advanced = true;
   for (auto& [id, progress] : progress_) progress.commit_told = false;
   broadcast();
-  // Followers normally learn of a commit with the next append or tick, because an extra round trip
-  // costs as much as an append. During a membership change or leadership transfer, tell them now.
+  // Followers normally learn of a commit with the next append or tick, because a separate message
+  // would add a round trip to each append. During a membership change or leadership transfer, tell
+  // them at once.
   if (membership_pending || !transfer_to_.empty()) {
     for (auto& [id, progress] : progress_) {
       if (!progress.commit_told) heartbeat(id, progress);

@@ -29,7 +29,8 @@ struct Services {
   // Sends NOTIFY_MIN_BROKER_ID_CHANGE to the members of a broker set whose lowest broker id
   // changed.
   std::function<void(const MinBrokerIdChange&)> tell_brokers;
-  // Requests to this port come from external clients. 0 means that there is no such port.
+  // The port for clients outside the brokers' network, or 0 if there is none. Routes requested on
+  // it contain each broker set's leaderExternalAddress.
   std::uint16_t external_port = 0;
   // Requests that change state need one of these credentials, unless the list is empty.
   std::vector<access::LiveCredentials> may_change{};

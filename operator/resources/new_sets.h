@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies the cluster's users, topics and consumer groups once to each new broker set, so that
-// clients can use the set. This matters for those created without a custom resource, which
-// ResourceReconciler does not manage.
+// clients can use the set. ResourceReconciler alone is not enough: it creates only the users,
+// topics and groups that have a Kubernetes custom resource.
 #pragma once
 
 #include <string>
@@ -27,7 +27,8 @@ class NewSets {
   void restore(Names equipped) { equipped_ = std::move(equipped); }
   const Names& equipped() const { return equipped_; }
 
-  // Returns false if work remains and the pass should be repeated soon.
+  // Copies users, topics and groups to each of `sets` that has not received them yet. Returns false
+  // if some set still lacks them, in which case the caller should try again soon.
   bool pass(const std::vector<BrokerSet>& sets);
 
  private:

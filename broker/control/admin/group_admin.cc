@@ -82,7 +82,7 @@ void put_groups(HandlerContext& context, std::string_view user,
 
 void delete_group(HandlerContext& context, std::string_view group, state::CleanOffsets clean,
                   WhenDone done) {
-  // Like RocketMQ, we agree to delete a group that does not exist, whatever its name.
+  // As in RocketMQ, deleting a group that does not exist succeeds, even if the name is invalid.
   if (!state::validate_known_name("group", group) &&
       context.storage.proposals().find_group(group) == nullptr) {
     return done({});

@@ -148,8 +148,9 @@ void NamesrvRegistrar::on_iteration_end() {
       if (namesrv.in_flight && !namesrv.warned) responses.insert(address);
     }
   };
-  // The changes cannot be sent to a NameServer until it has answered the previous registration, so
-  // wait for the responses to both.
+  // Collect the responses that the callers in waiting_for_changes_ must wait for. A NameServer with
+  // a registration in flight is added twice: it must answer that one before it is sent the changes,
+  // and then answer again.
   add_those_in_flight();
   send_changes();
   add_those_in_flight();
@@ -192,8 +193,9 @@ std::int32_t NamesrvRegistrar::visible_perm(const protocol::TopicConfig& topic) 
 
 protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   const state::TopicTable& table = context_.storage.state().topics();
-  // A follower sends no topics, because NameServers accept them only from the leader. If it becomes
-  // the leader, its data version changes, so the NameServers accept its topics then.
+  // A follower sends no topics, because NameServers accept them only from the leader. They also
+  // require a changed data version, which this broker will have if it is elected, because the
+  // version includes the Raft term.
   if (broker_id() != 0) {
     namesrv.unsent.forget();
     return registration({}, {}, false);
@@ -216,7 +218,8 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
               "multi-part registration receives several; it must not enable "
               "deleteTopicWithBrokerRegistration topics={}",
               table.size());
-    // A NameServer ignores updates to topics that it already has, unless the data version changes.
+    // Give each part its own data version. Otherwise the NameServer would ignore the part's updates
+    // to topics that it already has.
     part.version.counter += ++parts_as_whole_;
     return registration(part.topics, part.version, false);
   }
@@ -244,8 +247,8 @@ protocol::Command NamesrvRegistrar::registration(
   // NameServers prefer the master with the higher state version. Using the Raft term keeps a former
   // leader from taking the route back.
   version.state_version = context_.storage.replica().core().term().v;
-  // The version must change with the broker's permission, or the NameServer would keep the topics'
-  // old permissions.
+  // Mix the broker's read/write permission into the version. That permission restricts every
+  // topic's, and the NameServer ignores changes to topics while the version stays the same.
   version.timestamp_ms += own_perm() ^ kReadWrite;
   body.topic_configs.data_version = version;
   for (const protocol::TopicConfig* topic : topics) {
@@ -275,8 +278,9 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   Namesrv& namesrv = namesrvs_[address];
   if (namesrv.in_flight || !namesrv.unsent.pending()) return;
   namesrv.in_flight = true;
-  // The follower's brokerId is recorded before sending, because the registration may succeed even
-  // if its response is lost.
+  // Remember the brokerId, so that this follower entry can be unregistered if this broker becomes
+  // the leader. Do so before sending, because the registration can succeed even if its response is
+  // lost.
   if (broker_id() != 0) namesrv.follower = broker_id();
   protocol::Command request = next_registration(namesrv);
   const Sent sent{*broker_id(), own_address(),
@@ -385,8 +389,9 @@ void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
   done();
 }
 
-// A failure to unregister is harmless, because the address expires after brokerNotActiveTimeout.
-// The next registration waits for the response, so that it cannot overtake this request.
+// Removes the entry that this broker, now the leader, had as a follower at the NameServer
+// `address`. A failure is harmless, because the entry expires after brokerNotActiveTimeout. The
+// next registration waits for the response, so that it cannot overtake this request.
 void NamesrvRegistrar::forget_follower(const std::string& address, std::int64_t number) {
   client_.call(address, unregister_request(context_.address, number), kUnregisterTimeout,
                lifetime_.guard([this, address](const Result<protocol::Command>&) {
@@ -404,8 +409,9 @@ protocol::Command NamesrvRegistrar::unregister_request(const std::string& broker
   return make_request(protocol::RequestCode::kUnregisterBroker, member);
 }
 
-// Falls back to a full registration on failure. A restarted NameServer reports success but drops
-// the topic; the next periodic registration repairs that, as in RocketMQ.
+// Registers one topic at the NameServer `address`, or all topics if that fails. A NameServer that
+// has just restarted reports success but ignores the topic. As in RocketMQ, the next periodic
+// registration repairs that.
 void NamesrvRegistrar::send_topic(const std::string& address, const protocol::TopicConfig& topic) {
   protocol::TopicRouteData route;
   route.queue_datas.push_back({.broker_name = context_.config.broker_name,
@@ -436,7 +442,8 @@ void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
     });
     return;
   }
-  // Without a brokerId, nothing is sent: the request could remove another member from the route.
+  // Send nothing while this broker has no brokerId. Unregistering with a guessed id could remove
+  // another member from the route.
   const auto id = broker_id();
   if (namesrvs_.empty() || !id) return done();
   auto left = std::make_shared<std::size_t>(namesrvs_.size());

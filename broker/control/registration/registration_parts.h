@@ -25,7 +25,7 @@ class RegistrationParts {
   struct Part {
     protocol::RegistrationPart place;
     std::vector<const protocol::TopicConfig*> topics;  // valid until the table changes
-    // The table's version at the time when the sending of the whole table began.
+    // The topic table's version at the start of the latest transfer of all topics.
     protocol::DataVersion version;
   };
 
@@ -52,7 +52,8 @@ class RegistrationParts {
   bool wants_round_ = false;
   // While the whole table is being sent, this is the first topic of the next part.
   std::optional<std::string> next_;
-  // The table's version when it last began to be sent whole; empty before the first time.
+  // The topic table's version at the start of the latest transfer of all topics; empty before the
+  // first transfer.
   std::optional<protocol::DataVersion> version_;
   std::set<std::string> changed_;
   bool changes_are_next_ = false;

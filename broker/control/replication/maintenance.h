@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Drains this member before a restart, a node drain or its removal. It transfers leadership, and
-// leads again only if no other member does. If none can take over, it rejects new messages and
-// registers its topics as read-only, while consumers continue. A restart ends maintenance. Log
-// shard only.
+// Maintenance mode, which drains this member before a restart, a node drain or its removal. The
+// member transfers leadership, and leads again only as a last resort. If no other member can take
+// over, this one stays the leader and serves consumers, but rejects new messages and registers its
+// topics as read-only. A restart ends the mode. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +22,8 @@ class Maintenance final : private LifecycleListener {
   void begin();
   void end();
   bool on() const { return on_; }
-  // Whether the member is drained: it does not lead, or it rejects messages and has committed its
-  // whole log.
+  // Whether draining is complete: either this member is not the leader, or it is the leader but
+  // rejects new messages and has committed its whole log.
   bool finished() const;
   // Why the leadership transfer failed; empty if none has failed or this member no longer leads.
   const std::string& obstacle() const { return obstacle_; }

@@ -32,7 +32,8 @@ class RemovalWatch {
   std::function<void(std::string path)> removed_;
 };
 
-// Renames the store atomically and logs the outcome. Call it after the broker has stopped.
+// Atomically renames the directory `store` to `path`, and logs the outcome. The broker must have
+// stopped.
 void set_store_aside(io::FileSystem& files, const std::string& store, const std::string& path);
 
 }  // namespace gantry::broker

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which members may stop for a while: the remaining voters must always be a majority. The
-// leader grants permits, so that two members that ask at the same time do not both stop. A permit
-// lasts until its member has restarted, or for as long as a stop may take. A new leader does not
-// know earlier permits, but sees which members are unreachable. Log shard only.
+// Decides which members are allowed to stop temporarily: the remaining voters must be a majority.
+// The leader grants permits, so that two members that ask at the same time do not both stop. A
+// permit ends when its member restarts, or after five minutes. Permits are not replicated, so a new
+// leader goes by which members are unreachable or in maintenance mode. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -40,7 +40,8 @@ class StopPermits {
 
  private:
   struct Permit {
-    // How often the member had started when it got the permit. A restart ends the permit.
+    // The member's count of process starts when it got the permit. A different count means that the
+    // member has restarted, which ends the permit.
     std::uint64_t start = 0;
     std::int64_t until_us = 0;
   };

@@ -51,7 +51,8 @@ class AccessControl final : private LifecycleListener {
 
   // Whether an admitted request has a super user's rights. All do if authentication is off.
   bool is_super(const protocol::CommandView& request) const;
-  // The user whose quotas apply to an admitted request. Empty for anonymous users and members.
+  // The user whose quotas apply to an admitted request. Empty if the request is anonymous, or if
+  // another broker of this set made it on its own behalf.
   std::string_view quota_user(const Exchange& exchange) const {
     return has_user_quotas() ? quota_user(exchange.request()) : std::string_view();
   }
@@ -121,7 +122,8 @@ class AccessControl final : private LifecycleListener {
   const access::LiveCredentials first_user_;
   std::unordered_map<net::ConnectionId, Session> sessions_;
   access::LoginLimit logins_;
-  Needs needs_;  // reused for each request
+  // Scratch space for the permissions that the current request needs.
+  Needs needs_;
   Stats stats_;
   RateLimit refusals_{1000};
 };

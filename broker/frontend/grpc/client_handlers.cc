@@ -20,8 +20,8 @@ void leave(Service& service, const std::shared_ptr<Session>& session) {
   service.clients.announce(session);
 }
 
-// Commands go to a client's newest Telemetry stream. When that stream ends, the client counts as
-// offline until it calls again.
+// Makes the call's Telemetry stream the one on which the broker sends requests to this client,
+// replacing any older one. When it ends, the client counts as offline until its next call.
 void use_stream(Service& service, const Call& call, Session& session) {
   session.stream = call.stream;
   call.stream->on_end =
@@ -31,8 +31,9 @@ void use_stream(Service& service, const Call& call, Session& session) {
       });
 }
 
-// Adds the session's known topics to a producer's new settings. The producer must keep getting
-// transaction checks for topics that it sends to but does not list in its settings.
+// Returns a producer's new `settings` plus the topics that its session already lists. Otherwise the
+// producer would stop getting transaction checks for topics that it sends to but omits from the new
+// settings.
 wire::Settings with_topics_of(const Session& session, wire::Settings settings) {
   if (!settings.has_publishing()) return settings;
   const std::vector<std::string> topics = topics_of(settings);
@@ -70,8 +71,8 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
     complete_for_producer(settings, service.context.config);
     return call->answer(request);
   }
-  // Ask a leader for the group's settings. This broker may not know the group if it is a follower,
-  // or if the topic is on other broker sets.
+  // Get the group's settings from the leader of a broker set that has the topic. This broker might
+  // not know the group, because it could be a follower or belong to another set.
   const CallPtr asked = service.make_own_call("Configure", {}, call->caller, request);
   asked->on_answer = service.guard(
       [&service, call, request](Call&, wire::Code status, std::string frames) mutable {
@@ -102,7 +103,8 @@ protocol::LiteSubscription subscription_of(const Call& call, const wire::LiteReq
   return wanted;
 }
 
-// Responds with the first failure, or else with the last success.
+// Sends the request to every broker set of its topic. The client gets the first error or, if all
+// sets succeed, the response that arrives last.
 void forward_to_all_sets(Service& service, const CallPtr& call, const wire::LiteRequest& request) {
   const Route* const route = service.relay.route_for(call, request.topic().name());
   if (route == nullptr) return;
@@ -140,7 +142,8 @@ void on_configure(Service& service, const CallPtr& call, wire::Telemetry& reques
 void on_heartbeat(Service& service, const CallPtr& call, wire::GroupRequest& request) {
   const auto session = service.clients.find_or_add(*call);
   if (session == nullptr) return;
-  // Throttled: a heartbeat is small, but registering a client of many topics is expensive.
+  // Ignore a heartbeat that closely follows the previous one. Each registers the client again,
+  // which is expensive if the client has many topics.
   const std::int64_t now_us = service.context.clock.steady_us();
   if (now_us < session->next_heartbeat_us) return call->succeed();
   session->next_heartbeat_us = now_us + kBetweenHeartbeatsUs;
@@ -162,10 +165,11 @@ void on_farewell(Service& service, const CallPtr& call, wire::GroupRequest& requ
   call->succeed();
 }
 
-// Handles another broker's report that a client is online or has left. Each broker on the way to
-// the leader records the incoming connection, so that commands can travel back to the client. The
-// reported settings are ignored if this broker has the client's Telemetry stream, or if it can
-// reach the client and the reporting broker cannot.
+// Handles another broker's report that a client is online or has left. The report is forwarded to
+// the leader, and each broker on the way remembers the connection it came from, so that requests
+// such as transaction checks can travel back to the client. This broker keeps its own view of the
+// client if it has the client's Telemetry stream, or if it can reach the client and the reporting
+// broker cannot.
 void on_announcement(Service& service, const CallPtr& call, wire::Announcement& request) {
   Clients& clients = service.clients;
   if (call->via != 0) {

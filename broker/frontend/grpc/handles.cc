@@ -12,8 +12,7 @@
 namespace gantry::broker::grpc {
 namespace {
 
-// Removes the first word and the following space from `text`, and returns the word. A broker set's
-// name may contain spaces, so it comes last in a handle.
+// Removes the first word and the following space from `text`, and returns the word.
 std::string_view take_word(std::string_view& text) {
   const std::string_view word = text.substr(0, text.find(' '));
   text.remove_prefix(std::min(text.size(), word.size() + 1));

@@ -11,8 +11,8 @@ namespace gantry::broker::grpc {
 namespace {
 
 constexpr std::int64_t kGoodForUs = 5'000'000;
-// A topic's first route, or a failed lookup, is cached only this long. A new topic may still be
-// being created on one broker set after the other.
+// A failed lookup, or the first route found for a topic, is cached only this long. A new topic is
+// created on one broker set after another, so its first route can be incomplete.
 constexpr std::int64_t kDoubtedForUs = 200'000;
 // A broker set stays in a route this long after the NameServer stops listing it. A restarted
 // NameServer lists only some sets at first, and dropping the others would change the queue to which
@@ -134,8 +134,8 @@ void Routes::put_own_set(const std::string& topic, Route& route) const {
   const bool is_listed = own != route.sets.end() && own->name == name;
   const auto queue = resolve_queue(context_, topic);
   if (!queue || queue->is_linked()) {
-    // Only the leader removes its set from the route, because a follower may not know the topic
-    // yet.
+    // The topic is not in this broker's topic table. Only the leader concludes that its set lacks
+    // the topic, because a follower might just not have replicated it yet.
     if (is_listed && context_.storage.leading()) route.sets.erase(own);
     return;
   }
@@ -143,8 +143,9 @@ void Routes::put_own_set(const std::string& topic, Route& route) const {
   own->missing_since_us = 0;
   own->deduplicates = queue->config.deduplicates();
   set_queues(*own, queue->config, queue->config.perm & context_.config.broker_permission);
-  // If the NameServer lists this set as not writable, treat it so, as the other brokers do.
-  // Otherwise brokers would hash the same message group to different queues.
+  // If the NameServer lists this set as not writable, that overrides the local configuration. Other
+  // brokers see only the NameServer's route, and all must agree on the writable queues to hash a
+  // message group to the same queue.
   if (own->is_closed) own->writable = 0;
 }
 

@@ -33,13 +33,14 @@ struct MetricSources {
   const StateComparison& comparison;
 };
 
-// The part of a scrape that runs in one event loop iteration. It is repeated if it needs records
-// that are not in memory, so the samples in `sink` are valid only if lookup.complete() is true.
+// The context for the part of a scrape that runs in one event loop iteration. If that part needs
+// log records that are not in memory, lookup.complete() becomes false: its samples are discarded,
+// and it runs again once the records are loaded.
 struct ScrapeStep {
   const MetricSources& sources;
   LogLookup& lookup;
   metrics::Sink& sink;
-  std::int64_t waited_us;  // time spent in the shard's queue
+  std::int64_t waited_us;  // how long this part of the scrape waited for the shard to run it
 };
 
 // All functions run on the shard. If `topic` is null, no per-topic metrics are collected.

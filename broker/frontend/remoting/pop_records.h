@@ -12,7 +12,8 @@
 
 namespace gantry::broker {
 
-// Large bodies are moved instead of copied, because one log commit can complete many pops at once.
+// Writes the batch's records to the connection. A large batch is moved, not copied: one log commit
+// can complete many pops at once, and copies would double the memory of all their responses.
 inline void move_records(PopBatch& batch, net::Connection& connection) {
   if (batch.records.size() < kSharedBytesMin) {
     connection.output().append(batch.records);

@@ -25,8 +25,8 @@ class TopicResolver {
       : context_(context), creations_(creations), whom_(whom) {}
 
   // Returns a resolver for dry runs, which creates nothing. For a missing topic, that resolver
-  // returns the configuration that the topic would get, valid for the resolver's lifetime. A lookup
-  // fails if there is no room for its topic in addition to the missing topics of earlier lookups.
+  // returns the configuration that the topic would get, valid for the resolver's lifetime. Its
+  // later lookups count such topics against the topic table's capacity, as if they existed.
   TopicResolver preview() const {
     TopicResolver resolver(context_, creations_, whom_);
     resolver.is_preview_ = true;

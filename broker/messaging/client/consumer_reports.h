@@ -34,7 +34,8 @@ class ConsumerReports {
   // Does nothing while a round is running, or if the last one began less than kIntervalUs ago.
   void refresh();
 
-  // The session's report for `group`, or null. It omits topics that another broker reports.
+  // Returns the session's report for `group`, or null. A topic that is read from several broker
+  // sets appears only on the set whose name sorts first, so that cluster-wide sums count it once.
   const Topics* find(std::string_view group, SessionId session) const;
 
  private:
@@ -62,7 +63,7 @@ class ConsumerReports {
 
   MessagingContext& context_;
   const ClientManager& clients_;
-  memory::MemoryBudget memory_budget_;  // limits the answers of one round
+  memory::MemoryBudget memory_budget_;  // limits the memory of Round::answers
   std::optional<Round> round_;
   std::map<Key, Topics> reports_;
   std::optional<std::int64_t> begun_us_;

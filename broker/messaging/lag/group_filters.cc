@@ -53,8 +53,9 @@ FilterText GroupFilters::find(std::string_view group, std::string_view topic) co
     const auto topics = requested_.find(group);
     if (topics != requested_.end() && topics->second.contains(topic)) {
       const FilterText& requested = topics->second.find(topic)->second;
-      // If the replicated filter and the filter of the last request differ, it is unknown which the
-      // group will use next. Then return the empty filter, which matches every message.
+      // The group's replicated subscription and its latest read request can have different filters.
+      // It is then unknown which the group will use next, so return the filter that matches every
+      // message.
       return data == nullptr || data->sub_string == requested.expression ? requested : FilterText();
     }
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Holds the queue locks of orderly consumers (LOCK_BATCH_MQ and UNLOCK_BATCH_MQ). A (group, queue)
-// belongs to one client for a lease that each lock request renews. This is the leader's view: the
-// committed LockTable at the start of its term, plus its decisions since. Leases use the leader's
-// monotonic clock, and restart with each term, because their age at the previous leader is unknown.
+// Holds the queue locks of orderly consumers (LOCK_BATCH_MQ and UNLOCK_BATCH_MQ). A lock gives a
+// (group, queue) to one client, and expires unless the client renews it. This is the leader's view:
+// the committed LockTable at the start of its term, plus its changes since. Expiry uses the
+// leader's monotonic clock, so a new leader cannot know a lock's age and treats it as just renewed.
 // Log shard only.
 #pragma once
 
@@ -20,7 +20,7 @@ namespace gantry::broker {
 
 class QueueLocks {
  public:
-  // The limit for all groups together. A lock takes about 350 bytes.
+  // The maximum number of locks of all groups together. A lock takes about 350 bytes.
   static constexpr std::size_t kMax = 100'000;
 
   explicit QueueLocks(std::int64_t lease_ms) : lease_ms_(lease_ms) {}
@@ -28,7 +28,8 @@ class QueueLocks {
   // Replaces all locks at the start of a term. In all methods, `now_ms` is monotonic time.
   void load(const state::LockTable& committed, std::int64_t now_ms);
 
-  // The timestamp to replicate with the next lock(). It increases strictly, whatever clocks do.
+  // Returns the timestamp that the locks of the next lock() call get in the replicated LockTable.
+  // Each result is larger than the previous one, even if `store_time_ms` is not.
   std::int64_t next_stamp(std::int64_t store_time_ms);
   // Returns a timestamp such that all locks in the committed LockTable with an earlier timestamp
   // have expired.

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int32_t kFirstLevel = 1;  // the shortest retry delay
 
-// Whether the group subscribes to %RETRY%<group>, as clients do that support both pull and POP.
+// Whether the group subscribes to %RETRY%<group>. Clients that support both pull and POP do so.
 bool reads_retry_topic(const MessagingContext& context, const ClientManager& clients,
                        const std::string& group) {
   const std::string topic = protocol::retry_topic(group);

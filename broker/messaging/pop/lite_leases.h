@@ -49,11 +49,13 @@ class LiteLeases final : public RetentionHold {
     std::string topic;  // Empty means all topics.
     LogPosition limit;
     std::vector<Lease> left;  // processed from the back
-    int fetches = 0;          // Counts the fetches made to read the message of left.back().
+    // How many loads from the disk or the bucket have been made to read left.back().
+    int fetches = 0;
     std::move_only_function<void()> done;
   };
 
-  // Returns the unacknowledged messages that may lie before `limit`. An empty `topic` matches all.
+  // Returns the unacknowledged messages of `topic` (of all topics if empty) whose log position
+  // could be below `limit`. For most messages, only a lower bound of the position is known.
   std::vector<Lease> maybe_before(std::string_view topic, LogPosition limit) const;
   void forget_acked();
   void go_on(Round round);
@@ -63,8 +65,9 @@ class LiteLeases final : public RetentionHold {
   PopService& pops_;
   LeaseRelocator& relocator_;
   LiteReader reader_;
-  // Maps (queue name, offset) to the message's position and topic, as read from its record. The
-  // replicated state has the positions of only a few messages per lite topic.
+  // Caches the position and topic of each message that was read, by (queue name, offset). They must
+  // be read from the log, because the replicated state has the positions of only a few messages per
+  // lite topic.
   std::map<std::pair<std::string, QueueOffset>, Found> found_;
   Lifetime lifetime_;
 };

@@ -27,29 +27,36 @@ class PopReader {
             const PopQueues& queues);
 
   struct Outcome {
-    // Data that the caller must fetch before it reads again. Set only if the batch has no messages.
+    // Data that the caller must load from the disk or the bucket before it reads again. Set only if
+    // the batch has no messages.
     std::optional<Missing> missing;
     // The read stopped early, so the caller should retry soon.
     bool more = false;
-    // All available messages were skipped because of PopRequest::skips_cold.
+    // The only messages found were cold (old) ones, and they were skipped because the quota for
+    // reading such messages is used up.
     bool has_only_cold = false;
-    // Acks for the caller to commit, for popped messages that no longer exist.
+    // Acks for messages that were due for redelivery but are no longer stored. The caller must
+    // append the acks to the log, which ends the leases.
     std::vector<state::PopStep> gone;
     // Set if a queue was skipped because the broker cannot store another consumer offset.
     std::optional<Error> no_capacity;
-    // advance() stores `rotation`, the group's round-robin state after this read, under this key.
+    // `rotation` is the group's round-robin state after this read. advance() saves it in rotations_
+    // under `rotation_key`, unless the key is 0.
     std::uint64_t rotation_key = 0;
     PopRotation rotation;
     // The round-robin state from which this request continues once `missing` is loaded. If unset,
-    // the request uses the group's state at that time.
+    // the request continues from wherever the group's shared round robin stands after the load.
     std::optional<PopRotation> resumes_at;
   };
-  // The batch also includes queues without messages, if the group's offset advances in them.
+  // Fills `batch` with messages for the request. A queue that yields none is still listed in
+  // `batch` if the group's offset must advance there, for example past filtered-out messages.
   Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
-  // Advances the group's round robin past the queue that was read. Notification requests leave it
-  // unchanged: they consume nothing, so the queues that they moved past could starve.
+  // Advances the group's round robin past the queue that was read. It does not advance for a
+  // NOTIFICATION request, which only asks whether messages exist: otherwise a queue would lose its
+  // turn without being consumed.
   void advance(PopRequest& request, const Outcome& outcome);
-  // Call if `batch` will not be delivered, so that the next read visits its lite topics again.
+  // read() removes the lite topics that it reads from the consumer's list of those with messages
+  // waiting. This undoes that for a `batch` that will not be delivered.
   void put_back(const PopRequest& request, const PopBatch& batch);
 
  private:
@@ -66,7 +73,8 @@ class PopReader {
                   Pass& pass);
   void read_by_priority(std::span<Source> retries, std::span<Source> own, Pass& pass);
   void read_lites(Pass& pass);
-  // Returns the number of sources that were read without needing a fetch.
+  // Reads the queues in order, until the batch is full, the filtering budget is spent, or a queue
+  // needs data that is not in memory. Returns the index of the first queue still to be read.
   std::size_t read_sources(std::span<const Source> sources, Wanted wanted, Pass& pass);
   std::uint32_t priority_percent(const PopRequest& request,
                                  const protocol::TopicConfig& topic) const;

@@ -41,11 +41,12 @@ class PopService final : private LifecycleListener, private storage::CommitObser
              RetryService& retries, Scheduler& scheduler);
   ~PopService() override;
 
-  // `done` runs once, unless the request is rejected or cancelled, or its session ends first. An
-  // empty expression matches every message.
+  // Leases messages that match the filter `expression` (any message if it is empty), and passes
+  // them to `done`. `done` never runs if this call returns a Refusal, if the request is cancelled,
+  // or if its session ends first.
   std::expected<void, Refusal> pop(PopRequest request, std::string_view expression_type,
                                    std::string_view expression, OnPopped done);
-  // Wakes one pop of a lite consumer. Returns false if none is waiting.
+  // Wakes one long poll of this consumer of lite topics. Returns false if none is waiting.
   bool wake(const LiteConsumer& consumer);
   // Counts the group's long polls for this queue, or for any queue if queue_id < 0.
   std::size_t held(std::string_view group, std::string_view topic, std::int32_t queue_id) const {
@@ -59,13 +60,15 @@ class PopService final : private LifecycleListener, private storage::CommitObser
     std::vector<state::PopFinish::Delivery> deliveries;
   };
   void ack(std::vector<Acks> all, WhenDone done);
-  // Keeps the message invisible for `invisible_ms` from now. `done` receives the new popped_ms that
-  // identifies the delivery. With `suspend`, the next delivery does not count as a retry.
+  // Keeps the message invisible for `invisible_ms` from now. `done` receives a new pop time, which
+  // replaces the old one in the receipt handle. With `suspend`, the next delivery does not count as
+  // a retry.
   using WhenChanged = std::move_only_function<void(std::expected<std::int64_t, Refusal>)>;
   void change_invisible_time(const state::QueueKey& of, state::PopFinish::Delivery delivery,
                              std::int64_t invisible_ms, bool suspend, WhenChanged done);
 
-  // Like change_invisible_time(), but keeps popped_ms, so that the receipt handle stays valid.
+  // Keeps the message invisible for `invisible_ms` from now. Unlike with change_invisible_time(),
+  // the consumer's receipt handle stays valid.
   void renew(const state::QueueKey& of, state::PopFinish::Delivery delivery,
              std::int64_t invisible_ms, WhenDone done);
   // Dead-letters the record at `position`, then acknowledges the delivery.

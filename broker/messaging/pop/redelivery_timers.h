@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reports each queue in which a popped message becomes visible again. Leader only, log shard only.
+// Keeps one timer per group and queue, which runs a callback when the invisible time of an
+// unacknowledged message there ends. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A protocol-independent pull request. It owns its strings, because long polling may keep it alive.
+// A protocol-independent pull request. It owns its strings, because with long polling it outlives
+// the buffer that it was parsed from.
 #pragma once
 
 #include <cstdint>

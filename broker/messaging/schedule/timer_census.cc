@@ -15,7 +15,8 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::size_t kRecordsAtOnce = 64;
-// Larger than kRecordsAtOnce, because the scan skips the queue entries of delivered timers.
+// The most consume queue entries that one read_piece() examines. It exceeds kRecordsAtOnce, because
+// the entries of delivered timers are skipped without reading their records.
 constexpr std::int64_t kEntriesAtOnce = 1024;
 
 }  // namespace
@@ -84,7 +85,7 @@ void TimerCensus::read_piece(LogLookup& lookup) {
 }
 
 void TimerCensus::stored(const protocol::RecordView& record) {
-  if (!complete_) return;  // the scan will count it
+  if (!complete_) return;  // the scan of all stored timers has yet to reach this one
   if (const auto target = storage::timer_target(record.properties)) change(target->topic, 1);
 }
 

@@ -16,7 +16,9 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::int64_t kMsPerSecond = 1000;
-constexpr std::int64_t kSameTimeMs = 10;  // tolerance between store time and the wall clock
+// A delivery time at most this far ahead counts as reached, because store time and the wall clock
+// differ slightly.
+constexpr std::int64_t kSameTimeMs = 10;
 
 // Clamps the result, so that later arithmetic cannot overflow.
 std::optional<std::int64_t> parse_ms(std::string_view text, std::int64_t unit_ms) {

@@ -13,7 +13,7 @@
 
 namespace gantry::broker {
 
-// A timer's TIMER_OUT_MS property is this much earlier than its delivery time.
+// As in RocketMQ, a timer's TIMER_OUT_MS property is its delivery time minus this value.
 inline constexpr std::int64_t kTimerOutBeforeMs = 1000;
 
 // Rounds `deliver_ms` up to a multiple of timerPrecisionMs, and returns the TIMER_OUT_MS for that

@@ -12,7 +12,8 @@ using storage::TimerEntry;
 constexpr int kReadsPerFill = 64;
 constexpr std::size_t kTimerEntriesPerRead = 256;
 
-// Orders a min-heap by time. A recall precedes the timers of the same time.
+// Orders a min-heap by due time. Among entries with the same time, recalls (cancellations of a
+// timer) come first, so that they are seen before the timers that they cancel.
 bool later(const TimerEntry& a, const TimerEntry& b) {
   if (a.key.out_ms != b.key.out_ms) return a.key.out_ms > b.key.out_ms;
   if (a.recall != b.recall) return b.recall;
@@ -72,8 +73,8 @@ Result<bool> TimerWindow::fill(const state::TimerTable& progress) {
   return false;
 }
 
-// Limits memory by leaving the latest timers in part_->found to a later fill(). Timers with the
-// same time stay together.
+// Saves memory by keeping only about entries_max_ timers in part_->found, those that are due first.
+// A later fill() loads the others again. Timers due at the same time are all kept or all dropped.
 void TimerWindow::shorten() {
   auto& found = part_->found;
   const auto middle = found.begin() + static_cast<std::ptrdiff_t>(entries_max_);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores what clients send: checks, creation of topics, delay, transactions and dead letters. Knows
-// neither connections nor requests. The hot path of a broker. Leader only, log shard only.
+// Validates and stores the messages that clients send, including delayed, transactional and
+// dead-letter messages, and creates missing topics. It is independent of connections and the wire
+// protocol. This is the broker's hot path. Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +39,8 @@ struct Sent {
   std::string_view uniq_key;     // empty for a batch
   std::string_view recall_handle{};  // set only for a timer message
   bool wait = true;                  // the response waits for the commit
-  // If set, the other fields describe the original message, and `end` may be committed already.
+  // The send repeated an earlier one and was not stored again. The other fields then describe the
+  // earlier message, whose record might be committed already.
   bool is_duplicate = false;
   std::int64_t messages = 1;
   std::int64_t due_us = 0;  // the monotonic time until which a quota delays the response
@@ -67,7 +69,7 @@ class MessageSender {
   struct Placement {
     Target target;
     Delivery delivery = Delivery::kImmediate;
-    std::int64_t out_ms = 0;  // when a timer is due
+    std::int64_t out_ms = 0;  // a timer's TIMER_OUT_MS: one second before it is due
     std::string_view lite{};
     std::string light_queues{};  // separated by commas
   };
@@ -85,14 +87,15 @@ class MessageSender {
                                                const protocol::TopicConfig& topic);
   std::expected<Sent, SendRefusal> send_batch(const SendRequest& send,
                                               const protocol::TopicConfig& topic);
-  // Deduplicates, classifies and stores one message, and appends its id to message_ids_.
-  // `batch_target` is null for a single send.
+  // Stores one message unless it is a duplicate, and appends its id to message_ids_. `batch_target`
+  // is the queue chosen for the message's batch, or null if the message is not part of a batch.
   std::expected<Sent, SendRefusal> send_message(const SendRequest& send,
                                                 const protocol::TopicConfig& topic,
                                                 const Target* batch_target,
                                                 const protocol::BatchItem& message,
                                                 const std::optional<MessageDigest>& digest);
-  // Completes `placement`, which begins as an immediate delivery to the requested queue.
+  // Decides whether the message is immediate, delayed, a timer, a half message or a dead letter,
+  // and updates `placement` to match. The caller presets `placement` to an immediate delivery.
   Verdict classify(const SendRequest& send, const protocol::TopicConfig& topic,
                    const ClientProperties& properties, Placement& placement);
   // Changes the target of a delayed, timer or half message to the system topic in which it waits.
@@ -106,7 +109,7 @@ class MessageSender {
   std::expected<bool, Refusal> is_dead(const SendRequest& send);
   // Checks that a new transaction may begin.
   Verdict admit_half() const;
-  // The time at which a timer message is due, or 0 to deliver it at once.
+  // Returns the message's TIMER_OUT_MS (one second before it is due), or 0 to deliver it at once.
   std::expected<std::int64_t, Refusal> timer_out_ms(const TimerProperties& timer) const;
   // Validates the message's light message queues, and returns their names separated by commas.
   std::expected<std::string, Refusal> light_queues_of(const SendRequest& send,
@@ -132,7 +135,8 @@ class MessageSender {
   std::string properties_, message_ids_, uniq_key_, dlq_topic_, recall_handle_;
   // The digest of each message in the current batch; empty if the topic does not deduplicate.
   std::vector<std::optional<MessageDigest>> digests_;
-  // The quotas to charge for the current send, one entry per message and light message queue.
+  // The quotas of light message queues that the current send will be charged to. A queue has one
+  // entry for each message that enters it.
   std::vector<SendQuota::Payers> light_payers_;
   std::optional<DryRun> dry_run_;
   std::uint32_t next_random_queue_ = 0;

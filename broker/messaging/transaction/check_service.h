@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Asks producers about open transactions every transactionCheckInterval, and discards a transaction
-// after too many checks. A check is counted in the log before it is sent, so a deposed leader sends
-// none and the next leader continues the count. Leader only, log shard only; owned by Transactions.
+// after too many checks. A check is sent only after the increased check count is committed, so a
+// deposed leader sends no checks and the next leader knows the count. Leader only, log shard only;
+// owned by Transactions.
 #pragma once
 
 #include <cstdint>
@@ -32,9 +33,9 @@ class CheckService final : private Scheduler::Source {
         clients_(clients),
         ender_(ender) {}
 
-  // Frees the log before `limit` of open transactions: copies their half messages to the end of the
-  // log if tiered storage is enabled, and otherwise discards the transactions. Best effort; calls
-  // `done` even if some remain.
+  // Lets the log before `limit` be trimmed although it holds half messages of open transactions.
+  // With tiered storage, copies those messages to the end of the log; without it, discards the
+  // transactions. Calls `done` even if some could not be handled.
   void relocate(LogPosition limit, std::move_only_function<void()> done);
 
  private:

@@ -41,13 +41,16 @@ class TransactionEnder final : private storage::CommitObserver {
   // Copies the half message to the end of the log, so that its old log file can be deleted. The
   // transaction stays open.
   Result<Appended> relocate(const protocol::RecordView& half);
-  // Call when leadership begins or ends, because uncommitted records may be truncated.
+  // Forgets the uncommitted records that end transactions, and the resends of half messages. Call
+  // it when leadership begins or ends, because those records might never commit.
   void forget_pending();
 
-  // A producer has sent the half message again, and begins its local transaction only now.
+  // Records that the producer has just resent this half message. That postpones checks, because the
+  // producer begins its local transaction only after a send has succeeded.
   void note_retry(LogPosition half);
-  // Whether the producer may have resent the half message so recently that its local transaction is
-  // still running. A check could then roll the transaction back before the producer commits it.
+  // Whether checks of this transaction must wait, because the producer might have just resent the
+  // half message and still be running its local transaction. A check at that time could roll back a
+  // transaction that the producer then commits.
   bool awaits_retry(LogPosition half) const;
 
   const StringMap<TopicCounts>& counts() const { return counts_; }

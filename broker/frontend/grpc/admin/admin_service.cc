@@ -54,7 +54,7 @@ Outcome<std::string> check_names(const Request& request, Optional optional) {
   return names;
 }
 
-// Returns nullopt if it has rejected the call.
+// Parses and validates the request. If it is invalid, sends the error response and returns nullopt.
 template <class Request>
 std::optional<Request> read(const AdminCall& call, std::string_view bytes, Optional optional) {
   Request request;
@@ -102,8 +102,9 @@ void serve(AdminService& admin, const AdminCall& call, std::string_view bytes) {
   run(Handle, admin, call, bytes, LeftOut);
 }
 
-// Lists the permissions that the caller needs on the request's topic and group. Other brokers
-// cannot check them, because this broker queries them with its own super user credentials.
+// Adds to `needs` the permissions that the caller must have on the request's topic and group. They
+// must be checked here: the other brokers that help serve the request see only this broker's super
+// user credentials.
 template <class Request, access::Actions Wanted>
 void needs_names(std::string_view bytes, Needs& needs) {
   Request request;
@@ -118,7 +119,8 @@ void needs_names(std::string_view bytes, Needs& needs) {
 struct AdminMethod {
   std::string_view name;
   void (*serve)(AdminService&, const AdminCall&, std::string_view request);
-  std::string_view resource;  // the name of the Cluster resource on which the caller needs `action`
+  // The caller's ACL rules must allow `action` on the resource of type Cluster with this name.
+  std::string_view resource;
   access::Actions action;
   void (*add_needs)(std::string_view request, Needs&) = nullptr;
 };
