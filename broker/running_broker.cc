@@ -131,7 +131,8 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
       std::make_unique<net::RemotingServer>(shard_, main_listener_, server_options());
   std::unique_ptr<net::RemotingServer> fast_server_ =
       std::make_unique<net::RemotingServer>(shard_, fast_listener_, server_options());
-  const Result<std::uint16_t> port_ = listen();  // begin() reports its error
+  // If listening fails, the error is kept here until begin() returns it.
+  const Result<std::uint16_t> port_ = listen();
   std::string address_ = net::HostPort{config_.broker_ip1, remoting_port()}.text();
   StoreHost store_host_{lifecycle_, shard_, config_, remoting_port(), config::detect_host().ipv4};
   ConfigFile config_file_{*environment_.files, shard_, environment_.inputs};
@@ -287,8 +288,8 @@ Result<void> BrokerParts::begin() {
     warn_of_unsupported_attributes(handlers_, *topic);
   dependencies_.attach({handlers_, *server_, access_, reports_, peers_, forwarder_, comparison_},
                        {context_, peers_, members_, maintenance_});
-  // A sole voter begins to serve clients when it becomes leader. In any other case, this member
-  // serves at once, because it may remain a follower.
+  // A sole voter is about to elect itself, and reports that it is serving once it leads. Any other
+  // member reports that now, because it might never become leader.
   const raft::Core& core = storage_->replica().core();
   const bool alone =
       core.membership().voter_count() == 1 && core.membership().is_voter(core.self());
@@ -337,13 +338,14 @@ void BrokerParts::stop() {
 
 config::Reread BrokerParts::reread(config::BrokerConfig read) {
   if (!config::is_given(dependencies_.environment.inputs, kLogFileSizeKey)) {
-    // Keep the file size that was chosen when the store was opened.
+    // No file size is configured, so keep the open store's size instead of using the default.
     read.mapped_file_size_commit_log = config_.mapped_file_size_commit_log;
   }
   return take_over_config(handlers_, read);
 }
 
-// A leadership transfer makes clients wait milliseconds instead of an election timeout.
+// Transfers leadership before this broker stops, so that clients are without a leader for only
+// milliseconds instead of an election timeout.
 void BrokerParts::hand_over(std::function<void()> done) {
   const bool others =
       storage_->leading() && storage_->replica().core().membership().voter_count() > 1;

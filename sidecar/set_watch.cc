@@ -53,7 +53,7 @@ SetWatch::SetWatch(const kube::ServiceAccount& account, const kube::ApiClientOpt
 
 void SetWatch::mount(http::HttpServer& server) {
   server.get("/v1/departure", [this](const http::Request& request) -> http::Response {
-    // Only this pod may call, because the request can remove the member from its broker set.
+    // Accept requests only from inside this pod, because they can remove the broker from its set.
     if (std::ranges::find(kLoopback, request.remote_address) == kLoopback.end()) {
       return {.status = 403, .body = R"({"error":"only the own pod may ask"})"};
     }

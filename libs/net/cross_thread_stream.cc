@@ -84,8 +84,9 @@ void CrossThreadStream::on_answer(const SocketNews::Answer& answer, std::string_
 void CrossThreadStream::on_arrived(std::string_view bytes) {
   assert(unread_.empty());
   unread_ = bytes;
+  // The callback keeps this stream alive, so `ready` must live until on_arrived() returns.
   Ready ready = std::exchange(readable_, nullptr);
-  if (ready) ready();  // `ready` keeps this stream alive until the function returns
+  if (ready) ready();
   if (unread_.empty()) return;
   kept_.assign(unread_);
   unread_ = kept_;

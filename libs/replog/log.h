@@ -56,14 +56,15 @@ class LogRepair;
 class LogListener {
  public:
   virtual ~LogListener() = default;
-  // Receives each committed record once, in order, also during recovery. The views are valid during
-  // the call. An error, such as a command above this member's feature level, ends the process.
+  // Receives each committed record once, in order, also during recovery. The bytes of `record` are
+  // valid only during the call. Returning an error, as for a command above this member's feature
+  // level, ends the process.
   virtual Result<void> apply(const protocol::RecordView& record) = 0;
   // After a batch of apply(): everything below `committed` is committed and applied.
   virtual void on_committed(LogPosition committed) = 0;
 };
 
-// Is notified of the log's progress, and decides what to commit. It owns or outlives the log.
+// Receives the log's progress and decides what to commit. A driver must own or outlive its log.
 class LogDriver {
  public:
   virtual ~LogDriver() = default;
@@ -79,7 +80,8 @@ struct LogOptions {
   std::string commit_log_directory;
   std::string raft_directory;  // holds the hard state file and the checkpoint file
   std::int64_t file_bytes = 1LL << 30;
-  FlushMode flush_mode = FlushMode::kAsync;       // for the terms that this member leads
+  // Applies while this member leads. A follower uses its leader's mode.
+  FlushMode flush_mode = FlushMode::kAsync;
   std::chrono::milliseconds flush_interval{500};  // time between syncs under ASYNC_FLUSH
   std::size_t tail_cache_bytes = 128U << 20;
   std::size_t block_cache_bytes = 16U << 20;
@@ -92,8 +94,8 @@ struct LogOptions {
   }
   // If true, open() fills short and missing log files with zeros, so that they can be repaired.
   bool recreates_files = false;
-  // The operator accepts the loss of records before this position. If later records are lost and
-  // this member is the only voter, it refuses to start.
+  // The administrator has agreed to lose corrupt or missing records before this position. A sole
+  // voter that has lost later records refuses to start.
   LogPosition accepted_loss_end{INT64_MAX};
   std::string new_member_uuid = make_member_uuid();  // used only if the store is new
   // Ends the process after a failed write or sync, or a record that cannot be applied. It must not
@@ -112,7 +114,8 @@ struct RecoveredLog {
 
 enum class AppendKind : std::uint8_t {
   kMessage,
-  kStoredAgain,  // a copy of a stored message, which may exceed the current size limit
+  // A copy of a stored message. It is allowed to exceed record_bytes_max.
+  kStoredAgain,
   // A record that is copied so that its old file can be deleted. Allowed even if the disk is full.
   kRelocated,
   // A record that the broker writes for its own use, such as a command. On a full disk, it is
@@ -155,8 +158,9 @@ class Log final : public CommandLog, private runtime::IterationHook {
 
   // --- appending (leader) -----------------------------------------------------------------------
   bool leading() const { return leading_; }
-  // Reserves the final position of one record. Fails with kDiskFull, kBusy (too many uncommitted
-  // bytes), kUnavailable (not leading, or stopping) or kInvalidArgument (size > record_bytes_max).
+  // Reserves space for one record at the end of the log; encode it there, then call publish().
+  // Fails with kDiskFull, kBusy (too many uncommitted bytes), kUnavailable (not leading, or
+  // stopping) or kInvalidArgument (the record is too large).
   Result<Reservation> reserve(std::size_t size, AppendKind kind = AppendKind::kMessage);
   // Checks that reserve() would now accept several records of `total` bytes in all, of which the
   // largest has `largest` bytes. Fails with the same errors as reserve().
@@ -164,8 +168,9 @@ class Log final : public CommandLog, private runtime::IterationHook {
                                AppendKind kind = AppendKind::kMessage);
   void publish(const Reservation& reservation);
   std::int64_t store_time_ms() const { return store_clock_.now_ms(); }
-  // The clock for the store timestamps of new records. Before making it jump with step(), append a
-  // record that states by how many milliseconds it jumps, as storage::StoreTime does.
+  // The clock for the store times of new records. Before making it jump with step(), append a
+  // record with the size of the jump, as storage::StoreTime does. Otherwise the jump would count as
+  // elapsed time in the ages of earlier records.
   StoreClock& store_clock() { return store_clock_; }
   const StoreClock& store_clock() const { return store_clock_; }
   void append_command(std::string body, Done done) override;
@@ -176,9 +181,9 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // record if that is longer. Padding at the end of a file counts as part of the next record.
   // Returns nullopt if the range is not in the tail cache.
   std::optional<LogPosition> bound_in_memory(LogPosition from, std::int64_t bytes_max) const;
-  // Collects [from, to) for replication from the in-memory cache of the newest records. Of the
-  // padding at the end of a file, only the first 8 bytes are included. The slices are valid until
-  // the next call.
+  // Collects [from, to) for replication from the in-memory cache of the newest records. Padding at
+  // the end of a file is represented by just its 8-byte header. The slices are valid until the next
+  // call.
   void collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
   HardStateFile& hard_state() { return *hard_state_; }
   const LogFiles& files() const { return *files_; }
@@ -202,8 +207,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   bool disk_full() const { return disk_full_; }
   // Set by retention when the disk is fuller than allowed: messages are refused with kDiskFull.
   void set_disk_full(bool full) { disk_full_ = full; }
-  // True if the mode is SYNC_FLUSH and some written bytes are not durable yet. The log then syncs
-  // them by itself.
+  // True if a sync will follow without a call to flush(): the mode is SYNC_FLUSH, and some written
+  // bytes are not durable yet.
   bool sync_follows() const {
     return flusher_ != nullptr && flush_mode_ == FlushMode::kSync && durable_ < written_;
   }
@@ -288,7 +293,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   };
   Stats stats() const;
   const TailCache& tail_cache() const { return cache_; }
-  // Overrides LogOptions::tail_cache_bytes. Records stay cached until they are written and applied.
+  // Changes the size limit of the cache of the newest records. Records that have yet to be written
+  // or applied stay cached even if they exceed the limit.
   void limit_tail_cache(std::size_t bytes_max);
 
  private:
@@ -298,7 +304,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
     // The range of the term-start record, including any end-of-file padding before it.
     LogPosition start, end;
   };
-  // Appends the term-start record, and allows appends from then on.
+  // Makes this the leader's log and appends the term-start record. Messages are still refused until
+  // set_accepting(true).
   Result<TermBegin> begin_term(Term term, const protocol::RecordHost& store_host,
                                LogPosition apache_from = LogPosition(-1));
   // Rejects further appends, and fails pending commands with `why`.
@@ -310,8 +317,9 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<raft::MembershipLog::Entry> append_membership(const raft::Membership& membership);
   // Allocates the files up to `end`, or fails with kDiskFull.
   Result<void> ensure_capacity(LogPosition end);
-  // Appends [from, to) of the leader's verified `range`, and adopts the flush mode of its term.
-  // Requires from == end() and a successful ensure_capacity(to).
+  // On a follower, appends [from, to) of `range`, the verified bytes from the leader, and switches
+  // to the flush mode of the leader that wrote them. Requires from == end() and a successful
+  // ensure_capacity(to).
   void accept(LogPosition from, LogPosition to, const LogRange& range);
   // Deletes everything from `position` on. The bytes are zeroed and synced on return.
   Result<void> truncate(LogPosition position);
@@ -323,8 +331,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
                                      std::optional<Missing>* missing) const;
   void open_readers();
-  // Call this when the range holds no valid record. It requests a repair if possible, and returns
-  // true if the reader must wait for that repair.
+  // Requests a repair, if one is possible, of a range in which a read found no valid record.
+  // Returns true if the read should wait for the repair instead of failing.
   bool awaits_repair(LogPosition position, std::size_t size) const;
   LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry) const;
   void on_iteration_end() override;
@@ -374,7 +382,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
 
   WriteMark mark_;
   std::int64_t run_ = 0;
-  // How far the previous process had written the log, if the machine has not rebooted since.
+  // How far the previous process had written the log. Nullopt if unknown, as after a reboot.
   std::optional<LogPosition> marked_end_;
   bool mark_is_ahead_ = false;  // the log ends before marked_end_
   bool created_ = false, same_boot_ = false, leading_ = false, accepting_ = false;

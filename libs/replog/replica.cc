@@ -22,9 +22,9 @@ Error not_leading() {
   return {ErrorCode::kUnavailable, "this member is not the leader of its broker set any more"};
 }
 
-// Whether the message would help elect a leader that lacks records which this member truncated at
-// start-up because of corruption. The caller ignores such a message. If all members are recovering,
-// an election needs every vote, so only a member that still has those records can win.
+// Whether this vote request or vote is for a candidate whose log is too short: it lacks records
+// that this member truncated at start-up because of corruption. The caller ignores such a message,
+// so that a member that still has those records is elected instead.
 bool elects_without_truncated_records(const raft::Message& message, Log& log) {
   if (const auto* request = std::get_if<raft::VoteRequest>(&message.body)) {
     return log.truncated_tail().exceeds(request->log.end);
@@ -68,7 +68,8 @@ Result<void> Replica::start(RecoveredLog recovered) {
   catch_up_ = std::make_unique<CatchUpReader>(loop_, log_.files(), clock_, options_.catch_up);
   raft::InitialLog initial;
   initial.hard = log_.hard_state().of_core();
-  // Apache RocketMQ has appended to this store. Reserve a term for its records.
+  // Records that Apache RocketMQ has appended to this store have no Raft term. Skip one term
+  // number, which is later assigned to them.
   if (options_.apache_from.v >= 0) {
     initial.hard.term = Term(std::max(hard.term.v, log_.epochs().last_term().v) + 1);
     initial.hard.voted_for.clear();
@@ -168,7 +169,8 @@ const raft::Member* Replica::leader() const {
 void Replica::on_written(LogPosition written) {
   if (!core_) return;
   tell_appended();
-  // Under SYNC_FLUSH only durable positions count toward commits, so respond after the sync.
+  // Under SYNC_FLUSH, a follower reports its position to the leader only after the sync, because
+  // the leader cannot commit bytes that are merely written.
   core_->on_written(written, !log_.sync_follows());
   process();
 }
@@ -216,8 +218,9 @@ Result<LogRange> Replica::check_append(const raft::Message& message, raft::Appen
   auto range =
       verify_range(bytes, append.from, append.to, log_.file_bytes(), append.epochs, apache_before);
   if (!range) return range;
-  // Take memberships inside the appended range from the verified records, not from the message's
-  // header. Keep a header entry beyond the range: it is the leader's newest committed membership.
+  // append.memberships lists membership changes as the sender states them. Replace those inside the
+  // appended range with the ones found in the verified records. An entry beyond the range stays: it
+  // is the leader's newest committed membership.
   std::erase_if(append.memberships,
                 [&](const raft::MembershipLog::Entry& entry) { return entry.start < append.to; });
   append.memberships.insert(append.memberships.begin(), range->memberships.begin(),
@@ -232,8 +235,9 @@ void Replica::receive(raft::Message message, std::string_view bytes) {
   if (stopped_ || !core_) return;
   // Validate first, so that an invalid message cannot allocate disk space.
   if (const auto counts = core_->check(message); !counts) {
-    // A joining member does not warn, because the leader's appends can arrive just before the
-    // handshake that announces the new membership.
+    // Do not warn while this member is joining a set. Rejections are normal then, because the
+    // leader's appends can arrive just before the handshake that tells this member who its peers
+    // are.
     if (formed() && news_.is_new("member " + message.from, counts.error().message)) {
       kLog.warn("ignoring a message from member {}: {}", message.from, counts.error().message);
     }
@@ -275,9 +279,9 @@ void Replica::receive_repair(const raft::MemberId& sender, const RepairMessage& 
   if (!stopped_ && repair_) repair_->receive(sender, message, bytes);
 }
 
-// Handles a whole snapshot, the announcement of a snapshot that comes in pieces, or one piece. The
-// core receives an InstallSnapshot only if the snapshot is complete, stale or not needed. Otherwise
-// it receives a SnapshotPiece, which it treats as a heartbeat.
+// Handles a whole snapshot, the announcement of a snapshot that comes in pieces, or one piece.
+// While pieces of a needed snapshot are missing, the Raft core must not install it. The core then
+// gets a SnapshotPiece, which it treats as a heartbeat, in place of the InstallSnapshot.
 void Replica::receive_snapshot(raft::Message message, std::string_view bytes) {
   std::optional<raft::SnapshotId> offered;
   if (const auto* install = std::get_if<raft::InstallSnapshot>(&message.body)) {
@@ -455,7 +459,8 @@ void Replica::send(const raft::Message& message) {
   const raft::Member* to = core_->membership().find(message.to);
   raft::Member unknown;
   if (to == nullptr) {
-    // The recipient may not be in our membership yet. The transport finds its connection by id.
+    // This member does not know the recipient yet. The id is enough for the transport to find an
+    // existing connection.
     unknown.id = message.to;
     to = &unknown;
   }

@@ -39,15 +39,16 @@ class StoreView {
   bool leading() const { return member_ && member_->replica().leading(); }
   // Like leading(), but false during a leadership transfer.
   bool accepting() const { return member_ && member_->replica().accepting(); }
-  // After a loss of messages, the leader writes a command with the current end of each queue, from
-  // which the lost offsets are reused (ADR 0045). True until that command is committed.
+  // True while this leader waits for the commit of its command that records a loss of messages.
+  // That command lists, per queue, the first offset that is given out again (ADR 0045).
   bool is_recording_fork() const { return member_ && member_->is_recording_fork(); }
   // True while the topics and groups of an Apache RocketMQ store are still being imported.
   bool is_importing() const {
     return (member_ && member_->is_importing()) || parts_.state.import_open();
   }
   const state::StateMachine& state() const { return parts_.state; }
-  // Advances the state's applied position to the commit position. Call it before a snapshot.
+  // Moves the state's applied position past committed records that change no state. Call it before
+  // taking a snapshot, so that the snapshot covers as much of the log as possible.
   void advance_state() { parts_.state.advance(log().committed()); }
   Result<io::Spool> spool_state() const { return parts_.spool_state(); }
   index::QueueStore& queues() { return parts_.queues; }

@@ -32,7 +32,8 @@ struct Finding {
 
 class ManagedKind {
  public:
-  // The status of Kubernetes objects that are managed for a resource, such as a KEDA ScaledObject.
+  // The status of the Kubernetes objects, such as a KEDA ScaledObject, that the operator maintains
+  // besides the topic, group or user itself.
   struct Besides {
     std::vector<Condition> conditions{};
     nlohmann::json more = nlohmann::json::object();
@@ -63,8 +64,8 @@ class ManagedKind {
                            const nlohmann::json& spec) = 0;
   // Deletes the topic, group or user with its data. Also succeeds if it does not exist.
   virtual Result<void> remove(client::Broker& leader, const std::string& name) = 0;
-  // True if this kind is "user". When a user's custom resource vanishes, the reconciler revokes
-  // access by calling disable(), which also succeeds if the user does not exist.
+  // True if resources of this kind give access to the brokers, as users do. When such a resource
+  // vanishes, the reconciler calls disable(), which also succeeds if the user does not exist.
   virtual bool grants_access() const { return false; }
   virtual Result<void> disable(client::Broker& /*leader*/, const std::string& /*set*/,
                                const std::string& /*name*/) {

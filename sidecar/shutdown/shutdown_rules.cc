@@ -11,15 +11,16 @@ namespace gantry::sidecar {
 namespace {
 
 constexpr Logger kLog("sidecar");
-// With less than this left of the pod's grace period, the broker no longer waits for other members.
-// The time suffices to transfer leadership and stop cleanly.
+// When less than this remains of the pod's grace period, the broker stops waiting for other
+// members, so that it still has time to transfer leadership and stop cleanly.
 constexpr std::chrono::seconds kHurry{90};
 // How long a terminating broker waits for its set to have a leader. This is longer than an election
 // or the DNS update for a restarted leader takes. A set without a leader serves no clients, so
 // stopping after this time does no harm.
 constexpr std::int64_t kNoLeaderMaxUs = 45'000'000;
-// How long a terminating broker waits if the StatefulSet cannot be read. The time suffices for
-// another member to restart and catch up.
+// How long a terminating broker waits for permission to stop if the StatefulSet cannot be read. The
+// wait is limited because the whole set might be terminating, but is long enough for another member
+// to restart and catch up.
 constexpr std::int64_t kInDoubtMaxUs = 300'000'000;
 
 }  // namespace
@@ -45,8 +46,8 @@ ShutdownDecision ShutdownRules::judge(const WantedSet::Look& look, Leaving leavi
 ShutdownDecision ShutdownRules::judge_restart(Leaving leaving, std::chrono::seconds left) {
   const auto own = broker_.own_state();
   if (!own) return {.why = own.error().message};
-  // Once the leader has permitted this member to stop, it counts the member as unavailable, so
-  // there is no need to ask again.
+  // spared_ means that the leader has already permitted this member to stop. The leader no longer
+  // relies on this member for its quorum, so there is no need to ask again.
   if (leaving == Leaving::kStops && spared_)
     return {.why = "the broker has transferred leadership"};
   return judge_stop(*own, left < kHurry);
@@ -80,7 +81,8 @@ ShutdownDecision ShutdownRules::judge_stop(const SetState& own, bool hurry) {
       if (now_us - no_leader_us_ < kNoLeaderMaxUs) return {.go = false, .why = may.error().message};
       return {.why = may.error().message};
     }
-    default:  // this broker is not a member, or the release is too old to support may_stop()
+    default:
+      // Allow the stop: this broker is not a member, or the brokers are too old for may_stop().
       return {.why = may.error().message};
   }
 }
@@ -94,7 +96,8 @@ Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas)
     if (member.self || !member.connected) continue;
     if (auto told = broker_.state_at(member)) set = std::move(told);
   }
-  // Try disconnected members too: a new member may have replaced one under the same pod name.
+  // Also ask at the addresses of disconnected members: such a pod might now run a replacement
+  // member that the local broker does not know.
   for (const SetMember& member : own.members) {
     if (set) break;
     const auto ordinal = ordinal_at(member.address, pod_.stateful_set);
@@ -106,7 +109,8 @@ Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas)
 
 ShutdownDecision ShutdownRules::judge_leaving(const SetState& own, int replicas, Leaving leaving,
                                               bool hurry) {
-  spared_ = false;  // an earlier permission to stop may expire while this member waits
+  // Forget any earlier permission to stop, because it can expire while this member waits.
+  spared_ = false;
   const auto set = leaders_state(own, replicas);
   if (!set && own.members.empty()) return {.why = "this member has never joined the broker set"};
   if (!set) return {.go = hurry, .why = set.error().message};
@@ -115,8 +119,8 @@ ShutdownDecision ShutdownRules::judge_leaving(const SetState& own, int replicas,
   }
   const std::string obstacle = staying_obstacle(*set, pod_.stateful_set, replicas);
   if (!obstacle.empty() && !hurry) {
-    // Tell the leader that this member is still running. The leader may need this member's vote to
-    // replace another member that has lost its disk.
+    // Tell the leader that this member, although drained, still counts toward the quorum. Otherwise
+    // the leader might lack the quorum to replace another member that has lost its disk.
     if (leaving == Leaving::kStops) ignore_result(broker_.waits(own.self), "it is said again");
     return {.go = false,
             .why = "this member leaves the broker set when all remaining members are healthy: " +

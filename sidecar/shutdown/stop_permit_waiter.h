@@ -31,7 +31,8 @@ class StopPermitWaiter {
   ShutdownRules rules_;
   const Clock& clock_;
   const std::int64_t until_us_;
-  bool set_goes_on_ = false;  // the sidecar reported that the broker set keeps running
+  // True if the sidecar last reported that the broker set as a whole is not shutting down.
+  bool set_goes_on_ = false;
 };
 
 // Encodes the response body of GET /v1/departure.

@@ -27,8 +27,9 @@ std::string without_links(const std::string& path) {
   return failed ? path : real.string();
 }
 
-// The file may hold passwords, so its replacement never has wider permissions. A leftover temporary
-// file is not reused, because another process may have it open.
+// Creates the empty temporary file that will replace `path`, and copies the permissions of `path`,
+// which can hold passwords. A leftover temporary file is deleted first, because a process that has
+// it open could read those passwords.
 Result<void> prepare_replacement(const std::string& path) {
   const std::string temporary = path + std::string(io::kTemporarySuffix);
   ::unlink(temporary.c_str());
@@ -63,7 +64,8 @@ Result<void> edit(io::FileSystem& files, const config::Inputs& inputs,
   const std::string target = without_links(path);
   auto text = io::read_file(files, target, kFileBytesMax);
   if (!text) return std::unexpected(text.error());
-  if (text->contains('\0')) text = decode_text(*std::move(text));  // UTF-16 is saved as UTF-8
+  // NUL bytes indicate a UTF-16 file. Convert it to UTF-8, in which it is also written back.
+  if (text->contains('\0')) text = decode_text(*std::move(text));
   if (!text) return std::unexpected(text.error());
   const std::string before = *text;
   for (const config::Entry& entry : entries) {

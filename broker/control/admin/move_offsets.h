@@ -34,8 +34,9 @@ struct MoveOffsets {
 using WhenMoved = std::move_only_function<void(std::expected<protocol::ResetOffsetBody, Refusal>)>;
 void move_offsets(HandlerContext& context, MoveOffsets move, WhenMoved done);
 
-// Returns each queue's lowest offset among the topic's groups, except those in the comma-separated
-// `left_out`. The value is INT64_MAX where the group `compare` has a still lower offset.
+// Maps each queue id to the lowest consumer offset of any group that is not in `left_out`, a
+// comma-separated list. If the group named by `compare` is left out and is behind that offset, the
+// queue maps to INT64_MAX instead.
 std::map<std::int32_t, std::int64_t> lowest_offsets(const HandlerContext& context,
                                                     std::string_view topic,
                                                     std::string_view compare,

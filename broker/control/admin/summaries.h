@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reports the offsets of many topics and the lag of many groups in one response. Call it inside
-// look_up(), which repeats it until the records it needs are in memory. Log shard only.
+// Reports the offsets of many topics and the lag of many groups in one response. Call summarize()
+// from a callback of look_up(), which loads missing records and then runs the callback again. Log
+// shard only.
 #pragma once
 
 #include <string>

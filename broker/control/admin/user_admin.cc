@@ -23,7 +23,8 @@ std::unexpected<Refusal> not_permitted(std::string why, Cause cause = Cause::kBa
   return refuse(ResponseCode::kNoPermission, cause, std::move(why));
 }
 
-// Returns true for `yes`, false for `no`, and nullopt if `text` is missing or empty.
+// Parses a two-valued field named `what`: true if `text` equals `yes`, false if it equals `no`, and
+// nullopt if it is missing or empty. Any other text is refused.
 std::expected<std::optional<bool>, Refusal> either(std::string_view what,
                                                    const std::optional<std::string>& text,
                                                    std::string_view yes, std::string_view no) {

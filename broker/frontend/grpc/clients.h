@@ -33,16 +33,19 @@ class Clients {
   std::expected<void, Problem> set_settings(const std::shared_ptr<Session>& session,
                                             wire::Settings settings);
   std::expected<void, Problem> note_alive(const std::shared_ptr<Session>& session);
-  // These functions add a topic to the client's settings, because clients also use unlisted topics.
+  // These two add the call's topic to the client's settings, because clients also use topics that
+  // they did not list in the settings they sent.
   void note_publishes(const Call& call, const wire::Resource& topic);
   void note_consumes(const Call& call, const wire::ReceiveRequest& request);
-  // Routes commands for the client through the broker at the other end of connection `id`.
+  // Records that the client is connected to another broker, so that requests to the client are sent
+  // to that broker over connection `id`.
   void reach_via(Session& session, net::ConnectionId id);
   void remove(const std::shared_ptr<Session>& session);
-  // Removes a client that has stopped or ended its Telemetry stream, and records the time.
+  // Removes the session of a client that has shut down or has closed its Telemetry stream, and
+  // records the time for has_left().
   void note_left(const std::shared_ptr<Session>& session);
-  // Returns whether the client has left and has made no call since. `heard_us` is the time of the
-  // client's latest call that the caller of this function knows of.
+  // Returns whether note_left() was called for the client, and the client has made no call since.
+  // `heard_us` is a time at which the client is known to have made a call.
   bool has_left(const std::string& key, std::int64_t heard_us) const;
   // Returns whether the client has not left and has recently sent a heartbeat or another call.
   bool is_alive(const std::string& key, std::int64_t heard_us) const;

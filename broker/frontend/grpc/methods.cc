@@ -14,8 +14,8 @@
 namespace gantry::broker::grpc {
 namespace {
 
-// The size limit of a request without its message bodies. It is small because parsing can turn two
-// bytes into a 100-byte object.
+// The size limit of a request, not counting its message bodies. It is small to bound memory use:
+// two bytes of protobuf can take 100 bytes once parsed.
 constexpr std::size_t kFieldBytesMax = 256U << 10;
 constexpr std::size_t kClientIdBytesMax = 255;
 constexpr std::size_t kArenaBytes = 2048;  // enough for usual requests
@@ -149,8 +149,8 @@ void has_settings(const Request& request, Names& names) {
     names.topic(one.topic(), access::kSub);
 }
 
-// A user who exceeds the connection quota may still send heartbeats and complete earlier work (ADR
-// 0044).
+// Heartbeats and calls that complete earlier work, such as acks, are served even if their user has
+// more connections than the quota allows (ADR 0044).
 bool is_exempt_from_connection_quota(const Method& method) {
   static constexpr auto kExempt = std::to_array<std::string_view>(
       {"AckMessage", "ChangeInvisibleDuration", "ForwardMessageToDeadLetterQueue", "EndTransaction",
@@ -189,8 +189,8 @@ void serve(Service& service, const CallPtr& call) {
          fmt::format("the request is not a valid request of {}, or a string in it is not UTF-8",
                      call->method.name)});
   }
-  // Error responses must repeat the receipt, because Java clients adopt the response's receipt
-  // before they check its status.
+  // Put the request's receipt handle into error responses too. Java clients overwrite their handle
+  // with the response's before they check the status, and would otherwise lose it.
   if constexpr (std::is_same_v<Request, wire::InvisibleTimeRequest>)
     call->text_of_refusals = request.receipt();
   Names names(service);
@@ -201,7 +201,8 @@ void serve(Service& service, const CallPtr& call) {
   Handle(service, call, request);
 }
 
-// Go clients probe a connection with a heartbeat that says nothing and is not signed.
+// Go clients probe a connection with an empty, unsigned heartbeat. Answer it without the usual
+// checks, which would reject it.
 void serve_heartbeat(Service& service, const CallPtr& call) {
   if (call->caller.client_id.empty() && call->request.empty()) return call->succeed();
   serve<wire::GroupRequest, on_heartbeat, belongs>(service, call);

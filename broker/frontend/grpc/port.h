@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The gRPC ports, and the broker's only interface to gRPC. Even without a port, it serves the calls
-// that other brokers forward. Log shard only.
+// Port owns the gRPC listeners, and is the rest of the broker's only interface to gRPC. Even if no
+// gRPC port is configured, it serves the gRPC calls that other brokers forward. Log shard only.
 #pragma once
 
 #include <functional>
@@ -32,8 +32,9 @@ class Port final : private LifecycleListener {
   // Does nothing if the configuration has no port.
   Result<void> listen();
   std::uint16_t number() const { return number_; }  // 0 if it does not listen
-  // Accepts no more connections, sends GOAWAY, and gives short calls a second to finish. They need
-  // that time because clients automatically retry only the calls that began after GOAWAY.
+  // Stops accepting connections, sends GOAWAY, and waits up to a second for running calls other
+  // than long polls. Cutting a call off would fail it in the application, because
+  // clients automatically retry only the calls that began after GOAWAY.
   void drain(std::function<void()> done);
   // Ends all calls and connections.
   void close();

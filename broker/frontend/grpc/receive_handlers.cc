@@ -35,14 +35,15 @@ struct Asked {
   std::int64_t invisible_ms = 0;
   std::int32_t retries_max = 0;
   bool receipts_expire = false;
-  std::set<std::string, std::less<>> tags{};  // parsed only when messages have arrived
+  // The tags in `expression`. Empty until the pop has returned messages.
+  std::set<std::string, std::less<>> tags{};
 };
 
 Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "no new message"}; }
 
-// Tracks popped messages that are acked or dead-lettered instead of delivered. If no message is
-// left to deliver, the call pops again, but only after those operations finish, or it would get the
-// same messages. If an operation fails, the call fails, and the client pauses before retrying.
+// Waits for the acks and dead-letter moves of popped messages that are left out of a response. If
+// all were left out, the gRPC call pops again. It must wait for these operations first, or it would
+// pop the same messages. If an operation fails, so does the call.
 class LeftOut {
  public:
   WhenDone add() {
@@ -70,7 +71,8 @@ class LeftOut {
 bool is_for_consumer(PopService& pops, const Asked& asked, const state::QueueKey& of,
                      const Receipt& receipt, const protocol::RecordView& record,
                      LeftOut& left_out) {
-  // PopService compares only tag hashes, and gRPC clients do not filter again.
+  // Compare the tag itself. PopService compares only hashes, which can collide, and gRPC clients do
+  // not filter what they receive.
   if (!asked.tags.empty() &&
       !asked.tags.contains(
           protocol::find_property(record.properties, protocol::property::kTags).value_or(""))) {
@@ -121,8 +123,8 @@ std::size_t append_messages(Service& service, const Caller& caller, const Asked&
       set(*system.mutable_invisible(), asked.invisible_ms);
       append_frame(frames, response);
       ++count;
-      // A body that stayed compressed also ends the response, because the failed attempt to
-      // decompress it may have taken long.
+      // Also add no more messages after a body that could not be decompressed: each failed attempt
+      // can be slow, and many of them would block the event loop.
       is_full = frames.size() > kAnswerBytes || system.encoding() != wire::IDENTITY;
     }
   }
@@ -180,8 +182,9 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   }
   const bool of_lites = !lite_topic_of(*group).empty();
   const bool in_order = of_lites || group->consume_message_orderly;
-  // Only orderly push consumers pop from the queue that they name. Others pop from any queue: a
-  // simple consumer cycles through the queues, and would otherwise wait at each empty queue.
+  // Only orderly push consumers pop from the queue named in the request; all others pop from any
+  // queue. A SimpleConsumer names each queue in turn, and would otherwise long-poll an empty queue
+  // while other queues have messages.
   const bool has_its_queue = in_order && !of_lites && request.auto_renew();
   PopRequest wanted{
       .group = request.group().name(),
@@ -230,11 +233,13 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
           }
         }
         take(popped);
-        return true;  // if the response is lost, Leases makes the messages visible again
+        // Report the messages as delivered. If the client never gets the response, service.leases
+        // makes them visible again.
+        return true;
       });
 }
 
-// Each consumer visits the readable broker sets in turn.
+// Returns the broker set that this consumer pops from next, round-robin among the readable sets.
 std::string next_set(Service& service, const Call& call, const wire::ReceiveRequest& request,
                      const Route& route) {
   std::size_t& next = service.next_sets.use(
@@ -264,7 +269,8 @@ void on_receive(Service& service, const CallPtr& call, wire::ReceiveRequest& req
   if (set.empty()) {
     const Route* const route = service.relay.route_for(call, topic);
     if (route == nullptr) return;
-    // Some consumers of lite topics send a made-up broker name. Choose a broker set for those.
+    // Some consumers of lite topics name a broker set that is not in the route. Choose one for
+    // them.
     const Route::Set* const named = route->find(request.queue().broker().name());
     set = named != nullptr ? named->name : next_set(service, *call, request, *route);
   }

@@ -61,8 +61,8 @@ class BrokerHttp::Impl {
   }
 
   void add_health() {
-    // The broker is live while its event loop runs, and while it opens the store, which may be
-    // slow.
+    // The liveness probe fails only if the event loop of a running broker stalls. It passes during
+    // start-up, so that a broker that opens its store slowly is not restarted.
     health_.add(http::Probe::kLive, "loop", [this]() -> http::CheckResult {
       const std::int64_t tick = last_tick_us_.load();
       if (phase_ != BrokerPhase::kRunning || tick == 0) return std::nullopt;
@@ -86,7 +86,7 @@ class BrokerHttp::Impl {
     health_.add(http::Probe::kStartup, "store", running);
     health_.add(http::Probe::kReady, "broker", running);
     health_.add(http::Probe::kReady, "group", [this]() -> http::CheckResult {
-      // While the broker is not running, the readiness check named "broker" reports the failure.
+      // Pass during start-up and shutdown, because the "broker" check above already fails then.
       if (phase_ != BrokerPhase::kRunning) return std::nullopt;
       auto why = std::make_shared<http::CheckResult>(
           NotReady{.text = "the event loop does not respond", .reason = reason::kEventLoopHangs});

@@ -103,7 +103,8 @@ struct Asked {
   bool is_peek = false;  // peeked messages stay visible
 };
 
-// Writes all header fields even if the response has no messages, because clients fail otherwise.
+// Returns false if the request was one-way or its connection is closed. Writes all header fields
+// even if there are no messages, because clients fail on a missing field.
 bool write_pop(const LateReply& late, const Asked& asked, const PopResponse& answer) {
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
   if (connection == nullptr) return false;

@@ -26,7 +26,7 @@ class LeaderForwarder;
 class MemberRelay;
 class SendHandlers;
 
-// Adds the services that only the handlers of the remoting protocol call.
+// A HandlerContext plus the services that only the handlers of the remoting protocol need.
 struct RemotingContext : HandlerContext {
   const ConnectionDirectory& connections;
   AccessControl& access;

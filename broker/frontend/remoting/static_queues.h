@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Remoting clients address the queues of a static topic by their logical ids, which are unique in
-// the cluster. The rest of the broker knows only its own ids.
+// Translates the queue ids of RocketMQ's static topics. Remoting clients use logical ids, which are
+// unique in the cluster, while the rest of the broker uses ids that are local to its set.
 #pragma once
 
 #include <fmt/core.h>
@@ -15,7 +15,8 @@
 
 namespace gantry::broker {
 
-// Returns null if the request's queue id needs no translation.
+// Returns the static topic's mapping from logical to local queue ids. Returns null for other
+// topics, and if the request says that its queue id is not a logical one (lo=false).
 inline const protocol::TopicQueueMappingInfo* mapping_for(const BrokerContext& context,
                                                           const Exchange& exchange,
                                                           std::string_view topic) {
@@ -28,7 +29,8 @@ inline const protocol::TopicQueueMappingInfo* mapping_for(const BrokerContext& c
   return &*queue->config.mapping;
 }
 
-// Rejects the request and returns nullopt if another broker set has the queue.
+// Translates a static topic's logical queue id to the local one; other ids are returned unchanged.
+// Rejects the request and returns nullopt if this broker set does not have the logical queue.
 inline std::optional<std::int32_t> own_queue_id(const BrokerContext& context, Exchange& exchange,
                                                 std::string_view topic, std::int32_t queue_id) {
   const auto* const mapping = mapping_for(context, exchange, topic);

@@ -23,8 +23,9 @@ class GroupResolver {
   // invalid name). The pointer is valid until the next change of the state.
   const protocol::SubscriptionGroupConfig* find_or_create(std::string_view group,
                                                           std::string_view user);
-  // Returns what find_or_create() would return, but creates nothing. Use it until a request has
-  // passed all checks. The pointer is valid until the next call or the next change of the state.
+  // Returns what find_or_create() would return, but creates nothing. Use it while validating a
+  // request, so that a rejected request creates no group. The pointer is valid until the next call
+  // or the next change of the state.
   const protocol::SubscriptionGroupConfig* preview(std::string_view group, std::string_view user);
   // Creates all groups in `names`, or fails and creates no group. The groups must not exist yet,
   // and preview() must have accepted them.

@@ -17,7 +17,8 @@ class LiteExpiry {
   void look_on();
 
   MessagingContext& context_;
-  std::string topic_, lite_;  // the scan's cursor
+  // The topic and lite topic at which the search for idle lite topics resumes.
+  std::string topic_, lite_;
   std::unique_ptr<runtime::Timer> timer_;
 };
 

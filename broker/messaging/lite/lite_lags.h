@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts how far a group is behind with all of its lite topics. There may be millions, so a count
-// goes on in parts, and other clients are served in between. Log shard only.
+// Sums a group's consumer lag over all of its lite topics. There can be millions, so they are
+// counted in batches, between which the event loop serves other requests. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,8 @@ class LiteLags {
   using WhenCounted =
       std::move_only_function<void(std::expected<protocol::LiteGroupInfo, Refusal>)>;
 
-  static constexpr int kLitesPerPart = 2000;  // counting this many takes less than a millisecond
+  // How many lite topics are counted before other work gets a turn; takes under a millisecond.
+  static constexpr int kLitesPerPart = 2000;
   static constexpr std::size_t kCountsMax = 16;
 
   explicit LiteLags(MessagingContext& context) : context_(context) {}

@@ -31,10 +31,12 @@ struct HeldPop {
   MessageFilter filter;
   OnPopped done;
   std::int64_t deadline_ms = 0;  // by the monotonic clock
-  std::int64_t arrived_us = 0;   // reset on wakeup, so that latency excludes long polling
+  // The start of the latency measurement. It is reset after long polling, to exclude that wait.
+  std::int64_t arrived_us = 0;
   std::int64_t first_arrived_us = 0;
   bool was_held = false;
-  // Accounts for the request's memory while it waits for the disk or for buffer space.
+  // The request's share of the memory budget for stalled requests: those that wait for the disk or
+  // for buffer space.
   memory::Pool::Claim stall{};
   QuotaTicket ticket{};
 

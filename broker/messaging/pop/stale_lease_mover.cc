@@ -39,7 +39,8 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
     if (queue == nullptr) return;
     const QueueOffset overdue =
         span == kAnySpan ? QueueOffset(0) : pops_.ages().overdue_before(of, now_us);
-    // No consumer reads a queue beyond read_queue_nums, so its messages would never be redelivered.
+    // If read_queue_nums was lowered to exclude this queue, no consumer pops from it any more. Its
+    // unacked messages are then redelivered only if they are moved to the retry topic.
     const auto* const topic = context_.storage.proposals().find_topic(of.topic);
     const bool is_lost_queue = span != kAnySpan && topic != nullptr && topic->read_queue_nums > 0 &&
                                of.queue_id >= topic->read_queue_nums;
@@ -47,7 +48,8 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
       const bool spans =
           window.next() - offset > span || (is_lost_queue && lease.visible_ms <= passed_ms);
       const bool is_with_first_consumer = lease.returns == 0 && lease.visible_ms > passed_ms;
-      // Age alone does not move a message that its first consumer is still processing.
+      // Do not move a message to the retry topic merely because it was popped long ago, as long as
+      // its first consumer still holds the lease.
       if (offset < overdue && !spans && is_with_first_consumer) continue;
       const bool far_behind = spans || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
@@ -187,9 +189,9 @@ const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& stale) const 
   return window == nullptr ? nullptr : window->find(stale.offset);
 }
 
-// Acknowledges the original of a message that was copied to the retry topic. If it was popped again
-// meanwhile, the ack has no effect. It is then left for a later run, because moving it again at
-// once could write copies for ever.
+// Acks the original of a message that was copied to the retry topic. The ack has no effect if a
+// consumer pops the original again first. The group is then skipped for the rest of `round`,
+// because trying again at once could write copies for ever.
 void StaleLeaseMover::ack(const StaleLease& moved, Round round, WhenMoved done) {
   const state::PopLease* const lease = lease_of(moved);
   if (lease == nullptr) return move(std::move(round), std::move(done));

@@ -43,8 +43,8 @@ Verdict TagQueries::find(TagQuery query, WhenFound done) {
   return {};
 }
 
-// Converts the query's time range to CommitLog positions. Store times increase with positions, so
-// the range found in the topic's longest queue is valid for all of its queues.
+// Returns a range of log positions that covers the query's time range. Searching the topic's
+// longest queue is enough, because all queues share one log, which is ordered by store time.
 index::LogRange TagQueries::range_of(LogLookup& lookup, const TagQuery& query) const {
   index::LogRange range{LogPosition(0), query.below};
   index::ConsumeQueue* longest = nullptr;

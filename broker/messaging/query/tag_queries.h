@@ -43,7 +43,7 @@ class TagQueries {
   TagQueries(const TagQueries&) = delete;
   TagQueries& operator=(const TagQueries&) = delete;
 
-  // `done` runs later, unless the query is rejected.
+  // Starts the search and calls `done` asynchronously. If it returns a refusal, `done` never runs.
   Verdict find(TagQuery query, WhenFound done);
 
  private:

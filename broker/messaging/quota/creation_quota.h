@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits the number of topics and groups, per user and per prefix. What the broker creates for a
-// group's retries and dead letters does not count. Leader only, log shard only.
+// Limits the number of topics and groups, per user and per name prefix. Retry and dead-letter
+// topics that the broker creates do not count. Leader only, log shard only.
 #pragma once
 
 #include <list>

@@ -15,8 +15,8 @@ namespace {
 
 constexpr LogPosition kNoRecord = state::LiteMessage::kNoPrevious;
 
-// Returns the lowest position retained by any of `sources`, the topics that feed a light message
-// queue. The queue has no messages before that position.
+// Returns the log position before which a light message queue has no messages left, because all of
+// `sources`, the topics that feed the queue, have deleted theirs.
 LogPosition sources_retained_from(const state::StateMachine& state, state::SourceTopics sources) {
   if (!sources.is_known()) return state.retained_from();
   LogPosition from(INT64_MAX);
@@ -58,8 +58,8 @@ PullResult LiteReader::read(std::string_view queue, QueueOffset offset, std::uin
     result.next_begin = lite->begin();
     return result;
   }
-  // After installing a snapshot, a follower may know of messages that its CommitLog lacks so far.
-  // Report "no new messages", so that the consumer does not skip them as deleted.
+  // After a follower installs a snapshot, its state can list messages that its log has yet to
+  // receive. Report "no new messages"; otherwise the consumer would skip them as deleted.
   if (!context_.storage.leading() && lite->last() >= context_.storage.log().committed()) {
     result.status = PullStatus::kOffsetOverflowOne;
     result.next_begin = offset;
@@ -120,8 +120,9 @@ LiteReader::Place LiteReader::step_back(std::string_view queue, const state::Lit
   return before;
 }
 
-// Collects the positions of the records to read in way_, and sets result.next_begin to the first
-// readable offset. Returns false if result.missing must be fetched first.
+// Fills way_ with the log positions of the messages to read, newest first, by following each
+// record's link to the previous one back to `offset`. Sets result.next_begin to the first readable
+// offset. Returns false if result.missing must be fetched first.
 bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, QueueOffset offset,
                           PullResult& result) {
   constexpr std::size_t kLinksMax = 8192;
@@ -134,7 +135,7 @@ bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, 
   way_.clear();
   const Place newest = lite.place_behind(offset);
   for (Place at = newest; at.position >= begin && at.offset >= offset;) {
-    // Fill in kNoRecord for the offsets of erased messages.
+    // way_ needs one element per offset, so add kNoRecord for each erased message that was skipped.
     way_.resize(static_cast<std::size_t>(newest.offset - at.offset), kNoRecord);
     way_.push_back(at.position);
     if (at.offset == offset) break;

@@ -23,8 +23,9 @@ struct MissingEntries {
 using Missing =
     std::variant<replog::Log::Missing, replog::RunsToFetch, MissingEntries, tier::Piece>;
 
-// Loads `missing` on another thread, then posts `fetched` to the shard unless the CommitLog has
-// been closed. `fetched` receives errors of the bucket, but not errors of the local disk.
+// Loads `missing` on another thread, then posts `fetched` to the shard unless the log has been
+// closed. `fetched` gets an error only if a download from the bucket fails; after a read from the
+// local disk, it always gets success.
 void fetch_missing(MessagingContext& context, Missing missing,
                    std::move_only_function<void(const Result<void>&)> fetched);
 

@@ -245,7 +245,8 @@ Verdict MessageSender::redirect(const ClientProperties& properties, Placement& p
   // A delayed, timer or half message joins its lite topic or light message queues only on delivery.
   std::size_t link_bytes = std::exchange(placement.lite, {}).size();
   if (const std::string queues = std::exchange(placement.light_queues, {}); !queues.empty()) {
-    // Delivery adds an offset and a log position to the properties for each queue.
+    // Room per light message queue for the offset and log position that are added to the message's
+    // properties on delivery.
     constexpr std::size_t kLightQueueBytes = 40;
     protocol::append_property(properties_, protocol::property::kLiteQueue, queues);
     link_bytes = kLightQueueBytes * protocol::light_queue_names(queues).size();
@@ -348,8 +349,9 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
   return sent;
 }
 
-// The response must wait until the original is committed. It waits for the current end of the log
-// instead of the original's position, because responses must be queued in log order.
+// Builds the result of a send that duplicates `original`. The response must wait until `original`
+// is committed. Waiting responses must be queued in log order, so this one waits for the commit of
+// the log's current end.
 Sent MessageSender::sent_before(const protocol::RecordView& original) {
   note_rare<"a repeated send is deduplicated">();
   if (!dry_run_) deduplicator_.note_duplicate(original);

@@ -39,8 +39,8 @@ void PrefixKeeper::begin_term(std::stop_token term_end) {
   next_us_ = 0;
 }
 
-// The heartbeat period is shorter than tierDeleteAfter, so that a second broker set writing to the
-// same place is noticed before anything is deleted.
+// The time between heartbeats to the bucket. It is shorter than tierDeleteAfter, so that another
+// broker set that uses the same key prefix is noticed before this set deletes any object there.
 std::int64_t PrefixKeeper::period_ms() const {
   const config::BrokerConfig& c = context_.config;
   std::int64_t seconds = std::min(kHeartbeatSecondsMax, c.tier_delete_after_s / 4);

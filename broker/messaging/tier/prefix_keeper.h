@@ -24,7 +24,8 @@ class PrefixKeeper {
 
   // The caller signals `term_end` when this member stops leading.
   void begin_term(std::stop_token term_end);
-  // Starts a heartbeat if one is due.
+  // If it is time, starts writing this set's heartbeat object to the bucket and looking for those
+  // of other sets. The outcome updates may_write() and rights().
   void step(tier::Claim claim);
 
   bool may_write() const { return may_write_; }

@@ -14,8 +14,11 @@ class SegmentAudit {
       : context_(context), bucket_(bucket) {}
 
   struct Found {
-    LogPosition complete_end;  // The bucket has all segments before this position in full.
-    bool is_missing = false;   // the segment at complete_end is known to be incomplete
+    // Every checked segment before this position is complete in the bucket.
+    LogPosition complete_end;
+    // True if the segment at complete_end is known to be absent or incomplete, not merely
+    // unchecked.
+    bool is_missing = false;
   };
   // Checks the segments from the start of the local log to `end`. `done` runs asynchronously.
   void check(LogPosition end, std::move_only_function<void(const Found&)> done);

@@ -43,7 +43,8 @@ void EndRequests::take(EndRequest request, WhenDone done) {
   if (request.half < log.committed() || request.half >= log.end()) {
     return find_half(std::move(request), std::move(done));
   }
-  // The half message is still in flight (it was sent with WAIT=false), so wait for its commit.
+  // The half message has not reached a quorum yet, which can happen after a send with WAIT=false.
+  // Wait until it has, because only then can it be read.
   appender_.when_committed(
       log.end(), lifetime_.guard([this, request = std::move(request), done = std::move(done)](
                                      MessageAppender::Outcome outcome) mutable {
@@ -79,8 +80,9 @@ Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView
                   "the message is for a topic to which this user may not send");
   }
   const state::OpenTransaction* const open = ender_.find(half.position);
-  // If the half message is older than its CHECK_IMMUNITY_TIME_IN_SECONDS and was not resent
-  // recently, the producer can end the transaction only in response to a check.
+  // Once the half message is older than its CHECK_IMMUNITY_TIME_IN_SECONDS, the producer is allowed
+  // to end the transaction only in reply to the broker's transaction check. A recently resent half
+  // message is exempt, because the producer's local transaction started anew.
   const std::int64_t immunity = storage::immunity_ms(half.properties);
   const std::int64_t age_ms =
       saturating_sub(context_.storage.store_time().now_ms(half.position),
@@ -107,8 +109,8 @@ Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView
   if (!has_moved && half.position != request.half) {
     return refuse(ResponseCode::kSystemError, Cause::kNoTransaction, "The commit log offset wrong");
   }
-  // If the log has ever lost messages (a fork), the request could be for a lost half message whose
-  // position now holds a different one.
+  // After a loss of messages (a fork), log positions are reused. Compare the message ids too, or a
+  // request for a lost half message could end another transaction at the same position.
   if (!context_.storage.state().forks().forks().empty() && names_another_message(request, half)) {
     return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
                   fmt::format("{}: the message at this position has another id", kNotFound));

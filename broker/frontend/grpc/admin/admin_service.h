@@ -23,14 +23,14 @@ struct AdminCall {
 
 class AdminService {
  public:
-  // Kept small, because parsing can turn two bytes into a 100-byte object.
+  // Small, to bound memory use: two bytes of protobuf can take 100 bytes once parsed.
   static constexpr std::size_t kRequestBytesMax = 256U << 10;
 
   // `port` is the gRPC server on which `service` serves producers and consumers.
   AdminService(Service& service, const grpc_server::GrpcServer& port);
 
   void on_stream(const std::shared_ptr<grpc_server::GrpcStream>& stream);
-  // `work` runs on the worker, and returns the frame of the response.
+  // Runs on the worker thread, and returns the response encoded as a gRPC frame.
   using Work = std::move_only_function<Outcome<std::string>(Cluster&)>;
   void ask_cluster(const AdminCall& call, Work work);
 

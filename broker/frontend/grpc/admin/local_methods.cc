@@ -101,7 +101,7 @@ void send_message(AdminService& admin, const AdminCall& call,
   service.start(sending);
 }
 
-// Apache RocketMQ gives the same response.
+// Always refuses to delete the subscription ("relation"), as Apache RocketMQ does.
 void delete_relation(AdminService& /*admin*/, const AdminCall& call,
                      const wire::RelationsRequest& /*request*/) {
   call.refuse({wire::NOT_FOUND,
