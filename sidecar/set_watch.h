@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Wires up membership reconciliation and shutdown coordination, which are enabled together.
+// Owns two parts of the sidecar that are enabled together: one makes the Raft membership match the
+// StatefulSet, and the other decides when this pod's broker is allowed to stop.
 #pragma once
 
 #include <functional>
@@ -26,7 +27,8 @@ class SetWatch {
            const std::string& broker, const std::function<std::string()>& uid, EventOptions events,
            metrics::Registry& registry);
 
-  // Serves GET /v1/departure?broker=drains|stops&leftSeconds=N to this pod's preStop hook only.
+  // Serves GET /v1/departure?broker=drains|stops&leftSeconds=N, with which the preStop hook asks
+  // whether the broker can stop now. Requests from outside this pod are refused.
   void mount(http::HttpServer& server);
   void start() { reconciler_.start(); }
   void request_stop() { reconciler_.request_stop(); }

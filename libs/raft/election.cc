@@ -11,9 +11,9 @@
 namespace gantry::raft {
 namespace {
 
-// After a failed leadership transfer, its target is skipped for this many election timeouts,
-// because each failed attempt stalls clients for a whole timeout. Failures can repeat: a target in
-// maintenance that runs an older release does not tell the leader to avoid it.
+// After a failed leadership transfer, its target is skipped for this many election timeouts.
+// Otherwise the leader could pick the same target again and again, and stall clients for a timeout
+// each time. One such target is a member in maintenance whose release is too old to report that.
 constexpr int kShunnedTimeouts = 10;
 
 }  // namespace
@@ -81,7 +81,7 @@ void Core::count() {
     case VoteResult::kPending:
       return;
     case VoteResult::kLost:
-      // Stay without a leader until the timer runs out; the term stays as it is.
+      // Campaign again only after the election timeout.
       role_ = Role::kFollower;
       output_.role_changed = true;
       return;
@@ -104,7 +104,8 @@ void Core::become_follower(Term term, const MemberId& leader) {
   }
   if (role_ != Role::kFollower || leader_ != leader) output_.role_changed = true;
   if (role_ == Role::kLeader) {
-    // The next leader may truncate uncommitted records, so only committed ones are known to match.
+    // matched_ falls back to commit_, because only committed records are sure to be in the next
+    // leader's log too.
     progress_.clear();
     transfer_to_.clear();
     term_pending_ = false;
@@ -129,7 +130,8 @@ void Core::become_leader() {
   flush_ticks_ = 0;
   progress_.clear();
   follow_membership();
-  // An elected leader has nobody to catch up with, so it has recovered once its log is durable.
+  // If this member is still marked as recovering, it now has no leader to catch up with. Its
+  // recovery ends once its own log is durable.
   recover_to_ = end_;
   note_recovered();
 }
@@ -144,7 +146,7 @@ void Core::on_vote_request(const Message& message, const VoteRequest& request) {
   if (!request.transfer && follows_live_leader()) return;
   const bool up_to_date = request.log >= log_end();
   if (request.pre) {
-    // A pre-vote promises nothing and changes nothing.
+    // Granting a pre-vote changes neither this member's term nor its vote.
     const bool granted = message.term > hard_.term && up_to_date && !installing_;
     return answer(granted ? message.term : hard_.term, granted);
   }
@@ -215,10 +217,9 @@ Result<void> Core::may_lead(const MemberId& id, const Progress& progress) const 
   return {};
 }
 
-// Picks the reachable voter that should take over leadership. Voters that are in maintenance or
-// have failed a recent transfer are a last resort, used only if `leaves` (this member must stop
-// leading). Otherwise prefers, in this order: nearly caught up, connected longest, most bytes
-// written.
+// Picks the reachable voter that should take over leadership. It prefers, in this order: nearly
+// caught up, connected longest, most bytes written. Voters that are in maintenance or have failed a
+// recent transfer rank last, and qualify only if this member must stop leading (`leaves`).
 MemberId Core::best_target(bool leaves) const {
   MemberId best;
   std::tuple reached{false, false, std::numeric_limits<int>::min(), LogPosition(-1)};
@@ -265,7 +266,8 @@ Result<void> Core::transfer(const MemberId& target, bool leaves) {
   transfer_to_ = chosen;
   transfer_elapsed_ = 0;
   transfer_sent_ = false;
-  output_.role_changed = true;  // accepting() has changed
+  // This member still leads, but the caller must learn that it accepts no appends for now.
+  output_.role_changed = true;
   drive_transfer();
   return {};
 }
@@ -282,8 +284,8 @@ void Core::drive_transfer() {
   const auto it = progress_.find(transfer_to_);
   if (it == progress_.end()) return give_up_transfer();
   if (it->second.written() < end_) return send_appends(it->first, it->second);
-  // Delay the transfer until pending requests are committed, so that they succeed. Do not wait if
-  // this leader's disk is hung.
+  // Wait until the whole log is committed, because uncommitted client requests fail when this
+  // member steps down. Stop waiting if a flush of its disk takes longer than an election timeout.
   if (commit_ < end_ && flush_ticks_ <= options_.election_ticks) return;
   transfer_sent_ = true;
   send(transfer_to_, TimeoutNow{});

@@ -139,9 +139,9 @@ void Core::answer_append() {
   if (has_leader_to_answer()) send(leader_, append_answer());
 }
 
-// Sets the position that a recovering member must reach. It uses only a message that the leader
-// sent after learning of this member's restart. In an older message, `leader_end` could be below a
-// position that the member acknowledged before the restart.
+// Sets the position up to which a recovering member must catch up: the end of the leader's log.
+// Ignores messages that the leader sent before it learned of this member's restart, because their
+// `leader_end` could omit records that this member acknowledged and then lost.
 void Core::note_leader_end(const Message& message, LogPosition leader_end) {
   if (!hard_.recovering || recover_to_ || message.receiver_start != options_.start) return;
   recover_to_ = leader_end;

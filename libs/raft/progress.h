@@ -28,18 +28,21 @@ class Progress {
 
   bool may_send(std::size_t inflight_max, std::int64_t inflight_bytes_max) const;
   void sent(LogPosition to);
-  // Records a response's positions, which only grow. Returns true if any changed.
+  // Records the log positions that the member reports, ignoring any that are lower than before.
+  // Returns true if any advanced.
   bool acknowledged(LogPosition matched, LogPosition written, LogPosition durable);
   void probe(LogPosition next);
-  // Like probe(), but also lowers the limit on appends in flight. Resending all appends after each
-  // rejection would saturate a network that reorders messages.
+  // Handles a rejected append: probes from `next`, and lowers the limit on appends in flight to
+  // one. A network that reorders messages causes frequent rejections, and resending many appends
+  // after each would saturate it.
   void refused(LogPosition next);
   void snapshot() { state_ = State::kSnapshot; }
   // Call when the member reports progress in receiving the snapshot.
   void snapshot_moves() { unanswered_ticks_ = 0; }
   // After a timeout, sends again from the matched position.
   void resend() { probe(matched_); }
-  // Call when the member has restarted, because it may have lost bytes that were not durable.
+  // Resets the positions that the member has acknowledged to 0. Call it when the member has
+  // restarted, because the member might have lost bytes that were not durable.
   void forget();
   // Allows another probe although the last one is unanswered. Called with each heartbeat.
   void release_probe() { probe_sent_ = false; }
@@ -47,16 +50,18 @@ class Progress {
   // Whether a probe is in flight.
   bool probing() const { return state_ == State::kProbe && probe_sent_; }
 
-  bool active = false;      // has responded since the last quorum check
-  int silent_ticks = 0;     // ticks since the member's last response
-  bool recovering = false;  // if true, the member's positions do not count toward commits
-  bool passive = false;     // the member is in maintenance, and leads only if no other can
+  bool active = false;   // has responded since the last quorum check
+  int silent_ticks = 0;  // ticks since the member's last response
+  // Set if the member might have lost data. Its acknowledgements then do not count toward commits.
+  bool recovering = false;
+  bool passive = false;  // the member is in maintenance, and leads only if no other can
   // Ticks for which the member is still skipped as a target, after a failed leadership transfer.
   int shunned_ticks = 0;
   // Counts down after the member reconnects. Until it is 0, leadership transfers prefer other
   // targets.
   int new_ticks = 0;
-  std::uint64_t start = 0;  // the highest count of process starts that the member has reported
+  // How many times the member's process has started, as it reports. An increase reveals a restart.
+  std::uint64_t start = 0;
   bool commit_told = true;  // the member has been sent the current commit position
 
   // Call once per tick. Returns true if data in flight has made no progress for `ticks`.
@@ -67,8 +72,9 @@ class Progress {
 
   State state_ = State::kProbe;
   LogPosition next_, matched_, written_, durable_;
-  std::deque<LogPosition> inflight_;  // ends of unanswered appends
-  std::size_t window_ = kWindowMax;   // limit on inflight_.size()
+  // The end position of each append that the member has not yet reported as written.
+  std::deque<LogPosition> inflight_;
+  std::size_t window_ = kWindowMax;  // limit on inflight_.size()
   bool probe_sent_ = false;
   int unanswered_ticks_ = 0;
 };

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The file the broker's configuration came from, to which changes at run time are written back:
-// comments, order and all other keys stay as they are. Shard only; the file is read and written on
-// a thread of its own.
+// Writes settings that change at run time back to the broker's configuration file, preserving its
+// comments, order and other keys. Call it only on the shard; file I/O runs on a separate thread.
 #pragma once
 
 #include <functional>

@@ -12,7 +12,8 @@ namespace {
 constexpr Logger kLog("store-host");
 constexpr std::chrono::seconds kRetryAfter{2};
 
-// All addresses were checked when the configuration was read, but some may be empty.
+// Returns the address to use as the store host of messages. The configuration is already validated,
+// so a parse failure here only means that the address is not set.
 net::HostPort wanted_by(const config::BrokerConfig& config, const net::HostPort& own) {
   if (config.store_host_external) {
     if (auto external = net::parse_host_port(config.leader_external_address)) return *external;

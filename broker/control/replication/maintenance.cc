@@ -65,8 +65,9 @@ void Maintenance::on_transfer_failed(const std::string& why) {
   const bool alone = context_.storage.replica().core().membership().voter_count() == 1;
   const bool lasts = now_us - obstacle_since_us_ >= kSuccessorWaitMax.count();
   if (alone || lasts) refuse_messages(true);
-  // Even a sole voter waits for kSuccessorWaitMax before it makes its routes read-only. Otherwise a
-  // quick restart would make producers send ordered messages to other queues.
+  // A sole voter has no successor to wait for, but it too keeps its routes writable at first, in
+  // case it restarts quickly. Read-only routes change the producers' queue list, so ordered
+  // messages would be hashed to other queues and lose their order.
   if (lasts) registrar_.set_read_only(true);
 }
 

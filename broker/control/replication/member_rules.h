@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The leader's checks before it changes the voters. A quorum must remain that is reachable and not
-// about to stop, or nothing could commit. Log shard only.
+// The leader's checks before it changes the set of voters. A quorum of the new voters must be
+// reachable and not about to stop; otherwise nothing could commit. Log shard only.
 #pragma once
 
 #include "base/result.h"
@@ -9,19 +9,19 @@
 
 namespace gantry::broker {
 
-// Fails with kUnavailable, which means "retry later", if the learner or the sole voter is about to
-// stop, or if the learner lags and would hold up commits.
+// Checks that the learner can become a voter. Fails with kUnavailable ("retry later") if it lags or
+// is about to stop, or if the set has only one voter and that voter is about to stop.
 Result<void> check_promotion(const raft::Core& leader, const StopPermits& permits,
                              const raft::Member& learner);
 
-// Fails with kConflict if the remaining voters would have no quorum. Unlike check_removal(), a
-// rejection does not record that the member keeps running: the member did not request its demotion,
-// so it might stop anyway.
+// Checks that the member can become a learner. Fails with kConflict if too few of the other voters
+// are available to form a quorum.
 Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits,
                             const raft::Member& member);
 
-// Fails with kConflict if the remaining voters would have no quorum. In that case it records in
-// `permits` that the member keeps running while it waits to be removed.
+// Checks that the member can be removed. Fails with kConflict if too few of the other voters are
+// available to form a quorum. A refused member keeps running and asks again, so `permits` then
+// briefly counts it as available even if it is in maintenance.
 Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
                            const raft::Member& member);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Permissions for stored messages. System, retry and dead-letter topics and light message queues
-// hold messages of other topics, and the rules of those topics apply too (ADR 0022).
+// Permissions for stored messages. A message in a system, retry or dead-letter topic, or in a light
+// message queue, was originally sent to another topic. That original topic's access rules also
+// apply to reading it (ADR 0022).
 #pragma once
 
 #include <functional>
@@ -18,7 +19,8 @@ using MessageCheck = std::function<bool(const protocol::RecordView&)>;
 
 bool holds_messages_of_other_topics(std::string_view topic);
 
-// Evaluates the rules of one user. It must not outlive the user or the address.
+// Decides on which topics `user`, connecting from `address`, is allowed to perform `actions`. It
+// keeps references to `user` and `address`, so both must outlive it.
 class TopicRights {
  public:
   TopicRights(const access::User& user, std::string_view address, access::Actions actions)
@@ -39,6 +41,7 @@ class TopicRights {
   access::Actions actions_;
 };
 
+// readable_records() returns the messages that pass `check`; check_records() fails unless all pass.
 // `records` holds encoded messages back to back. `check` must not be null.
 std::string readable_records(std::string_view records, const MessageCheck& check);
 Verdict check_records(std::string_view records, const MessageCheck& check);

@@ -14,7 +14,8 @@ namespace gantry::broker::grpc {
 // Derives the type from the message's properties. The type that the client declares is used only to
 // recognize transactional messages.
 wire::MessageType type_of(const wire::SystemProperties& system);
-// A topic without the attribute message.type accepts the same types as MIXED.
+// Returns the message types that the topic accepts. If its attribute message.type is MIXED or
+// unset, these are NORMAL, FIFO, DELAY and TRANSACTION.
 std::span<const wire::MessageType> types_taken_by(const protocol::TopicConfig& topic);
 
 // Runs the checks that do not depend on the topic.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which broker sets have a topic. NameServers are asked when a topic is first needed, and again in
-// the background while it is in use. Log shard only.
+// Caches the route of each topic. A route is fetched from a NameServer when it is first needed, and
+// refreshed in the background while it is in use. Log shard only.
 #pragma once
 
 #include <functional>
@@ -23,7 +23,9 @@ struct Route {
     std::int32_t readable = 0, writable = 0;  // the numbers of readable and writable queues
     bool is_closed = false;                   // the NameServer lists the set as not writable
     bool deduplicates = false;
-    std::int64_t missing_since_us = 0;  // 0 while the NameServer lists the set
+    // When the NameServer stopped listing this set, or 0 if it still lists it. An unlisted set
+    // stays in the route for a while, in case the NameServer has merely restarted.
+    std::int64_t missing_since_us = 0;
   };
   std::vector<Set> sets;  // sorted by name; empty if the topic does not exist
   // The lookup's error text if no NameServer has answered yet. `sets` may then be incomplete.
@@ -38,7 +40,8 @@ class Routes {
 
   // Returns null if the route is not known yet. The next call of any method invalidates the result.
   const Route* find(const std::string& topic);
-  // Runs `then`, at once or later, at a moment when find() knows the topic.
+  // Runs `then` at once if the topic's route is cached, and otherwise after asking a NameServer.
+  // Inside `then`, find(topic) does not return null.
   void when_known(const std::string& topic, std::move_only_function<void()> then);
   // Refreshes the route soon. Call it when a broker set is unreachable, because the set's address
   // may have changed.

@@ -35,9 +35,10 @@ class Service {
   void start(const CallPtr& call);
   void serve(const CallPtr& call);
 
-  // Rejects the call. If this broker no longer leads, the next leader gets the call instead.
+  // Rejects the call if this broker is the leader and accepts writes. Otherwise the refusal could
+  // be due to a change of leader, so the call is retried on the next leader.
   void fail(const CallPtr& call, const Refusal& refusal);
-  // Returns a callback that responds to the call with a status.
+  // Returns a callback that takes an operation's result, and either answers OK or calls fail().
   WhenDone answer_later(const CallPtr& call);
   // Wraps a callback so that it does nothing once this service is destroyed. Use it for callbacks
   // given to broker/messaging, which outlives this service.
@@ -45,7 +46,8 @@ class Service {
 
   // Whether client calls other than long polls are in flight. Draining waits for them.
   bool has_short_calls() const { return short_calls_.use_count() > 1; }
-  // Ends the long polls with "no message", because clients would pause after an error.
+  // Ends all waiting ReceiveMessage calls. They get "no message" rather than an error, because an
+  // error would make clients pause before they poll again.
   void end_receives();
   // The user whose quotas apply to the caller; empty if none do.
   std::string_view quota_user(const Caller& caller) const;
@@ -69,7 +71,8 @@ class Service {
                   std::string_view request);
   void note_waiting(const CallPtr& call);
 
-  // Each client call other than a long poll holds a copy, so use_count() counts those calls.
+  // Each client call in flight, except long polls, holds a copy of this pointer, so use_count()
+  // counts those calls. The bool is unused.
   const std::shared_ptr<bool> short_calls_ = std::make_shared<bool>();
   std::vector<std::weak_ptr<Call>> receives_;
   const std::size_t call_bytes_max_;

@@ -31,7 +31,7 @@ Labels with_broker(const ScrapeStep& step, Labels labels) {
   return labels;
 }
 
-// Samples the events per second over the last minute, if any were ever counted.
+// Exports a counter's rate per second over the last minute, unless it has never counted anything.
 void sample_rate(const ScrapeStep& step, const MetricSpec& spec, StatName name,
                  const std::string& key, const Labels& labels) {
   const BrokerStats& stats = step.sources.context.stats;
@@ -163,7 +163,8 @@ Labels labels_of_diff(const ScrapeStep& step, const std::string& group, const st
   return labels;
 }
 
-// The lag is unknown for consumers that store their own offsets.
+// Exports a group's metrics for one topic. Broadcasting groups get no offset or lag metrics,
+// because their consumers do not store offsets on the broker.
 void export_group_topic(const ScrapeStep& step, const std::string& group,
                         const std::string& topic) {
   static constexpr MetricSpec kOffset{

@@ -124,7 +124,8 @@ constexpr std::array<MetricSpec, 3> kWaits = {{
     {.name = "rocketmq_brokeruntime_query_threadpoolqueue_headwait_timemills", .help = kWaitHelp},
 }};
 
-// Requests are handled as they come, and the log is written without a lock or a pool of buffers.
+// These rocketmq-exporter metrics describe parts of Apache RocketMQ that Gantry does not have, such
+// as thread pool queues. They are exported as 0 for compatibility.
 constexpr std::string_view kNoneHelp = "Always 0: Gantry has no such queue, buffer or lock";
 constexpr auto kAlwaysZero = std::to_array<MetricSpec>({
     {.name = "rocketmq_brokeruntime_send_threadpoolqueue_capacity", .help = kNoneHelp},

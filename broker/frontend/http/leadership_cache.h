@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Caches the broker set's leadership for HTTP threads. The log shard publishes each change, so
-// readers need not query it and are served even during recovery. Thread-safe.
+// Tells HTTP threads which member leads. The log shard publishes each change here, so that they can
+// answer even while the shard is busy, such as when it recovers the store. Thread-safe.
 #pragma once
 
 #include <chrono>

@@ -105,7 +105,8 @@ void on_broker_consume_stats(RemotingContext& context, Exchange& exchange,
 
 void on_summaries(RemotingContext& context, Exchange& exchange,
                   const protocol::SummariesHeader& header) {
-  // The lists must be split exactly as the permission check has split them.
+  // Split the lists with the same function as the permission check. Otherwise the response could
+  // include a topic or group that was not checked.
   const auto topics = needs::names_in(header.topics, ';');
   const auto groups = needs::names_in(header.groups, ';');
   if (std::max(topics.size(), groups.size()) > protocol::SummariesHeader::kNamesMax) {
@@ -149,8 +150,8 @@ void on_clone_offsets(RemotingContext& context, Exchange& exchange,
                       const protocol::CloneOffsetsHeader& header) {
   if (const TopicCheck may = context.access.topic_check(exchange); may && header.topic.empty()) {
     for (const std::string& topic : context.storage.offsets().topics_of(header.from)) {
-      // Retry topics need no Update permission: they belong to the source group, which is only
-      // read.
+      // A retry topic has the permissions of its group, here the group whose offsets are copied.
+      // Copying does not change that group, so no Update permission is needed.
       if (protocol::is_retry_topic(topic) || may(topic, access::kUpdate)) continue;
       return exchange.reply(ResponseCode::kNoPermission, Cause::kNotAllowed,
                             fmt::format("the user may not Update Topic:{}, in which {} has offsets",

@@ -15,8 +15,8 @@ constexpr Logger kAudit("audit");
 
 void on_ask_member(RemotingContext& context, Exchange& exchange,
                    const protocol::AskMemberHeader& header) {
-  // Changes are audited here, because the target member sees this broker's address, not the
-  // client's.
+  // Write the audit log line for a modifying (non-GET) request on this broker, because the member
+  // to which it is relayed does not see the client's address.
   std::string change;
   if (header.method != "GET") {
     change = fmt::format("{} {} from={}", header.method, header.path,

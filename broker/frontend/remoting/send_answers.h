@@ -33,7 +33,8 @@ class SendAnswers final : private LifecycleListener, private storage::CommitObse
     refuse_waiting("service not available now: this broker is not the master any more");
   }
   void on_stopped() override { refuse_waiting("the broker is stopping"); }
-  // A pending response. The frames in staged_ have the same order as these entries.
+  // A response that waits for its message to commit. Its encoded bytes are in staged_, which holds
+  // the responses in the same order as waiting_.
   struct Waiting {
     std::int64_t since_us = 0;
     net::ConnectionId connection = 0;
@@ -55,7 +56,8 @@ class SendAnswers final : private LifecycleListener, private storage::CommitObse
   SendQuota& send_quota_;
   protocol::SendAnswerWriter writer_;
   replog::CommitQueue<Waiting> waiting_;
-  std::string staged_;  // the pending frames start at staged_begin_
+  // The encoded responses, back to back. Those before staged_begin_ are no longer needed.
+  std::string staged_;
   std::size_t staged_begin_ = 0;
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;

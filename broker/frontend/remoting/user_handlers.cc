@@ -20,7 +20,7 @@ bool by_super(const RemotingContext& context, const Exchange& exchange) {
   return context.access.is_super(exchange.request());
 }
 
-// Returns nullopt if it has rejected the request.
+// Parses the request's body. If it is malformed, replies with an error and returns nullopt.
 std::optional<protocol::UserInfo> read_user(Exchange& exchange,
                                             const protocol::UserHeader& header) {
   auto user = protocol::UserInfo::from_json(exchange.request().body);

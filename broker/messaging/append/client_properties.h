@@ -16,7 +16,7 @@ namespace gantry::broker {
 // The properties that the broker adds to every message.
 class BrokerProperties {
  public:
-  // Cheap if the values are unchanged.
+  // Rebuilds text() only if a value has changed, so it is cheap to call for every message.
   void set(std::string_view region, bool trace_on, std::string_view cluster);
   std::string_view text() const { return text_; }
 

@@ -28,7 +28,8 @@ struct SendRequest {
   std::optional<std::int32_t> max_reconsume_times;  // defaults to the group's retryMaxTimes
   bool batch = false;                               // the body is several messages
 
-  // An earlier message of the same request was stored, so no quota refuses this one.
+  // Set if an earlier message of the same request was stored. This message is then accepted even if
+  // it exceeds a quota, so that a quota never fails a request halfway.
   bool continues_request = false;
 
   std::string_view body;

@@ -59,8 +59,8 @@ bool LightQueueSweep::begin_next(int& budget) {
   return false;
 }
 
-// Reads one message of queue_, and deletes the queue if no retained message is left. Returns false
-// if the queue needs no further reads.
+// Does one read in the search for an unexpired message in queue_. If the search ends without
+// finding one, deletes the queue. Returns true if the search needs another call.
 bool LightQueueSweep::read_on(Reading& reading) {
   const PullResult read = reader_.read(queue_, reading.offset, 1, 1);
   if (read.missing) {
@@ -79,7 +79,8 @@ bool LightQueueSweep::read_on(Reading& reading) {
   if (read.max != reading.end) return false;
   reading.offset = std::exchange(reading.is_at_newest, false) ? read.min : read.next_begin;
   if (reading.offset < reading.end) return true;
-  // A corrupt record looks like an expired record, so keep the queue while the log is damaged.
+  // No message was found, but reads skip corrupt records as well as expired ones. Keep the queue
+  // while the log is damaged, because a repair could bring its messages back.
   if (context_.storage.log_repair().is_damaged(context_.storage.log().begin(), reading.last + 1))
     return false;
   context_.storage.proposals().delete_lites(state::LiteTable::kLightQueues, {&queue_, 1},

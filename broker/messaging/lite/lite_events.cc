@@ -85,7 +85,8 @@ void LiteEvents::count_delivery(const LiteConsumer& consumer) {
 
 void LiteEvents::note(const LiteConsumer& consumer, std::string_view queue) {
   const auto found = consumers_.find(consumer);
-  // A consumer that has not popped yet needs no entry: its first take() scans all subscriptions.
+  // A consumer is unknown until its first pop. That pop starts a scan of all its subscribed lite
+  // topics, which finds this message too.
   if (found == consumers_.end()) return;
   Queues& queues = found->second;
   if (queues.names.emplace(queue).second) queues.order.emplace_back(queue);
@@ -127,8 +128,9 @@ void LiteEvents::put_back(const LiteConsumer& consumer, std::string queue) {
   if (queues.names.insert(queue).second) queues.order.push_front(std::move(queue));
 }
 
-// Lite topics that are already listed for the consumer to read keep their order. Rebuilding the
-// list on each subscription change would favour the lite topics whose names sort first.
+// Restarts the scan of the consumer's subscriptions for unconsumed messages. Lite topics that were
+// already found and are still subscribed keep their place in the reading order. Otherwise each
+// subscription change would favour the lite topics whose names sort first.
 void LiteEvents::look_everywhere(const LiteConsumer& consumer) {
   const auto found = consumers_.find(consumer);
   const auto* const client =

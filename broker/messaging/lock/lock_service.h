@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Locks queues for an orderly consumer, for a lease that each further call renews. A lock is valid
-// when it is committed, so that the next leader knows it. Leader only, log shard only.
+// Locks queues for orderly consumers. A lock expires unless its client renews it with lock(). It is
+// granted only once it is committed to the log, so that it survives a failover. Leader only, log
+// shard only.
 #pragma once
 
 #include <expected>
@@ -29,7 +30,7 @@ class LockService final : private LifecycleListener {
   explicit LockService(MessagingContext& context)
       : LifecycleListener(context.lifecycle, Stage::kTables), context_(context) {}
 
-  // `done` gets the queues that the client holds now.
+  // `done` receives those of the wanted queues whose lock the client has acquired or renewed.
   void lock(const QueuesOfClient& wanted, WhenLocked done);
   void unlock(const QueuesOfClient& held, WhenDone done);
   bool any_held(std::string_view group) const { return locks_.any_held(group, now_ms()); }

@@ -27,11 +27,13 @@ class RecreatedTopics final : private state::StateMachine::Listener {
   RecreatedTopics(MessagingContext& context, const ClientManager& clients);
   ~RecreatedTopics() override;
 
-  // Whether an offset that a consumer pulls at, or commits, belongs to the deleted topic.
+  // Whether an offset that a consumer pulls at, or commits, is left over from a deleted topic of
+  // the same name.
   bool is_stale(const GroupQueue& queue, QueueOffset offset) {
     return !groups_.empty() && check(queue, offset);
   }
-  // Records that a consumer starts afresh in the queue, so it holds no offset of the deleted topic.
+  // Records that the group's consumer has dropped the offset that it had in this queue before the
+  // topic was deleted and recreated. is_stale() then accepts offsets up to the queue's end.
   void note_restarted(const GroupQueue& queue);
 
  private:
@@ -44,8 +46,8 @@ class RecreatedTopics final : private state::StateMachine::Listener {
 
   MessagingContext& context_;
   const ClientManager& clients_;
-  // Maps a deleted topic and a group that subscribed to it to the ids of the queues in which the
-  // group has since started afresh.
+  // Has an entry for each group that was subscribed to a topic when the topic was deleted. The
+  // value lists the queues for which the group has since dropped its old offset.
   std::map<Key, std::set<std::int32_t>> groups_;
   std::deque<Key> oldest_first_;
 };

@@ -27,7 +27,8 @@
 namespace gantry::broker {
 namespace {
 
-constexpr int kReadsPerQueue = 4;  // limits the search when the filter matches nothing
+// Limits how often one pop reads on in a queue whose messages do not match the filter.
+constexpr int kReadsPerQueue = 4;
 constexpr std::size_t kReturnsBeforeBody = 16;
 constexpr std::size_t kLitesAtOnce = 64, kQueuesAheadMax = 1024;
 
@@ -53,8 +54,9 @@ void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) 
                          saturating_add(record->reconsume_times, returns));
 }
 
-// Overwrites the queue id and offset of the last record in `records` with those in the light
-// message queue. The Java client builds a redelivered message's receipt handle from these fields.
+// A stored record carries its queue id and offset in its ordinary topic. For the last record in
+// `records`, this replaces them with queue 0 and `offset`, its place in the light message queue,
+// because the Java client builds a redelivered message's receipt handle from these fields.
 void show_in_light_queue(std::string& records, std::size_t bytes, QueueOffset offset) {
   constexpr std::size_t kQueueIdAt = 12;
   char* const begin = records.data() + records.size() - bytes;
@@ -75,21 +77,27 @@ struct PopReader::Pass {
   std::int64_t bytes_max;
   bool skips_cold = request.skips_cold;
   bool has_skipped_cold = false;
-  // Redeliveries have kept a queue's new messages out of the response.
+  // Set if handling a queue's redeliveries first left its new messages unread.
   bool has_displaced_new = false;
   // The first queue that yielded messages, or else the queue that was read last.
   const Source* served = nullptr;
-  // Set if a queue was skipped because downloads are failing: the data that the queue needed.
+  // The data that a queue needed from the bucket, if that queue was skipped because downloads from
+  // the bucket are failing.
   std::optional<Missing> failing{};
   bool missed = false;           // The queue that was read last needs data that is not in memory.
   const Source* last = nullptr;  // the queue that was read last
-  const Source* replayed = nullptr;  // the last queue whose new messages are in the bucket
-  bool keeps_turn = false;           // `replayed` is read first by the next pop
-  // Data is needed from the bucket, and its download has not started yet.
+  // The most recently read queue that is "replaying": the group is so far behind in it that its
+  // next messages come from the bucket instead of the local log.
+  const Source* replayed = nullptr;
+  // If set, the next pop begins at the queue `replayed` again instead of at the following queue.
+  bool keeps_turn = false;
+  // Set if this pop needs data from the bucket that no prefetch is downloading yet.
   bool has_unforeseen_miss = false;
-  // Counts the offloaded queues that the round robin has moved past during this read.
+  // Counts the queues that this pop has read from the bucket and then moved on from. It paces the
+  // prefetching in read_ahead().
   std::size_t finished_turns = 0;
-  std::size_t queues = 0;  // the number of queues in the rotation
+  // The number of queues that are read round robin, including retry queues.
+  std::size_t queues = 0;
   FilterBudget budget = FilterBudget::for_request();
 
   std::uint32_t messages_left() const { return request.messages_max - batch.messages; }
@@ -99,9 +107,10 @@ struct PopReader::Pass {
   bool full() const {
     return messages_left() == 0 || bytes_left() <= 0 || (keeps_turn && batch.messages > 0);
   }
-  // Decides whether the next pop begins at this offloaded queue again, to finish its current block.
-  // It does if the block must still be fetched, if this queue only topped up a response, or if the
-  // cache is too small for one block per queue, so that moving on would evict the block.
+  // The bucket returns a queue's messages in blocks. If `read` left such a block unfinished, this
+  // decides whether the next pop begins at the same queue. It does if the block is not downloaded
+  // yet, if an earlier queue took part of this response, or if the cache cannot hold one block per
+  // queue, so that reading the other queues would evict this block.
   void note_replay(const PullResult& read, bool is_first_read, tier::FetchCache& cache) {
     if (!read.is_offloaded || (read.missing && !missed)) return;
     const bool exceeds_cache = queues * read.offloaded_block_bytes > cache.windows().share();
@@ -110,9 +119,11 @@ struct PopReader::Pass {
         is_first_read && !read.has_finished_block && (missed || exceeds_cache || last != served);
     if (!keeps_turn) ++finished_turns;
   }
-  // If the batch already has messages, they are returned without waiting for a fetch.
+  // Records that the current queue needs data that is not in memory. The pop waits for that data
+  // only if it has found no messages so far.
   void miss(const Missing& missing, tier::FetchCache& cache) {
-    // While the bucket fails, the other queues are served.
+    // If downloads from the bucket are failing, skip this queue, so that the pop can still return
+    // messages from other queues.
     const auto* const piece = std::get_if<tier::Piece>(&missing);
     if (piece != nullptr && !cache.is_worth_waiting_for(*piece)) {
       note_rare<"a pop skips a queue because the bucket fails">();
@@ -162,7 +173,8 @@ void PopReader::advance(PopRequest& request, const Outcome& outcome) {
     if (!request.resumes_at) {
       rotation = outcome.rotation;
     } else if (outcome.rotation.has_displaced_new) {
-      // The request already advanced the round robin before its fetch, so save only this flag.
+      // This request is running again after loading data, and its first run advanced the round
+      // robin. Saving the whole state now would undo the advances that other pops have made since.
       rotation.has_displaced_new = true;
     }
   }
@@ -215,12 +227,13 @@ void PopReader::read_topic(Pass& pass) {
   if (all.empty()) return;
   const std::span sources(all);
 
-  // Pops that skip queues with cold (old) messages use a separate round robin, so that the skipped
-  // queues do not lose their place in the normal one.
+  // Once the quota for reading old messages is used up, a pop skips the queues whose next message
+  // is old (skips_cold). Such pops have their own round robin, so that the skipped queues do not
+  // lose their turn in the normal one.
   const std::uint64_t key =
       hashed_key(request.group, request.topic, request.queue_id, request.skips_cold);
-  // A rotation may be evicted from rotations_. Vary its first queue, so that repeated evictions do
-  // not favor one queue.
+  // rotations_ is a bounded cache, so a group's round-robin state can be lost repeatedly. Restart
+  // at a varying queue, because always restarting at the first could starve the later ones.
   const PopRotation initial{
       .next = static_cast<std::uint32_t>(hashed_key(rotations_.generation(), 0) % all.size())};
   PopRotation& rotation = pass.outcome.rotation;
@@ -234,7 +247,8 @@ void PopReader::read_topic(Pass& pass) {
     if (pass.served == nullptr) return;
     if (pass.replayed != nullptr) read_ahead(sources, rotation.next, key, pass);
   }
-  // If resumes_at is unset, this pop will be counted when it runs again after loading its data.
+  // Count each pop once, because the count decides which pops read by priority. Without resumes_at,
+  // this pop starts over after loading its data, and is counted then.
   if (pass.outcome.resumes_at) rotation.count_pop();
   if (pass.batch.messages > 0 || pass.missed || pass.budget.is_spent())
     pass.outcome.rotation_key = key;
@@ -330,15 +344,17 @@ void PopReader::read_lites(Pass& pass) {
   std::span rest(sources);
   for (; !rest.empty(); rest = rest.subspan(1)) {
     if (read_sources(rest.first(1), Wanted::kRedeliveriesFirst, pass) == 0) break;
-    // The other lite topics go first if this one cannot be read now.
+    // If this lite topic was skipped or its read stopped early, put it at the end of the consumer's
+    // list of lite topics to read, so that it does not hold up the others.
     if (std::exchange(pass.outcome.more, false) || pass.failing)
       news.note(consumer, rest.front().topic);
     if (pass.failing) failing = std::exchange(pass.failing, std::nullopt);
   }
   for (Source& source : std::views::reverse(rest)) news.put_back(consumer, std::move(source.topic));
   if (pass.batch.messages > 0) return news.count_delivery(consumer);
-  // No messages were found. If a lite topic was skipped because downloads are failing, try its
-  // download anyway, so that the consumer sees the error.
+  // No messages were found. If a lite topic was skipped because the bucket is failing, have the
+  // caller request its data from the bucket after all. If that fails, the consumer gets an error
+  // instead of a misleading "no messages".
   if (!pass.missed) pass.outcome.missing = std::move(failing);
   pass.outcome.more = news.has_more(consumer);
 }
@@ -364,8 +380,8 @@ void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
                     .messages = {},
                     .take = {}};
   const PopQueues::View view = queues_.view(queue.of);
-  // Skip a topic with an uncommitted change. If it is being deleted and created again, its queues
-  // still hold the old topic's messages.
+  // Skip the queue while a change to its topic is uncommitted. The change could be a deletion and
+  // re-creation, and the pop would then deliver the deleted topic's messages.
   const std::string& topic = pass.request.lite_consumer.empty() ? source.topic : pass.request.topic;
   const bool topic_changes = context_.storage.proposals().find_topic(topic) !=
                              context_.storage.state().topics().find(topic);
@@ -421,7 +437,8 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
       pass.miss(*read.missing, context_.history.cache());
       return false;
     }
-    if (read.status == PullStatus::kOffsetFoundNull) return false;  // the reader logs the error
+    // The record is unreadable. QueueReader has logged the error.
+    if (read.status == PullStatus::kOffsetFoundNull) return false;
     if (read.messages == 0 || read.next_begin != offset + 1) {
       note_rare<"a leased message is gone">();
       pass.outcome.gone.push_back({queue.of, state::PopFinish{{{offset, lease.popped_ms}}}});
@@ -482,7 +499,8 @@ bool PopReader::has_capacity(const PopQueues::View& view, const PoppedQueue& que
   return false;
 }
 
-// Reads new messages. Returns false if the queue was skipped.
+// Reads messages that the group has not popped before. Returns false if it did not start reading,
+// for example because too many messages are unacknowledged.
 bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
   const auto& [group, topic, queue_id] = queue.of;
   const auto stored = queue_bounds(context_, topic, queue_id);

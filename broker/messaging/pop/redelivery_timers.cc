@@ -8,7 +8,9 @@ namespace gantry::broker {
 namespace {
 
 using std::chrono::milliseconds;
-constexpr std::int64_t kRedeliveryWaitMaxMs = 1000;  // limits the lateness after a system suspend
+// The clock is checked at least this often. Event loop timers stand still while the machine is
+// suspended, so one long timer would make redeliveries late.
+constexpr std::int64_t kRedeliveryWaitMaxMs = 1000;
 constexpr int kDueQueuesPerRun = 500;
 
 }  // namespace

@@ -39,12 +39,16 @@ struct HeldPull {
   OnPulled done;
   Congested congested{};
   std::int64_t deadline_ms = 0;  // by the monotonic clock
-  std::int64_t arrived_us = 0;   // reset on wakeup, so that latency excludes long polling
+  // The start of the latency measurement. Waking the pull resets it, to exclude long polling.
+  std::int64_t arrived_us = 0;
   bool was_held = false;
-  std::uint16_t futile_fetches = 0;  // Counts consecutive fetches that did not advance `read_from`.
+  // Counts consecutive loads from the disk or the bucket after which the pull got no further. Too
+  // many make the pull fail with kSystemBusy.
+  std::uint16_t futile_fetches = 0;
   // The next read starts here. No message in [request.offset, read_from) matches the filter.
   QueueOffset read_from = request.offset;
-  // Accounts for the request's memory while it waits for the disk or for buffer space.
+  // While the pull is stalled (waiting for the disk or for buffer space), this reserves its size in
+  // the memory budget for stalled requests.
   memory::Pool::Claim stall{};
   QuotaTicket ticket{};
 
@@ -74,7 +78,7 @@ class HeldPulls : public HeldRequests {
       const std::function<bool(std::string_view, std::int32_t, QueueOffset)>& advanced,
       std::vector<HeldPull>& out);
   void take_all(std::vector<HeldPull>& out);
-  // Takes out the pulls whose clients understand kGoAway.
+  // Moves to `out` the pulls whose clients react to the response code GO_AWAY by reconnecting.
   void take_movable(std::vector<HeldPull>& out);
 
  private:

@@ -30,15 +30,14 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
                                         Congested congested = {});
   std::size_t held() const { return polls_.index().size(); }
-  // Answers long-polling pulls with kGoAway, so that their clients reconnect and retry without an
-  // error. Just closing the connection would stall a client for a second, or for 30 s if Apache's
-  // client loses track of its pulls while connecting. Clients that do not know kGoAway keep
-  // waiting.
+  // Answers long-polling pulls with GO_AWAY, so that their clients reconnect and retry at once.
+  // Just closing the connection would stall Apache's client for 1 s, or at worst until its 30 s
+  // timeout. Pulls from clients that do not support GO_AWAY are left waiting.
   void send_away();
 
  private:
   void on_session_ended(SessionId session) override;
-  // Resumes every held pull, which then responds with the messages available now.
+  // Ends all long polls. Each pull responds with the messages available now.
   void on_following() override;
   void on_stopping() override { on_following(); }
   enum class Pass : std::uint8_t { kFirst, kWoken };
@@ -72,7 +71,8 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   QueueReader reader_;
   LongPolls<HeldPull, HeldPulls> polls_;
   BacklogScheduler<HeldPull> backlog_;
-  // Pulls with large responses, which wait until clients have read earlier ones.
+  // Pulls whose responses do not fit the memory budget that all connections share. They are retried
+  // once buffer space is free.
   std::deque<HeldPull> backpressured_;
   std::unique_ptr<runtime::Timer> backpressure_timer_;
   std::unique_ptr<runtime::Timer> advanced_timer_;

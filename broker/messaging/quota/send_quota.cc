@@ -10,7 +10,8 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::int64_t kSendDebtMaxUs = 500'000;
-constexpr std::int64_t kSendDelayMaxUs = 2'000'000;  // clients give up after 3 seconds
+// The longest that a quota delays the response to a send. It is below the clients' 3 s timeout.
+constexpr std::int64_t kSendDelayMaxUs = 2'000'000;
 constexpr std::array kSendLimits = {protocol::QuotaLimit::kSendRate,
                                     protocol::QuotaLimit::kSendBytes};
 
@@ -22,7 +23,8 @@ std::uint64_t sender_key(const QuotaAccount* payer, const protocol::RecordHost& 
 }  // namespace
 
 SendQuota::Payers SendQuota::payers(std::string_view user, std::string_view topic) {
-  // Retry topics are exempt, because consumers send to them when a send-back fails.
+  // Retry topics have no send quota. A send to one is no new traffic: it is how a consumer returns
+  // a failed message if its CONSUMER_SEND_MSG_BACK request fails.
   if (protocol::is_retry_topic(topic)) return {};
   return {accounts_.find(protocol::QuotaKind::kUser, user),
           accounts_.find(protocol::QuotaKind::kTopic, topic)};
@@ -34,9 +36,9 @@ Verdict SendQuota::check(const Payers& payers, const protocol::RecordHost& sende
     for (const protocol::QuotaLimit limit : kSendLimits) {
       const std::int64_t debt_us = payer ? payer->debt_us(limit, now_us) : 0;
       if (debt_us < kSendDebtMaxUs) continue;
-      // One flooding sender can keep the shared account at kSendDebtMaxUs of debt, which would lock
-      // out all others. So a sender whose own last send is already repaid gets the higher limit
-      // kSendDelayMaxUs.
+      // debt_us is the time that the quota needs to make up for earlier excess sends. One flooding
+      // sender can keep it at kSendDebtMaxUs, which would lock out all who share the quota. So a
+      // sender that has waited out the delay for its last send is refused only at kSendDelayMaxUs.
       if (debt_us >= kSendDelayMaxUs ||
           repaid_us_.value_or(sender_key(payer.get(), sender), 0) > now_us) {
         return std::unexpected(payer->refusal(protocol::ResponseCode::kFlowControl, limit));

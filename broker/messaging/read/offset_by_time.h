@@ -7,9 +7,9 @@
 
 namespace gantry::broker {
 
-// offset_by_time() returns the first offset stored at or after `timestamp_ms` (kLower), or the last
-// offset stored at or before it (kUpper). It matches RocketMQ's SEARCH_OFFSET_BY_TIMESTAMP at both
-// ends of the queue. The result is valid only if lookup.complete() is true.
+// offset_by_time() with kLower returns the first offset stored at or after `timestamp_ms`, or the
+// queue's end if there is none. With kUpper it returns the last offset stored at or before that
+// time, or 0 if there is none, as RocketMQ does. The result is valid only if lookup.complete().
 enum class Boundary : std::uint8_t { kLower, kUpper };
 QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary);
@@ -26,8 +26,8 @@ std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLooku
                                              std::string_view topic, std::int32_t queue_id,
                                              QueueOffset offset);
 
-// Returns the store time of the message at `offset`. If the message is offloaded and `lookup` does
-// not fetch it, returns an estimate that errs on the early side.
+// Returns the store time of the message at `offset`. If the message is only in the bucket and
+// `lookup` has not downloaded it, returns an estimate that is too early rather than too late.
 std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset);

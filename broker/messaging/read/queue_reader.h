@@ -28,7 +28,8 @@ class QueueReader {
   // Moves the records of the last read into `result.block`, so that they can be sent without a
   // copy. Does nothing for small results, which are cheaper to copy.
   void share(PullResult& result);
-  // The memory that a connection will hold for these records, including unused block capacity.
+  // Returns the bytes that `result.records` will occupy until it is sent. If share() hands over the
+  // whole read buffer, that includes the buffer's unused capacity.
   std::size_t memory_of(const PullResult& result) const;
 
  private:

@@ -59,10 +59,11 @@ class Retention final : private LifecycleListener {
     timer_.reset();
     repeat_timer_.reset();
   }
-  void on_leading(Term /*term*/) override { run(false); }  // only a leader trims
+  void on_leading(Term /*term*/) override { run(false); }
   // One search for files to delete, from begin_round() to end_round().
   struct Round {
-    std::int64_t reserved_ms = 0;  // fileReservedTime, or tierLocalTime if is_early
+    // Files older than this are deleted. It is fileReservedTime, or tierLocalTime if is_early.
+    std::int64_t reserved_ms = 0;
     Reach reach = Reach::kNothing;
     // If set, the round deletes offloaded files without waiting for fileReservedTime.
     bool is_early = false;
@@ -80,19 +81,21 @@ class Retention final : private LifecycleListener {
   void refuse_messages_if_full(double used_percent);
   // Whether the log file that begins at `file` is full, and the next file has committed records.
   bool complete(LogPosition file) const;
-  // Skips the log files that are followed by an expired message, and so have expired too. Returns
-  // the first remaining file. Reads only the first message of each file.
+  // Returns the start of the oldest log file that might not have expired. Reads only each file's
+  // first message: if that message has expired, so have all earlier files.
   LogPosition first_not_followed_by_old(LogLookup& lookup, const Round& round) const;
   void check_last_message(LogPosition file, const Round& round);
   std::optional<std::int64_t> scan_last_message_ms(LogPosition file) const;
   void finish(LogPosition keep, const Round& round);
-  // Lets each RetentionHold from index `first` on relocate its records below `keep`, then trims.
+  // Asks the components in holds(), starting at index `first`, to relocate the records that they
+  // still need below the position `keep`. Then trims the log, at most up to `keep`.
   void relocate_holds(std::size_t first, LogPosition keep, const Round& round);
-  // Lowers the trim position `keep` to spare the files that a RetentionHold or deduplication needs.
+  // Returns how far the log can be trimmed, at most to `keep`, without deleting pending messages or
+  // the deduplication window. If a full disk forces the deletion (Reach::kOldest), returns `keep`.
   LogPosition spare_needed(LogPosition keep, const Round& round) const;
   void trim(LogPosition keep);
 
-  // Store time of the last message of a complete file, found by reading its end once.
+  // Caches the store time of a full log file's last message, to avoid reading the file again.
   struct LastMessage {
     LogPosition file;
     std::optional<std::int64_t> store_ms;
@@ -107,8 +110,10 @@ class Retention final : private LifecycleListener {
   bool is_disk_nearly_full_ = false;
   RelocationBudget budget_;
   LogPosition trimmed_to_;  // the last trim that this process proposed and committed
-  bool running_ = false;    // a round or its trim is in progress
-  bool asked_ = false;  // run(true) was called during a round, and is repeated when the round ends.
+  // Set while a search for files to delete, or the resulting trim, is in progress.
+  bool running_ = false;
+  // Set if run(at_any_hour=true) was called while running_ was set. end_round() repeats that call.
+  bool asked_ = false;
   std::optional<LastMessage> last_message_;
   std::unique_ptr<runtime::Timer> timer_, repeat_timer_;
   Lifetime lifetime_;

@@ -34,19 +34,21 @@ class Scheduler {
 
 class Scheduler::Source {
  public:
-  // The delay until the next run().
+  // The delay until the next run(), or nullopt to wait for a call of wake().
   using Next = std::optional<std::chrono::milliseconds>;
-  static constexpr Next kAtOnce{std::chrono::milliseconds(0)};  // yields to other work first
+  // Runs again as soon as the event loop has handled the other work that is ready.
+  static constexpr Next kAtOnce{std::chrono::milliseconds(0)};
   static constexpr Next kWhenWoken{};
 
-  // The scheduler outlives its sources.
+  // `scheduler` must outlive this object.
   explicit Source(Scheduler& scheduler);
   virtual ~Source();
   Source(const Source&) = delete;
   Source& operator=(const Source&) = delete;
 
  protected:
-  // Resumes from the committed state at the start of a term.
+  // Called when this member becomes the leader. Finds the pending work in the committed state, and
+  // returns the delay until the first run().
   virtual Next begin() = 0;
   // Does the work that is due, or a part of it that is short enough not to block the loop.
   virtual Next run() = 0;

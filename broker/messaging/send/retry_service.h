@@ -31,9 +31,12 @@ struct SendBackRequest {
   TopicCheck check{};
   // Decides whether the user may read the record. If empty, every record is allowed.
   std::function<bool(const protocol::RecordView&)> may_read{};
-  // The message's log file is about to be deleted, so the copy is stored even if the disk is full.
+  // Set if the message is copied so that its log file can be deleted. The copy is then accepted
+  // even while the disk is too full for ordinary sends.
   bool relocates = false;
-  std::int32_t returns = 0;   // POP redeliveries that the record's reconsume_times omits
+  // How often POP has redelivered the message. Those redeliveries do not update the stored record,
+  // so this number is added to the reconsume_times of the retry or dead letter.
+  std::int32_t returns = 0;
   std::string light_queue{};  // the light message queue that delivered the message, or empty
   std::string user{};         // the user whose quotas apply, or empty
 };
@@ -47,8 +50,9 @@ class RetryService {
         groups_(groups),
         topics_(context, creations, TopicResolver::For::kReturnedMessage) {}
 
-  // Schedules a redelivery. Succeeds without one if the group has no retry queues. Dead-letters the
-  // message if its retries are exhausted or the retry properties do not fit.
+  // Schedules a redelivery. If the group has no retry queues, does nothing and reports success.
+  // Dead-letters the message if its retries are exhausted, or if the properties that a retry adds
+  // would exceed the size limit for properties.
   void take(SendBackRequest message, WhenDone done);
   // Dead-letters the message, regardless of the group's retry settings.
   void dead_letter(std::string group, LogPosition position, TopicCheck check, WhenDone done);
@@ -67,8 +71,9 @@ class RetryService {
     bool creates = false;     // the group or its retry topic does not exist yet
   };
   std::expected<Rules, Refusal> rules_for(const SendBackRequest& message, TopicResolver& topics);
-  // Creates the missing group, retry topic and dead-letter topic. Creates nothing if a topic or the
-  // append of the message `again` would be refused.
+  // Creates what is needed to store `again`, the new copy of the message: the group, its retry
+  // topic and, if `is_dead`, its dead-letter topic. Checks first that the topics and the copy are
+  // acceptable, so that a refused request creates nothing.
   Verdict create_for(const SendBackRequest& message, const Rules& rules, bool is_dead,
                      const OutgoingMessage& again);
   void read_and_store(SendBackRequest message, Rules rules, WhenDone done);

@@ -25,7 +25,8 @@ class RecoverySchedule {
 
   // The log position of the snapshot in the oldest recovery point.
   LogPosition oldest_end() const { return oldest_end_; }
-  // Whether this broker set has a recovery point of its own, or recovery points are disabled.
+  // Returns true if the bucket is known to hold a recovery point that this broker set wrote. Also
+  // returns true if recovery points are disabled, so that callers do not wait for one for ever.
   bool is_established() const { return up_to_date_ms_ > 0 || interval_s() == 0; }
   void describe(protocol::TierStatus& status) const;
 

@@ -28,8 +28,9 @@ std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
   return hours;
 }
 
-// The messages of an old backup may be past their retention time. Nothing expires for
-// tierDeleteAfter after a restore, so that the operator can raise the retention time.
+// Whether the broker set was restored within the last tierDeleteAfter. Expiry pauses for that long,
+// so that an administrator can raise the retention time. Otherwise the messages of an old backup
+// would be deleted right after the restore.
 bool was_just_restored(MessagingContext& context, const SharedSettings& shared) {
   const state::StateMachine& state = context.storage.state();
   if (!state.tier().is_enabled() || context.storage.raft().membership().recoveries.empty())
@@ -128,8 +129,8 @@ state::TopicStart TopicExpiry::find_start(LogLookup& lookup, std::int64_t retent
   const auto is_retained = [&](LogPosition position, std::int64_t store_ms) {
     return !is_old(position, store_ms, retention_ms);
   };
-  // `lookup` caches search results under the key `begin`. That key changes when the topic is
-  // deleted and recreated, so results for the old topic are not reused.
+  // The log position at which the topic begins serves as the cache key for the searches below. It
+  // changes if the topic is deleted and recreated, so results for the old topic are not reused.
   const std::int64_t begin =
       context_.storage.state().topics().begin(topic_).value_or(LogPosition()).v;
   state::TopicStart start{context_.storage.log().committed(), {}};
