@@ -40,9 +40,9 @@ void Lifecycle::session_ended(SessionId session) {
   notify(reverse(stages_), &Listener::on_session_ended, session);
 }
 
-// Tells the services, stage by stage, that this member is now a follower. Replication is told
-// first, and the front end last because it announces the new role. The other stages react by
-// stopping their work, so they are told in reverse order, as at shutdown.
+// Tells the services that this member is now a follower. Replication comes first. The middle stages
+// then stop their work in reverse order, as at shutdown. The front end comes last, because it
+// announces the new role.
 void Lifecycle::on_following() {
   const std::span all(stages_);
   notify(all.first(1), &Listener::on_following);

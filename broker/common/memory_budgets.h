@@ -59,8 +59,8 @@ inline std::size_t offset_bytes(std::int64_t memory_bytes) {
 inline std::size_t group_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 32);
 }
-// Three tables each get this budget: users with their access rules, bans on a group reading a
-// topic, and the groups' choices between pull and POP.
+// Three tables each get this budget: users and their ACL rules; the topics that each group is
+// forbidden to read; and each group's mode (pull or POP).
 inline std::size_t setting_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(memory_bytes / 64);
 }

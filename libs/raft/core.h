@@ -50,8 +50,8 @@ struct HardState {
   // Set while this member's log might lack bytes that it has acknowledged, as after a power
   // failure.
   bool recovering = false;
-  // The membership created when an operator last restarted the broker set without a quorum
-  // (Core::recover()), or empty. It overrides every membership from before that restart.
+  // The membership that the last Core::recover() created after a loss of quorum, or empty. It
+  // overrides all earlier memberships.
   Membership recovered{};
   // An operator restarted the broker set as a new Raft group without this member (Core::recover()).
   // This member's log might conflict with the new group's.
@@ -82,8 +82,8 @@ struct Heard {
 struct Introduction {
   MemberId from;
   Membership group;
-  // True if the transport has verified that the peer belongs to this Raft group, or if this member
-  // has no group yet and was configured to contact the peer.
+  // True if the peer is verified to belong to this Raft group. A member that has no group yet
+  // trusts its configured peers.
   bool trusted = false;
 };
 
@@ -91,10 +91,9 @@ struct Introduction {
 class RecordBounds {
  public:
   virtual ~RecordBounds() = default;
-  // Returns the end of the last record that ends in (from, from + bytes_max], or of the first
-  // record if that is longer. `from` must be the start of a record. Padding at the end of a file
-  // counts as part of the next record. Returns nullopt if the bytes must first be read from disk;
-  // the implementation calls Core::retry() once they are loaded.
+  // Returns the end of as many whole records as fit in `bytes_max`, but at least one. They start at
+  // `from`. End-of-file padding counts as part of the next record.
+  // Returns nullopt if the bytes are not in memory, and calls Core::retry() once they are loaded.
   virtual std::optional<LogPosition> bound(LogPosition from, std::int64_t bytes_max) = 0;
 };
 
@@ -141,24 +140,23 @@ class Core {
   // Checks that the sender is a known member and the numbers are plausible. Returns kCorrupt for a
   // message that no correct member would send.
   Result<void> check(const Message& message) const;
-  // Sets the memberships that the connected peers have announced. The core then also accepts
-  // messages from the members listed in them, so that it can catch up after missing a membership
-  // change. An announcement counts only if it lists this member, and its sender is a known member
-  // or has Introduction::trusted set.
+  // Accepts messages also from the members that connected peers have announced. This lets the core
+  // catch up after missing a membership change. An announcement must list this member, and must
+  // come from a known or trusted peer.
   void set_introductions(const std::vector<Introduction>& introductions);
   // Starts an election without waiting for the timeout, if this member is eligible as a candidate.
   void campaign();
 
   // A leader calls this once per loop iteration with the new end of its log.
   void on_appended(LogPosition end);
-  // Adds the epoch of a log range that Apache RocketMQ wrote before Gantry took over the store. The
-  // core learns of that epoch only when this member starts the following term as the leader.
+  // Adds the epoch of the records that Apache RocketMQ wrote before Gantry took over the store.
+  // Called when this member starts its term as the leader.
   void note_epoch(const Epoch& epoch) { epochs_.add(epoch); }
   void on_term_started(LogPosition start, LogPosition end, CommitMode mode);
   void on_membership_appended(const MembershipLog::Entry& entry);
-  // These two tell the core how far the local log is written or durable. Positions only grow,
-  // except after Output::truncate. If `answer` is true, a follower reports the position to its
-  // leader at once; pass false to save that message if on_durable() follows soon.
+  // Report the local log's progress. Positions only grow, except after Output::truncate.
+  // With `answer` false, a follower does not tell its leader yet; use it if on_durable() follows
+  // soon.
   void on_written(LogPosition position, bool answer = true);
   void on_durable(LogPosition position);
   // Resumes replication that paused because log bytes had to be read from disk
@@ -183,25 +181,23 @@ class Core {
   // Checks whether the membership may change to `next` now. Fails with kConflict, kUnavailable or
   // kInvalidArgument.
   Result<void> may_change(const Membership& next) const;
-  // Transfers leadership to `target`, or to best_target() if `target` is empty. The leader first
-  // replicates and commits its whole log. Meanwhile accepting() is false, for one election timeout
-  // at most. Set `leaves` if this member must stop leading even if only a passive voter can take
-  // over. Fails with kUnavailable if this member is not the leader or no voter can take over, and
-  // with kConflict if `target` is recovering or passive.
+  // Transfers leadership to `target`, or to best_target() if it is empty. Appends pause for up to
+  // one election timeout. `leaves` allows choosing a voter in maintenance as a last resort. Errors:
+  //   kUnavailable: this member is not the leader, or no voter can take over.
+  //   kConflict: `target` is recovering or in maintenance.
   Result<void> transfer(const MemberId& target, bool leaves = false);
 
-  // recover() forms a new Raft group `id` from this member's log, with this member as the only
-  // voter. The next Output persists the change. Use it when no leader can be elected because voters
-  // are lost for good. `survivors` names the voters that still run; their logs must not be ahead of
-  // this member's. may_recover() only checks the preconditions. The errors are:
+  // Checks whether recover() is allowed. `survivors` names the voters that still run. Their logs
+  // must not be ahead of this member's. The errors are:
   // kConflict: recovery is not needed, or must start from another member.
   // kInvalidArgument: a survivor is not a voter.
   // kUnavailable: a survivor has not reported its log's end, or an unlisted voter was just active.
   Result<void> may_recover(const std::vector<MemberId>& survivors) const;
+  // Forms a new Raft group `id` with this member as the only voter, keeping its log. Use it when
+  // the quorum is lost for good. The next Output persists the change.
   Result<void> recover(const std::vector<MemberId>& survivors, const std::string& id);
-  // Records that another member's recover() has formed the group `newer` without this member. From
-  // now on, this member ignores all messages. Returns false if this was already recorded, or if
-  // `newer` is not such a group.
+  // Makes this member ignore all messages, because recover() elsewhere has formed the group `newer`
+  // without it. Returns false if it has already given up, or if `newer` is not such a group.
   bool give_up(const Membership& newer);
 
   Output take_output();
@@ -209,8 +205,8 @@ class Core {
   // Builds a message that carries this member's term and its count of process starts. The message
   // is not added to the Output; the caller sends it.
   Message compose(const MemberId& to, decltype(Message::body) body) const;
-  // Returns a leader's heartbeats or a follower's response. The caller sends them during long work
-  // that delays tick(), so that peers do not take this member for dead.
+  // Returns messages that tell peers that this member is alive. Send them during long work that
+  // delays tick().
   std::vector<Message> signs_of_life() const;
   // Builds the InstallSnapshot message for a member that needs a snapshot from this leader.
   InstallSnapshot describe_install() const;
@@ -227,8 +223,8 @@ class Core {
   // Whether appends are allowed: the leader has begun its term and is not transferring leadership.
   bool accepting() const { return leading() && !term_pending_ && transfer_to_.empty(); }
   bool recovering() const { return hard_.recovering; }
-  // Whether this member has, at any time since it started, been the leader or lagged the leader's
-  // commit position by at most inflight_bytes_max.
+  // Whether this member has led or caught up since it started. Caught up means within
+  // inflight_bytes_max of the leader's commit position.
   bool has_caught_up() const { return has_caught_up_; }
   LogPosition committed() const { return commit_; }
   LogPosition begin() const { return begin_; }

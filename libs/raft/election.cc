@@ -12,8 +12,7 @@ namespace gantry::raft {
 namespace {
 
 // After a failed leadership transfer, its target is skipped for this many election timeouts.
-// Otherwise the leader could pick the same target again and again, and stall clients for a timeout
-// each time. One such target is a member in maintenance whose release is too old to report that.
+// Retrying the same target could stall clients again and again.
 constexpr int kShunnedTimeouts = 10;
 
 }  // namespace
@@ -23,7 +22,7 @@ void Core::reset_election_timer() {
   election_timeout_ = random_timeout();
 }
 
-// A removed voter may campaign until it knows that its removal is committed, because it may hold
+// A removed voter can still campaign until it knows that its removal is committed. It might hold
 // records that the other members need (Ongaro's Raft thesis, 4.2.2).
 bool Core::may_campaign() const {
   if (installing_) return false;
@@ -104,11 +103,10 @@ void Core::become_follower(Term term, const MemberId& leader) {
   }
   if (role_ != Role::kFollower || leader_ != leader) output_.role_changed = true;
   if (role_ == Role::kLeader) {
-    // matched_ falls back to commit_, because only committed records are sure to be in the next
-    // leader's log too.
     progress_.clear();
     transfer_to_.clear();
     term_pending_ = false;
+    // Only committed records are sure to be in the next leader's log.
     matched_ = commit_;
   }
   role_ = Role::kFollower;
@@ -130,8 +128,7 @@ void Core::become_leader() {
   flush_ticks_ = 0;
   progress_.clear();
   follow_membership();
-  // If this member is still marked as recovering, it now has no leader to catch up with. Its
-  // recovery ends once its own log is durable.
+  // A leader has nobody to catch up with, so it stops `recovering` once its own log is durable.
   recover_to_ = end_;
   note_recovered();
 }
@@ -197,8 +194,8 @@ void Core::check_quorum() {
   if (voters < memberships_.current().quorum()) become_follower(hard_.term, {});
 }
 
-// Whether the member has responded recently enough to take over leadership. The limit is about half
-// an election timeout, because a transfer to a dead member blocks appends until it times out.
+// Whether the member has responded recently enough to take over leadership. The limit is strict,
+// because a transfer to a dead member blocks appends for an election timeout.
 bool Core::reachable(const Progress& progress) const {
   return progress.silent_ticks <
          std::max(2 * options_.heartbeat_ticks, options_.election_ticks / 2);
@@ -217,9 +214,9 @@ Result<void> Core::may_lead(const MemberId& id, const Progress& progress) const 
   return {};
 }
 
-// Picks the reachable voter that should take over leadership. It prefers, in this order: nearly
-// caught up, connected longest, most bytes written. Voters that are in maintenance or have failed a
-// recent transfer rank last, and qualify only if this member must stop leading (`leaves`).
+// Picks the voter that should take over leadership. Being nearly caught up matters most, then
+// connection age, then log length. Voters in maintenance and targets of recently failed transfers
+// are a last resort. They qualify only if this member must stop leading (`leaves`).
 MemberId Core::best_target(bool leaves) const {
   MemberId best;
   std::tuple reached{false, false, std::numeric_limits<int>::min(), LogPosition(-1)};
@@ -284,8 +281,8 @@ void Core::drive_transfer() {
   const auto it = progress_.find(transfer_to_);
   if (it == progress_.end()) return give_up_transfer();
   if (it->second.written() < end_) return send_appends(it->first, it->second);
-  // Wait until the whole log is committed, because uncommitted client requests fail when this
-  // member steps down. Stop waiting if a flush of its disk takes longer than an election timeout.
+  // Commit the whole log first, because stepping down fails uncommitted requests. Do not wait for
+  // that if the local disk hangs.
   if (commit_ < end_ && flush_ticks_ <= options_.election_ticks) return;
   transfer_sent_ = true;
   send(transfer_to_, TimeoutNow{});

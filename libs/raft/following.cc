@@ -68,7 +68,7 @@ void Core::advance_commit_to(LogPosition commit) {
   output_.commit_advanced = true;
 }
 
-// The first position in [from, min(append.to, end_)) whose term differs in the append and the log.
+// Returns the first position from `from` on where `append` and the local log have different terms.
 std::optional<LogPosition> Core::first_difference(const Append& append, LogPosition from) const {
   const LogPosition to = std::min(append.to, end_);
   const auto term_there = [&](LogPosition position) {
@@ -139,16 +139,16 @@ void Core::answer_append() {
   if (has_leader_to_answer()) send(leader_, append_answer());
 }
 
-// Sets the position up to which a recovering member must catch up: the end of the leader's log.
-// Ignores messages that the leader sent before it learned of this member's restart, because their
-// `leader_end` could omit records that this member acknowledged and then lost.
+// Makes `leader_end` the position that a recovering member must reach. The leader must already know
+// of this member's restart. An older `leader_end` could omit records that this member acknowledged
+// and then lost.
 void Core::note_leader_end(const Message& message, LogPosition leader_end) {
   if (!hard_.recovering || recover_to_ || message.receiver_start != options_.start) return;
   recover_to_ = leader_end;
 }
 
-// Clears `recovering` once the log is durable up to recover_to_. If the bytes were merely written,
-// a crash could lose them again while the flag stays cleared on disk.
+// Clears `recovering` once the log is durable up to recover_to_. Written is not enough, because a
+// crash could lose those bytes again.
 void Core::note_recovered() {
   if (!hard_.recovering || !recover_to_ || installing_) return;
   LogPosition reached = std::min(written_, durable_);

@@ -2,14 +2,13 @@
 // The CommitLog of one member. It only stores bytes: the Replica decides who may append, what is
 // committed and what is truncated. On the leader, a record takes these steps:
 //
-//   reserve() -> encode in place -> publish()          many records per loop iteration
-//   iteration end: one pwritev per file                = written
-//   worker: fdatasync                                   = durable
-//   LogDriver: written, durable -> commit_to()
-//   LogListener::apply() for each committed record, then on_committed()
+//  1. The caller calls reserve(), encodes the record in place, and calls publish().
+//  2. The log writes it at the end of the loop iteration.
+//  3. A worker thread syncs it. Under ASYNC_FLUSH, this can happen later.
+//  4. The LogDriver commits it with commit_to().
+//  5. The LogListener applies it.
 //
-// On a follower, accept() replaces reserve() and publish(). Readers never see uncommitted records.
-// Use the log only on its shard.
+// On a follower, accept() replaces step 1. Readers never see uncommitted records. Shard only.
 #pragma once
 
 #include <cstdint>
@@ -56,15 +55,15 @@ class LogRepair;
 class LogListener {
  public:
   virtual ~LogListener() = default;
-  // Receives each committed record once, in order, also during recovery. The bytes of `record` are
-  // valid only during the call. Returning an error, as for a command above this member's feature
-  // level, ends the process.
+  // Receives each committed record once, in order, also during recovery. `record` is valid only
+  // during the call. Returning an error ends the process.
   virtual Result<void> apply(const protocol::RecordView& record) = 0;
   // After a batch of apply(): everything below `committed` is committed and applied.
   virtual void on_committed(LogPosition committed) = 0;
 };
 
-// Receives the log's progress and decides what to commit. A driver must own or outlive its log.
+// Learns how far the log is written and synced, and decides what to commit. It must own or outlive
+// the log.
 class LogDriver {
  public:
   virtual ~LogDriver() = default;
@@ -94,8 +93,8 @@ struct LogOptions {
   }
   // If true, open() fills short and missing log files with zeros, so that they can be repaired.
   bool recreates_files = false;
-  // The administrator has agreed to lose corrupt or missing records before this position. A sole
-  // voter that has lost later records refuses to start.
+  // A sole voter refuses to start if it has lost records beyond this position. The administrator
+  // has accepted any loss before it.
   LogPosition accepted_loss_end{INT64_MAX};
   std::string new_member_uuid = make_member_uuid();  // used only if the store is new
   // Ends the process after a failed write or sync, or a record that cannot be applied. It must not
@@ -140,16 +139,16 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<void> open();
   bool created() const { return created_; }  // true if open() found no Gantry files
   const std::optional<Checkpoint>& last_checkpoint() const { return checkpoint_->value(); }
-  // Deletes the file that records how far the log was written, which serves to detect lost writes
-  // after a crash. Call this during a clean stop, after saving the checkpoint.
+  // Deletes the file that records how far the log was written. It is needed only after a crash.
+  // Call this during a clean stop, after saving the checkpoint.
   void remove_write_mark() { mark_.remove(fs_); }
   TruncatedTail& truncated_tail() { return truncated_tail_; }
-  // Verifies the log from `from` on, truncates a partly written last record, and replays the
-  // committed records to `listener`. A record counts as committed if it is below `known_committed`,
-  // or if this member wrote it as the only voter. `epochs` and `membership` come from the snapshot,
-  // or from when the broker set was formed. Corruption in the middle of the log is reported, and a
-  // member with peers truncates the log there. Records before `indexed` are already in the state
-  // and the consume queues, so corruption in them is left for readers to detect.
+  // Verifies the log from `from` on, and replays the committed records to `listener`. Records are
+  // committed if they are below `known_committed`, or if this member wrote them as the only voter.
+  // `epochs` and `membership` are the values from before the replay.
+  //
+  // A partly written last record is truncated. A member with peers also truncates at corruption.
+  // Records before `indexed` are already applied, so their corruption does not prevent the start.
   Result<RecoveredLog> recover(LogPosition from, EpochTable epochs,
                                raft::MembershipLog::Entry membership, LogPosition known_committed,
                                LogListener& listener, LogPosition indexed = LogPosition(0));
@@ -162,15 +161,14 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // Fails with kDiskFull, kBusy (too many uncommitted bytes), kUnavailable (not leading, or
   // stopping) or kInvalidArgument (the record is too large).
   Result<Reservation> reserve(std::size_t size, AppendKind kind = AppendKind::kMessage);
-  // Checks that reserve() would now accept several records of `total` bytes in all, of which the
-  // largest has `largest` bytes. Fails with the same errors as reserve().
+  // Checks that reserve() would now accept a batch of `total` bytes. `largest` is the size of the
+  // batch's largest record.
   Result<void> ensure_capacity(std::size_t largest, std::size_t total,
                                AppendKind kind = AppendKind::kMessage);
   void publish(const Reservation& reservation);
   std::int64_t store_time_ms() const { return store_clock_.now_ms(); }
-  // The clock for the store times of new records. Before making it jump with step(), append a
-  // record with the size of the jump, as storage::StoreTime does. Otherwise the jump would count as
-  // elapsed time in the ages of earlier records.
+  // The clock for the store times of new records. Record each jump (step()) in the log first, as
+  // storage::StoreTime does. An unrecorded jump would distort the ages of earlier records.
   StoreClock& store_clock() { return store_clock_; }
   const StoreClock& store_clock() const { return store_clock_; }
   void append_command(std::string body, Done done) override;
@@ -181,9 +179,8 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // record if that is longer. Padding at the end of a file counts as part of the next record.
   // Returns nullopt if the range is not in the tail cache.
   std::optional<LogPosition> bound_in_memory(LogPosition from, std::int64_t bytes_max) const;
-  // Collects [from, to) for replication from the in-memory cache of the newest records. Padding at
-  // the end of a file is represented by just its 8-byte header. The slices are valid until the next
-  // call.
+  // Collects the cached bytes [from, to) for replication. End-of-file padding is cut to its 8-byte
+  // header. The slices are valid until the next call.
   void collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
   HardStateFile& hard_state() { return *hard_state_; }
   const LogFiles& files() const { return *files_; }
@@ -207,8 +204,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   bool disk_full() const { return disk_full_; }
   // Set by retention when the disk is fuller than allowed: messages are refused with kDiskFull.
   void set_disk_full(bool full) { disk_full_ = full; }
-  // True if a sync will follow without a call to flush(): the mode is SYNC_FLUSH, and some written
-  // bytes are not durable yet.
+  // Whether written bytes are about to be synced automatically. Only true under SYNC_FLUSH.
   bool sync_follows() const {
     return flusher_ != nullptr && flush_mode_ == FlushMode::kSync && durable_ < written_;
   }
@@ -221,8 +217,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   // *would_block if the record is not in memory or is being repaired: fetch() it and ask again.
   Result<protocol::RecordView> read_record(LogPosition position, std::size_t size,
                                            bool* would_block) const;
-  // Like read_record(), for a caller that will next read the adjacent records up to `run_end`. It
-  // reads no bytes outside that range. If it sets *would_block, call fetch() and try again.
+  // Like read_record(), but for reading consecutive records. Reads ahead no further than `run_end`.
   Result<protocol::RecordView> read_in_run(Run record, LogPosition run_end,
                                            bool* would_block) const;
   // Loads a record that will be read soon into the CPU cache. Does no disk I/O.
@@ -238,7 +233,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<protocol::RecordView> find_record(LogPosition position,
                                            std::optional<Missing>* missing) const;
   // Reads a record's store time without verifying the record. Returns nullopt if there is no
-  // record, or if the bytes must be fetched first; in that case it sets `missing` to their range.
+  // record. If the bytes are not in memory, sets `missing` and returns nullopt.
   std::optional<std::int64_t> find_store_time_ms(LogPosition position,
                                                  std::optional<Missing>* missing) const;
   void fetch(LogPosition position, std::size_t size, LogReader::Retry retry) const;
@@ -310,16 +305,15 @@ class Log final : public CommandLog, private runtime::IterationHook {
                                LogPosition apache_from = LogPosition(-1));
   // Rejects further appends, and fails pending commands with `why`.
   void end_term(const Error& why);
-  // Sets whether messages and commands can be appended. The Replica turns this on once the term's
-  // first record is applied, and off during a leadership transfer. A change of leader turns it off.
+  // Allows or forbids appending messages and commands. Appends are allowed once the term's first
+  // record is applied. They are forbidden during a leadership transfer.
   void set_accepting(bool accepting) { accepting_ = accepting; }
   // Appends a membership record and returns its position.
   Result<raft::MembershipLog::Entry> append_membership(const raft::Membership& membership);
   // Allocates the files up to `end`, or fails with kDiskFull.
   Result<void> ensure_capacity(LogPosition end);
-  // On a follower, appends [from, to) of `range`, the verified bytes from the leader, and switches
-  // to the flush mode of the leader that wrote them. Requires from == end() and a successful
-  // ensure_capacity(to).
+  // Appends the leader's bytes [from, to) from `range`, and adopts that leader's flush mode.
+  // Requires from == end() and a successful ensure_capacity(to).
   void accept(LogPosition from, LogPosition to, const LogRange& range);
   // Deletes everything from `position` on. The bytes are zeroed and synced on return.
   Result<void> truncate(LogPosition position);
@@ -331,8 +325,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   Result<std::string_view> find_head(LogPosition position, std::size_t size,
                                      std::optional<Missing>* missing) const;
   void open_readers();
-  // Requests a repair, if one is possible, of a range in which a read found no valid record.
-  // Returns true if the read should wait for the repair instead of failing.
+  // Reports a corrupt range for repair. Returns true if the reader should wait instead of failing.
   bool awaits_repair(LogPosition position, std::size_t size) const;
   LogReader::Retry paused_by_repair(Run range, LogReader::Retry retry) const;
   void on_iteration_end() override;

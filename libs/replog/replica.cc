@@ -22,9 +22,8 @@ Error not_leading() {
   return {ErrorCode::kUnavailable, "this member is not the leader of its broker set any more"};
 }
 
-// Whether this vote request or vote is for a candidate whose log is too short: it lacks records
-// that this member truncated at start-up because of corruption. The caller ignores such a message,
-// so that a member that still has those records is elected instead.
+// Whether the message would help elect a candidate that lacks records which this member truncated
+// because of corruption. Ignoring it lets a member that still has them win.
 bool elects_without_truncated_records(const raft::Message& message, Log& log) {
   if (const auto* request = std::get_if<raft::VoteRequest>(&message.body)) {
     return log.truncated_tail().exceeds(request->log.end);
@@ -68,8 +67,7 @@ Result<void> Replica::start(RecoveredLog recovered) {
   catch_up_ = std::make_unique<CatchUpReader>(loop_, log_.files(), clock_, options_.catch_up);
   raft::InitialLog initial;
   initial.hard = log_.hard_state().of_core();
-  // Records that Apache RocketMQ has appended to this store have no Raft term. Skip one term
-  // number, which is later assigned to them.
+  // Reserve one term number for the records that Apache RocketMQ wrote, which have no term yet.
   if (options_.apache_from.v >= 0) {
     initial.hard.term = Term(std::max(hard.term.v, log_.epochs().last_term().v) + 1);
     initial.hard.voted_for.clear();
@@ -218,9 +216,8 @@ Result<LogRange> Replica::check_append(const raft::Message& message, raft::Appen
   auto range =
       verify_range(bytes, append.from, append.to, log_.file_bytes(), append.epochs, apache_before);
   if (!range) return range;
-  // append.memberships lists membership changes as the sender states them. Replace those inside the
-  // appended range with the ones found in the verified records. An entry beyond the range stays: it
-  // is the leader's newest committed membership.
+  // Within the appended range, take membership changes from the verified records, not from the
+  // sender's list. Keep an entry beyond the range: it is the leader's newest committed membership.
   std::erase_if(append.memberships,
                 [&](const raft::MembershipLog::Entry& entry) { return entry.start < append.to; });
   append.memberships.insert(append.memberships.begin(), range->memberships.begin(),
@@ -235,9 +232,8 @@ void Replica::receive(raft::Message message, std::string_view bytes) {
   if (stopped_ || !core_) return;
   // Validate first, so that an invalid message cannot allocate disk space.
   if (const auto counts = core_->check(message); !counts) {
-    // Do not warn while this member is joining a set. Rejections are normal then, because the
-    // leader's appends can arrive just before the handshake that tells this member who its peers
-    // are.
+    // Do not warn while joining a set: the leader's appends can arrive before this member knows its
+    // peers.
     if (formed() && news_.is_new("member " + message.from, counts.error().message)) {
       kLog.warn("ignoring a message from member {}: {}", message.from, counts.error().message);
     }
@@ -279,9 +275,9 @@ void Replica::receive_repair(const raft::MemberId& sender, const RepairMessage& 
   if (!stopped_ && repair_) repair_->receive(sender, message, bytes);
 }
 
-// Handles a whole snapshot, the announcement of a snapshot that comes in pieces, or one piece.
-// While pieces of a needed snapshot are missing, the Raft core must not install it. The core then
-// gets a SnapshotPiece, which it treats as a heartbeat, in place of the InstallSnapshot.
+// Handles a snapshot, which can arrive whole or in pieces. The Raft core must not install an
+// incomplete one. Until all pieces are here, it gets only SnapshotPiece messages, which act as
+// heartbeats.
 void Replica::receive_snapshot(raft::Message message, std::string_view bytes) {
   std::optional<raft::SnapshotId> offered;
   if (const auto* install = std::get_if<raft::InstallSnapshot>(&message.body)) {
@@ -427,8 +423,8 @@ void Replica::end_term() {
   leading_ = false;
   const bool was_ready = std::exchange(term_ready_, false);
   kLog.info("this member is no longer the leader");
-  // Report committed membership changes before failing the rest: the term may be ending because
-  // this leader's own removal was committed.
+  // Report committed membership changes first. One of them could be this leader's own removal,
+  // which must not be reported as failed.
   finish_changes();
   log_.end_term(not_leading());
   for (PendingChange& change : std::exchange(changes_, {})) {

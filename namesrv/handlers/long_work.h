@@ -24,9 +24,9 @@ class LongWork {
   virtual ~LongWork() = default;
   // Returns true if a task that holds `bytes` fits into the memory budget. Call it on the shard.
   virtual bool has_capacity_for(std::size_t bytes) const = 0;
-  // Runs `work` on the background thread and then `done` on the shard. Tasks run in the order of
-  // submission. Both callbacks must be safe to destroy on the background thread; `bytes` is the
-  // memory that they hold together. Call this on the shard, and only if has_capacity_for(bytes).
+  // Queues `work` for the background thread. Afterwards `done` runs on the shard. Both must be safe
+  // to destroy on the background thread. `bytes` is the memory that they hold.
+  // Shard only. Requires has_capacity_for(bytes).
   virtual void run(std::size_t bytes, Task work, Part done) = 0;
 };
 

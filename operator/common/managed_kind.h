@@ -32,8 +32,7 @@ struct Finding {
 
 class ManagedKind {
  public:
-  // The status of the Kubernetes objects, such as a KEDA ScaledObject, that the operator maintains
-  // besides the topic, group or user itself.
+  // The status of a resource's additional Kubernetes objects, such as a KEDA ScaledObject.
   struct Besides {
     std::vector<Condition> conditions{};
     nlohmann::json more = nlohmann::json::object();
@@ -64,9 +63,9 @@ class ManagedKind {
                            const nlohmann::json& spec) = 0;
   // Deletes the topic, group or user with its data. Also succeeds if it does not exist.
   virtual Result<void> remove(client::Broker& leader, const std::string& name) = 0;
-  // True if resources of this kind give access to the brokers, as users do. When such a resource
-  // vanishes, the reconciler calls disable(), which also succeeds if the user does not exist.
+  // True for users. If a user's resource disappears, the reconciler calls disable().
   virtual bool grants_access() const { return false; }
+  // Also succeeds if the user does not exist.
   virtual Result<void> disable(client::Broker& /*leader*/, const std::string& /*set*/,
                                const std::string& /*name*/) {
     return {};

@@ -28,10 +28,11 @@ class ConfigFile {
   ConfigFile(const ConfigFile&) = delete;
   ConfigFile& operator=(const ConfigFile&) = delete;
 
-  // Writes all entries atomically; calls are processed in order. `held` lists the running broker's
-  // ports; any other port that the change adds must be free. Fails with kInvalidArgument if the
-  // broker would not start with the new file, kUnavailable without a file, kUnsupported if the
-  // file's layout cannot be edited, or a disk error.
+  // Writes all entries atomically, in call order. A newly configured port must be free or in
+  // `held`, the ports that this broker already uses. Besides disk errors, it fails with:
+  //   kInvalidArgument: the broker would not start with the new file.
+  //   kUnavailable: there is no file.
+  //   kUnsupported: the file's layout cannot be edited.
   void store(std::vector<config::Entry> entries, std::vector<config::NamedPort> held, Done done);
 
  private:

@@ -126,8 +126,8 @@ void add_retry_topics(HandlerContext& context, const std::string& topic,
                       std::vector<std::string>& names) {
   const state::Proposals& tables = context.storage.proposals();
   std::vector<std::string> groups = context.storage.offsets().groups_of(topic);
-  // The consumer offsets of a light message queue are deleted with its last message, but its retry
-  // topics remain. The groups must therefore also be derived from the names of retry topics.
+  // A light message queue loses its consumer offsets with its last message, so `groups` can be
+  // incomplete. Find the other groups from the names of the retry topics.
   if (protocol::has_light_prefix(topic)) {
     const std::size_t prefix = protocol::kRetryTopicPrefix.size();
     const std::string ending = state::pop_retry_topic({}, topic).substr(prefix + 1);
@@ -248,16 +248,15 @@ void delete_topics(HandlerContext& context, std::vector<std::string> topics, Whe
     add_retry_topics(context, topic, names);
     context.stats.dropped_with_topic += context.storage.state().pops().leases_of({}, topic);
   }
-  // Split a long list into several commands, starting at its end, where the retry topics are. If
-  // the request fails halfway, the requested topics then still exist, and a tool can repeat it.
+  // Delete in batches, retry topics first. After a partial failure the requested topics still
+  // exist, so the request can be repeated.
   constexpr std::ptrdiff_t kPerCommand = 200;
   while (std::ssize(names) >= kPerCommand + std::ssize(topics)) {
     context.storage.proposals().delete_topics({names.end() - kPerCommand, names.end()}, {});
     names.erase(names.end() - kPerCommand, names.end());
   }
-  // Respond only after this broker's in-flight NameServer registrations have finished. The tool's
-  // next step is to delete the topic's route at the NameServers, and a registration arriving after
-  // that would restore the route permanently.
+  // Wait for in-flight NameServer registrations before responding. The admin tool deletes the
+  // topic's route next, and a late registration would bring it back for good.
   context.storage.proposals().delete_topics(
       std::move(names),
       when_applied([&context, failure, done = std::move(done)](Verdict verdict) mutable {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Maintenance mode, which drains this member before a restart, a node drain or its removal. The
-// member transfers leadership, and leads again only as a last resort. If no other member can take
-// over, this one stays the leader and serves consumers, but rejects new messages and registers its
-// topics as read-only. A restart ends the mode. Log shard only.
+// Maintenance mode drains this member before it stops. The member transfers leadership, and leads
+// again only as a last resort. A restart ends the mode. Log shard only.
+//
+// If nobody can take over, the member remains the leader. It then serves consumers, but rejects new
+// messages and registers its topics as read-only.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +23,8 @@ class Maintenance final : private LifecycleListener {
   void begin();
   void end();
   bool on() const { return on_; }
-  // Whether draining is complete: either this member is not the leader, or it is the leader but
-  // rejects new messages and has committed its whole log.
+  // Whether draining is complete. A member that still leads must reject new messages and have
+  // committed its whole log. Any other member counts as drained.
   bool finished() const;
   // Why the leadership transfer failed; empty if none has failed or this member no longer leads.
   const std::string& obstacle() const { return obstacle_; }

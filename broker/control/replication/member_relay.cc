@@ -16,10 +16,9 @@ namespace {
 
 constexpr int kInFlightMax = 8;
 constexpr std::size_t kTextBytesMax = 4096;
-// Timeouts for HTTP requests that are relayed to another member. The one for queries is short,
-// because waiting for a stalled member delays later requests and this broker's shutdown. The one
-// for changes exceeds the other member's own timeout; otherwise a tool might be told of a failure
-// and repeat a change that is still running.
+// Queries time out quickly, so that a stalled member does not delay later requests or shutdown.
+// Changes wait longer than the target member's own timeout, so that a tool does not retry a change
+// that is still running.
 constexpr std::chrono::milliseconds kQuestionTimeout{2000}, kChangeTimeout{12000};
 
 struct Route {

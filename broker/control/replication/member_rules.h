@@ -9,8 +9,8 @@
 
 namespace gantry::broker {
 
-// Checks that the learner can become a voter. Fails with kUnavailable ("retry later") if it lags or
-// is about to stop, or if the set has only one voter and that voter is about to stop.
+// Checks that the learner can become a voter. Fails with kUnavailable if it lags or is about to
+// stop. Also fails if the set's only voter is about to stop.
 Result<void> check_promotion(const raft::Core& leader, const StopPermits& permits,
                              const raft::Member& learner);
 
@@ -19,9 +19,8 @@ Result<void> check_promotion(const raft::Core& leader, const StopPermits& permit
 Result<void> check_demotion(const raft::Core& leader, const StopPermits& permits,
                             const raft::Member& member);
 
-// Checks that the member can be removed. Fails with kConflict if too few of the other voters are
-// available to form a quorum. A refused member keeps running and asks again, so `permits` then
-// briefly counts it as available even if it is in maintenance.
+// Checks that the member can be removed, by the same rule as check_demotion(). On failure, notes in
+// `permits` that the member keeps running for now, so that it still counts toward the quorum.
 Result<void> check_removal(const raft::Core& leader, StopPermits& permits,
                            const raft::Member& member);
 

@@ -47,9 +47,8 @@ RemovalWatch::~RemovalWatch() { peers_.unwatch(this); }
 
 void RemovalWatch::look() {
   if (!removed_ || !context_.config.set_removed_store_aside) return;
-  // The store is renamed, to make way for an empty one, only if this member was removed from the
-  // set before the process started. Having caught up or knowing a leader shows that it was not. A
-  // member that is removed while running exits and leaves its store in place.
+  // Replace the store only if this member was removed before the process started. If it has caught
+  // up or knows a leader, it still belonged to the set at that time.
   const raft::Core& core = context_.storage.replica().core();
   if (core.has_caught_up() || !core.leader().empty()) return;
   const auto membership =
@@ -80,8 +79,8 @@ Result<void> RemovalWatch::check_way_back(const raft::Membership& membership) co
   return make_error(ErrorCode::kConflict, "raftInitialMembers lists no member of its broker set");
 }
 
-// Checks that the disk has room for a new store beside the old one. Otherwise this member, once it
-// became leader, would delete messages before their retention time to free space.
+// Checks that the disk has room for a new store beside the old one. A leader with too full a disk
+// would delete messages early.
 Result<void> RemovalWatch::check_capacity() const {
   const auto space = context_.files.space(context_.config.store_path_commit_log);
   if (!space) return std::unexpected(space.error());

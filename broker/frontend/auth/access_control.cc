@@ -87,8 +87,8 @@ bool AccessControl::admit(const RequestTraits& traits, Exchange& exchange) {
     return refuse(exchange, Cause::kNotAuthenticated,
                   "only members of the broker set may forward requests");
   }
-  // Some requests are reserved for super users even if authorizationEnabled is false. In that case
-  // only ordinary sending and consuming requests (traits.frequent) can skip the check.
+  // Some admin requests need a super user even if authorization is disabled. So only sending and
+  // consuming requests (traits.frequent) can skip the check.
   const bool may_be_forbidden =
       config.authorization_enabled || !traits.frequent || traits.needs == needs::only_super_users;
   if (!session.is_super && may_be_forbidden && !is_listed(config.authorization_whitelist, code)) {
@@ -268,8 +268,7 @@ MessageCheck AccessControl::message_check(Client client, std::string_view source
 
 void AccessControl::note_change(const RequestTraits& traits, const Exchange& exchange,
                                 std::string_view user) {
-  // If the request needs the leader, leave the audit line to the leader, so that a forwarded
-  // request is not logged twice.
+  // Only the leader audits requests that need the leader, so a forwarded one is not logged twice.
   if (traits.decides != Decides::kAnyMember && !context_.storage.accepting()) return;
   find_needs(traits, exchange);
   std::vector<std::string> changes;

@@ -32,7 +32,7 @@ class TopicRights {
   bool allow(const protocol::RecordView& record, std::string_view source) const;
 
  private:
-  // Returns whether an allow rule (a deny rule if !allows) covers the topic by name or prefix.
+  // Whether a rule covers the topic by name or prefix. `allows` selects allow or deny rules.
   bool has_named_rule(std::string_view topic, bool allows) const;
   bool deny_by_name(std::string_view topic) const;
 
@@ -41,9 +41,9 @@ class TopicRights {
   access::Actions actions_;
 };
 
-// readable_records() returns the messages that pass `check`; check_records() fails unless all pass.
-// `records` holds encoded messages back to back. `check` must not be null.
+// Returns those of the concatenated `records` that pass `check`, which must not be null.
 std::string readable_records(std::string_view records, const MessageCheck& check);
+// Fails unless all `records` pass `check`, which must not be null.
 Verdict check_records(std::string_view records, const MessageCheck& check);
 
 }  // namespace gantry::broker

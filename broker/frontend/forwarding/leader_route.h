@@ -28,8 +28,7 @@ class LeaderRoute {
   // is in flight; the limit prevents endless loops.
   static constexpr std::int32_t kHopsMax = 3;
 
-  // stalls_ detects a stalled event loop by a timer that fires late, so it must read the same clock
-  // as the loop's timers: system_clock().
+  // stalls_ measures how late the loop's timers fire, so it must use their clock.
   LeaderRoute(runtime::Loop& loop, std::function<std::string()> address)
       : address_(std::move(address)), stalls_(loop, system_clock()) {}
 

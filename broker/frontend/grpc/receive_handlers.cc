@@ -41,9 +41,8 @@ struct Asked {
 
 Problem nothing_there() { return {wire::MESSAGE_NOT_FOUND, "no new message"}; }
 
-// Waits for the acks and dead-letter moves of popped messages that are left out of a response. If
-// all were left out, the gRPC call pops again. It must wait for these operations first, or it would
-// pop the same messages. If an operation fails, so does the call.
+// Tracks popped messages that are being acked or dead-lettered instead of delivered. The gRPC call
+// must wait for that before it pops again, or it would get the same messages.
 class LeftOut {
  public:
   WhenDone add() {
@@ -123,8 +122,8 @@ std::size_t append_messages(Service& service, const Caller& caller, const Asked&
       set(*system.mutable_invisible(), asked.invisible_ms);
       append_frame(frames, response);
       ++count;
-      // Also add no more messages after a body that could not be decompressed: each failed attempt
-      // can be slow, and many of them would block the event loop.
+      // A failed decompression also ends the response. Such failures can be slow, and many would
+      // block the event loop.
       is_full = frames.size() > kAnswerBytes || system.encoding() != wire::IDENTITY;
     }
   }
@@ -182,9 +181,8 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   }
   const bool of_lites = !lite_topic_of(*group).empty();
   const bool in_order = of_lites || group->consume_message_orderly;
-  // Only orderly push consumers pop from the queue named in the request; all others pop from any
-  // queue. A SimpleConsumer names each queue in turn, and would otherwise long-poll an empty queue
-  // while other queues have messages.
+  // Only orderly push consumers pop from the queue that they name. The others pop from any queue,
+  // so that they do not wait on an empty one while messages are available.
   const bool has_its_queue = in_order && !of_lites && request.auto_renew();
   PopRequest wanted{
       .group = request.group().name(),

@@ -21,8 +21,8 @@ struct CallHeader {
   std::int32_t queue_id = -1;
   std::int32_t hops = 0;
   std::int32_t age_ms = 0, left_ms = 0;
-  // A fencing token, by which the leader recognizes and rejects a delayed call that the forwarding
-  // broker has already given up on.
+  // A fencing token. It lets the leader reject a late call that the forwarding broker has
+  // abandoned.
   std::string_view token{};
 
   static void fields(auto& f, auto& t) {

@@ -35,8 +35,8 @@ class Service {
   void start(const CallPtr& call);
   void serve(const CallPtr& call);
 
-  // Rejects the call if this broker is the leader and accepts writes. Otherwise the refusal could
-  // be due to a change of leader, so the call is retried on the next leader.
+  // Rejects the call. If this broker no longer accepts writes, the call is retried on the next
+  // leader instead.
   void fail(const CallPtr& call, const Refusal& refusal);
   // Returns a callback that takes an operation's result, and either answers OK or calls fail().
   WhenDone answer_later(const CallPtr& call);
@@ -62,8 +62,7 @@ class Service {
   Leases leases{*this};
   Relay relay;
   std::minstd_rand random{std::random_device()()};
-  // A consumer whose request names no known broker set receives from all sets in turn. This table
-  // holds the index of each such consumer's next set.
+  // Each consumer's round-robin index into the broker sets. Used when a request names no known set.
   RecentTable<std::size_t> next_sets;
 
  private:

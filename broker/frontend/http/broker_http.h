@@ -29,7 +29,7 @@ class BrokerHttp {
 
   Result<void> listen();
   std::uint16_t port() const;
-  // Requests reach the broker between attach() and detach(). Shard only.
+  // Lets the handlers use these objects until detach(). Shard only.
   void attach(const MetricSources& sources, const ReplicationSources& replication);
   void detach();
 

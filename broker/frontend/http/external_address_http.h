@@ -16,7 +16,7 @@ class ExternalAddressHttp {
  public:
   ExternalAddressHttp(runtime::Shard& shard, http::HttpServer& server);
 
-  // Requests reach the broker between attach() and detach(). Shard only.
+  // Handlers use `context` until detach(). Without it, requests fail. Shard only.
   void attach(HandlerContext& context) { context_ = &context; }
   void detach() { context_ = nullptr; }
 

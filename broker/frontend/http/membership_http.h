@@ -46,7 +46,7 @@ class MembershipHttp {
  public:
   MembershipHttp(runtime::Shard& shard, http::HttpServer& server);
 
-  // Requests reach the broker between attach() and detach(). Shard only.
+  // Handlers use `sources` until detach(). Without them, requests fail. Shard only.
   void attach(const ReplicationSources& sources) { sources_.emplace(sources); }
   void detach() { sources_.reset(); }
   const std::optional<ReplicationSources>& sources() const { return sources_; }

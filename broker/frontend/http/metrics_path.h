@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves one metrics endpoint. A scrape runs on an HTTP thread and queries the shard. If it omits
-// series because of its size or time limit, a metric and a logged message say so.
+// Serves one metrics endpoint. A scrape runs on an HTTP thread and queries the shard. Series beyond
+// its size or time limit are omitted, which is logged and shown in a metric.
 #pragma once
 
 #include <cstddef>

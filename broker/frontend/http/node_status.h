@@ -15,8 +15,7 @@ class NodeStatus {
   std::string json(HandlerContext& context, std::string_view version);
 
  private:
-  // Returns a hash of the replicated state. Hashing is rate-limited, so the result is nullopt if
-  // the state has changed and the last hash was computed too recently.
+  // Returns a hash of the replicated state, or nullopt if a rate limit forbids recomputing it now.
   std::optional<std::uint64_t> state_digest(HandlerContext& context);
 
   std::optional<state::StateDigest> digest_;

@@ -161,8 +161,8 @@ void on_group_info(RemotingContext& context, Exchange& exchange,
   });
 }
 
-// Makes the broker check all subscribed lite topics for messages again, for the named client or
-// else for every client of the group, and wakes their long polls.
+// Searches a client's lite topics for messages again, and wakes its long polls. Without a client
+// id, this applies to the whole group.
 void on_dispatch(RemotingContext& context, Exchange& exchange,
                  const protocol::LiteDispatchHeader& header) {
   const auto group = find_lite_group(context, header.group, {});

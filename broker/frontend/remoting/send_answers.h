@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Responses to sends, encoded when the message is appended and written when it is committed. To
-// avoid an allocation per message, they share one buffer, in log order. Log shard only.
+// Holds the encoded response to each send until its message commits. The responses share one
+// buffer, to avoid an allocation per message. Log shard only.
 #pragma once
 
 #include <cstdint>

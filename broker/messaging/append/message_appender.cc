@@ -27,8 +27,7 @@ OutgoingMessage written_again(const protocol::RecordView& record) {
 
 void restore_further_queues(const MessagingContext& context, OutgoingMessage& message) {
   message.lite = lite_of(context, message.topic, message.properties);
-  // The broker's settings for light message queues are deliberately not checked again: a message
-  // that was accepted for such queues enters them even if the settings have changed since.
+  // An accepted message enters its light message queues even if they have since been disabled.
   if (!message.lite.empty() || !can_feed_light_queues(message.topic)) return;
   message.light_queues =
       protocol::find_property(message.properties, protocol::property::kLiteQueue).value_or("");
@@ -83,9 +82,8 @@ Result<Appended> MessageAppender::append_lite(OutgoingMessage message) {
   protocol::append_property(lite_properties_, protocol::property::kLiteOffset,
                             std::to_string(place.offset.v));
   const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
-  // If the topic became LITE after a delayed message was sent, no room was reserved for the two
-  // properties above. If they do not fit, deliver the message only to the parent topic, because an
-  // error would block all later delayed messages.
+  // A delayed message can lack room for these properties if its topic became LITE after the send.
+  // Deliver it only to the parent topic then. An error would block all later deliveries.
   if (has_waited && !properties_fit(lite_properties_)) return append(message);
   message.properties = lite_properties_;
   if (!has_waited && place.previous != state::LiteMessage::kNoPrevious) {
@@ -111,8 +109,8 @@ Result<Appended> MessageAppender::append_light(OutgoingMessage message) {
   lite_properties_ = others.text();
   protocol::append_light_queue_entries(lite_properties_, entries);
   const bool has_waited = !std::holds_alternative<std::monostate>(message.step);
-  // If the added properties do not fit, deliver a delayed message only to its topic, because an
-  // error would block the deliveries after it.
+  // If the added properties do not fit a delayed message, skip its light message queues. An error
+  // would block all later deliveries.
   if (has_waited && !properties_fit(lite_properties_)) return append(message);
   message.properties = lite_properties_;
   message.lite = {};
@@ -168,8 +166,7 @@ Result<std::size_t> MessageAppender::check(const OutgoingMessage& message) {
   if (!message.light_queues.empty() || !message.lite.empty()) {
     constexpr std::size_t kNameBytes = 70;  // room for the names of the added properties
     constexpr std::int64_t kBatchBytesMax = 64 << 20;
-    // An upper bound on the length of each decimal offset or log position in the added properties:
-    // no such number exceeds the furthest position that the log can reach with this append.
+    // Room for one offset or log position in decimal. Neither can exceed the log's future end.
     const std::size_t number_bytes =
         std::to_string(log.end().v + log.file_bytes() + kBatchBytesMax).size() + 1;
     added = kNameBytes +

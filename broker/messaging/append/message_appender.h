@@ -36,13 +36,13 @@ struct OutgoingMessage {
   // Validated names of light message queues, separated by commas. If set, `lite` is ignored.
   std::string_view light_queues{};
   replog::AppendKind kind = replog::AppendKind::kMessage;
-  // The record's store time; by default the log's current store_time_ms(). Store times must not
-  // decrease, so pass an earlier result of that function only if no other code has appended since.
+  // The record's store time; defaults to the log's store_time_ms(). It must not be earlier than the
+  // previous record's.
   std::optional<std::int64_t> store_ms{};
 };
 
-// Builds a message with which to append `record` again; `topic`, `queue_id` and `step` are left
-// unset. The result points into the bytes of `record`, so copy those out of the log first.
+// Builds a message for appending `record` again. The caller sets `topic`, `queue_id` and `step`.
+// The result points into `record`, so copy the record out of the log first.
 OutgoingMessage written_again(const protocol::RecordView& record);
 
 // Sets `message.lite` and `message.light_queues` from the properties of a delayed, timer or
@@ -65,9 +65,8 @@ Refusal put_failure(const Error& error);
 class MessageAppender final : private LifecycleListener, private storage::CommitObserver {
  public:
   enum class Outcome : std::uint8_t { kCommitted, kFlushTimeout, kStopped };
-  // The callback of when_committed(). It runs once, at the first of these events: the awaited
-  // position commits; syncFlushTimeout passes (the message might still commit later); the broker
-  // stops or loses leadership.
+  // Runs once. kFlushTimeout means that syncFlushTimeout has passed; the message might still
+  // commit. kStopped means that the broker has stopped or lost leadership.
   using OnCommit = std::move_only_function<void(Outcome)>;
 
   MessageAppender(MessagingContext& context, LitePlaces& places, replog::LogAppender log);

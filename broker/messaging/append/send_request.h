@@ -43,8 +43,8 @@ struct SendRequest {
 struct SendRefusal : Refusal {
   SendRefusal(Refusal refusal) : Refusal(std::move(refusal)) {}  // NOLINT: implicit by design
 
-  // Set if the check for a duplicate needs a part of the log that is not in memory. The caller can
-  // load that part and repeat the send; otherwise it refuses the send.
+  // Set if the duplicate check needs log bytes that are not in memory. The caller can fetch them
+  // and retry instead of refusing the send.
   std::optional<replog::Log::Missing> missing;
 };
 

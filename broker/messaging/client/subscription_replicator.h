@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Updates the replicated subscriptions (state::SubscriptionTable) from heartbeats, and decides
-// whether a subscription is recent enough to filter a pull. Only the leader writes: each group at
-// most once per kIntervalMs, and only if the feature level allows it. Owned by ClientManager, log
-// shard only.
+// Replicates the subscriptions that heartbeats report. The leader writes each group at most once
+// per kIntervalMs. Also decides whether a subscription is recent enough to filter a pull.
+// Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -31,10 +30,9 @@ enum class Heard : std::uint8_t {
 // timestamp, in ms or ns depending on the client library. Returns false if the units differ.
 bool at_least_as_new(std::int64_t known, std::int64_t asked);
 
-// Returns the log position at which a group with CONSUME_FROM_LAST_OFFSET first subscribed to
-// `topic`; nullopt if that is unknown or the group now uses another mode. `known` is the group's
-// replicated entry, and `online` comes from heartbeats to this broker; either can be null. If both
-// have a position, that of `known` wins, because it survives restarts and failovers.
+// Returns the log position at which a CONSUME_FROM_LAST_OFFSET group first subscribed to `topic`.
+// Returns nullopt for other groups, or if the position is unknown. The replicated position
+// (`known`) is preferred to the one from heartbeats (`online`). Either pointer can be null.
 std::optional<LogPosition> start_of(std::string_view topic, const state::GroupSubscriptions* known,
                                     const ConsumerGroup* online);
 
@@ -48,8 +46,7 @@ class SubscriptionReplicator {
 
   // Replicates changes to an online group's subscriptions, now or in a later write_due().
   void note(const std::string& name, const ConsumerGroup& online, Heard heard);
-  // Replicates the changes that note() postponed because the group was written less than
-  // kIntervalMs ago or the feature level was too low. Call it periodically. A group that has gone
+  // Replicates the changes that note() has postponed. Call it periodically. A group that has gone
   // offline keeps its replicated entry.
   template <class Find>  // `find` maps a group name to its ConsumerGroup*, or null if offline
   void write_due(Find&& find) {
@@ -72,7 +69,7 @@ class SubscriptionReplicator {
   struct Pace {
     std::int64_t written_ms = 0;  // the wall time of the group's last write, or 0
     bool waits = false;
-    // Stays kAll until the next write once any call of note() has passed kAll.
+    // kAll if note() has received kAll since the last write.
     Heard heard = Heard::kPart;
   };
 

@@ -53,9 +53,8 @@ FilterText GroupFilters::find(std::string_view group, std::string_view topic) co
     const auto topics = requested_.find(group);
     if (topics != requested_.end() && topics->second.contains(topic)) {
       const FilterText& requested = topics->second.find(topic)->second;
-      // The group's replicated subscription and its latest read request can have different filters.
-      // It is then unknown which the group will use next, so return the filter that matches every
-      // message.
+      // If the subscription and the latest request have different filters, the group could use
+      // either one next. Match every message in that case.
       return data == nullptr || data->sub_string == requested.expression ? requested : FilterText();
     }
   }

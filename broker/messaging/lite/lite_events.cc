@@ -56,8 +56,8 @@ void LiteEvents::add(std::string_view queue, std::string_view only_group) {
                  });
 }
 
-// Tells all `clients` that `queue` has a message, but wakes only one of those that are long
-// polling: the client whose last delivery is the oldest.
+// Notes for all `clients` that `queue` has a message. Wakes only the long-polling client that has
+// gone longest without a delivery.
 void LiteEvents::tell_group(std::span<const Subscriber> clients, std::string_view queue) {
   std::vector<std::pair<std::uint64_t, LiteConsumer>> candidates;
   for (const auto& [group, client] : clients) {
@@ -128,9 +128,8 @@ void LiteEvents::put_back(const LiteConsumer& consumer, std::string queue) {
   if (queues.names.insert(queue).second) queues.order.push_front(std::move(queue));
 }
 
-// Restarts the scan of the consumer's subscriptions for unconsumed messages. Lite topics that were
-// already found and are still subscribed keep their place in the reading order. Otherwise each
-// subscription change would favour the lite topics whose names sort first.
+// Restarts the search for unconsumed messages in the consumer's lite topics. Those already found
+// keep their turn, so that restarts do not favour the names that sort first.
 void LiteEvents::look_everywhere(const LiteConsumer& consumer) {
   const auto found = consumers_.find(consumer);
   const auto* const client =

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Holds the queue locks of orderly consumers (LOCK_BATCH_MQ and UNLOCK_BATCH_MQ). A lock gives a
-// (group, queue) to one client, and expires unless the client renews it. This is the leader's view:
-// the committed LockTable at the start of its term, plus its changes since. Expiry uses the
-// leader's monotonic clock, so a new leader cannot know a lock's age and treats it as just renewed.
+// The leader's view of the queue locks of orderly consumers (LOCK_BATCH_MQ and UNLOCK_BATCH_MQ).
+// A lock gives a (group, queue) to one client, and expires unless renewed. A new leader loads the
+// committed LockTable. It cannot know the locks' ages, so it treats them as just renewed.
 // Log shard only.
 #pragma once
 
@@ -28,11 +27,9 @@ class QueueLocks {
   // Replaces all locks at the start of a term. In all methods, `now_ms` is monotonic time.
   void load(const state::LockTable& committed, std::int64_t now_ms);
 
-  // Returns the timestamp that the locks of the next lock() call get in the replicated LockTable.
-  // Each result is larger than the previous one, even if `store_time_ms` is not.
+  // Returns the LockTable timestamp for the next lock() call. The results strictly increase.
   std::int64_t next_stamp(std::int64_t store_time_ms);
-  // Returns a timestamp such that all locks in the committed LockTable with an earlier timestamp
-  // have expired.
+  // Returns a cutoff time: all older locks in the committed LockTable have expired.
   std::int64_t void_before(std::int64_t now_ms);
 
   // Acquires or renews the locks that it can, and returns the queues of `wanted` that `client` now

@@ -27,13 +27,12 @@ class RecreatedTopics final : private state::StateMachine::Listener {
   RecreatedTopics(MessagingContext& context, const ClientManager& clients);
   ~RecreatedTopics() override;
 
-  // Whether an offset that a consumer pulls at, or commits, is left over from a deleted topic of
-  // the same name.
+  // Whether a consumer's `offset` belongs to a deleted topic of the same name.
   bool is_stale(const GroupQueue& queue, QueueOffset offset) {
     return !groups_.empty() && check(queue, offset);
   }
-  // Records that the group's consumer has dropped the offset that it had in this queue before the
-  // topic was deleted and recreated. is_stale() then accepts offsets up to the queue's end.
+  // Records that the group has dropped its offset from the deleted topic. From now on, only offsets
+  // beyond this queue's end count as stale.
   void note_restarted(const GroupQueue& queue);
 
  private:
@@ -46,8 +45,8 @@ class RecreatedTopics final : private state::StateMachine::Listener {
 
   MessagingContext& context_;
   const ClientManager& clients_;
-  // Has an entry for each group that was subscribed to a topic when the topic was deleted. The
-  // value lists the queues for which the group has since dropped its old offset.
+  // The groups that were subscribed to a topic when it was deleted. Each value lists the queues
+  // whose old offsets the group has dropped.
   std::map<Key, std::set<std::int32_t>> groups_;
   std::deque<Key> oldest_first_;
 };

@@ -12,8 +12,8 @@ namespace {
 
 constexpr Logger kLog("offsets");
 constexpr std::size_t kServedQueuesMax = 100'000;
-// After a fork, a group's offsets are checked for staleness for at least this long from when the
-// group is first served, because its other consumers can still reconnect with stale offsets.
+// How long a group's other consumers get to reconnect after a fork, once the first is served. The
+// group's offsets are checked for staleness at least that long.
 constexpr std::int64_t kReconnectUs = 90'000'000;
 
 GroupQueue pulled_queue(const PullRequest& pull) { return {pull.group, pull.topic, pull.queue_id}; }
@@ -23,8 +23,8 @@ GroupQueue pulled_queue(const PullRequest& pull) { return {pull.group, pull.topi
 bool commits_offsets(const state::StateMachine& state, const PullRequest& pull) {
   const state::GroupSubscriptions* const known = state.subscriptions().find(pull.group);
   if (known == nullptr) {
-    // The group's consumer type is unknown. Assume that it stores offsets on the broker if this
-    // pull commits one, or if it had stored offsets when an earlier topic of this name was deleted.
+    // The consumer type is unknown, so look for evidence: this pull commits an offset, or the group
+    // had stored offsets for a deleted topic of this name.
     return pull.has(PullRequest::kFlagCommitOffset) ||
            state.forks().deleted_under(pull.group, pull.topic) != nullptr;
   }
@@ -60,13 +60,13 @@ StaleOffsets::Served& StaleOffsets::served(std::uint64_t key) {
   return entry->second;
 }
 
-// Returns the first offset that the queue has reused for new messages after a fork. Considers only
-// the earliest fork that a group at offset `from` has not passed; returns nullopt if there is none.
+// Finds the earliest fork that a group at offset `from` has not passed, if any. Returns the first
+// offset that this fork reused in the queue.
 std::optional<QueueOffset> StaleOffsets::next_fork(const GroupQueue& queue,
                                                    QueueOffset from) const {
   const state::StateMachine& state = context_.storage.state();
-  // A group can be at the oldest retained message without having consumed anything, so that offset
-  // does not show that it has passed a fork.
+  // A group at the queue's oldest offset might have consumed nothing, so assume that it has passed
+  // no fork.
   const QueueBounds bounds =
       queue_bounds(context_, queue.topic, queue.queue_id).value_or(QueueBounds());
   if (from <= bounds.min) from = QueueOffset(0);
@@ -134,8 +134,8 @@ std::optional<QueueOffset> StaleOffsets::redirect(const PullRequest& pull) {
   const auto guard = guard_of(queue, pull.session);
   if (!guard || guard->may_seek || is_valid(*guard, pull.offset)) return std::nullopt;
   if (guard->stored || commits_offsets(context_.storage.state(), pull)) return guard->restart;
-  // This consumer might manage its own offsets and have chosen this one deliberately. Correct it
-  // only if it lies beyond the end of the queue, which only the leader knows for certain.
+  // This consumer might have chosen the offset deliberately. Correct it only if it is beyond the
+  // queue's end. Only the leader knows that end for certain.
   if (pull.offset <= guard->queue_end || !context_.storage.leading()) return std::nullopt;
   return guard->restart;
 }
@@ -146,8 +146,8 @@ bool StaleOffsets::admit(const GroupQueue& queue, QueueOffset offset, SessionId 
   const auto guard = guard_of(queue, session);
   if (!guard || is_valid(*guard, offset) || (of_any_session && offset <= guard->served_to))
     return true;
-  // The commit is stale. If the group has no stored offset, store the one at which it must
-  // continue; without a stored offset, redirect() might let the consumer's next stale pull through.
+  // The commit is stale. Make sure that the group has a stored offset, which redirect() needs to
+  // correct the consumer's next pull reliably.
   if (!guard->stored)
     context_.storage.offsets().commit(queue.group, queue.topic, queue.queue_id, guard->restart);
   static RateLimit limit(10'000);

@@ -24,9 +24,8 @@ void HeldPops::hold(HeldPop pop) {
   if (pop.request.only_asks) {
     place = consumers.begin();
   } else if (!consumers.empty() && is_later(consumers.back())) {
-    // This request is older than the last one in the list, as when it was woken but found no
-    // message. Insert it in order of arrival, but search only kStepsMax entries, because one
-    // message can cause thousands of such insertions.
+    // A request that was woken but found no message returns to its place in arrival order. The
+    // search is limited, because one message can wake thousands of requests.
     constexpr int kStepsMax = 64;
     place = consumers.begin();
     for (int steps = 0; !is_later(*place) && steps < kStepsMax; ++place) {

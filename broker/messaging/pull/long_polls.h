@@ -50,9 +50,8 @@ class LongPolls {
     return static_cast<bool>(request.stall);
   }
 
-  // Calls `take(Index&, std::vector<Request>&)`, which moves the requests to wake from the index
-  // into the vector. Those requests resume at the end of the loop iteration. Returns false if
-  // `take` has moved none.
+  // `take(index, out)` must move the requests to wake into the vector `out`. They resume at the end
+  // of the loop iteration. Returns false if there are none.
   bool wake(auto&& take) {
     if (index_.size() == 0) return false;
     const std::size_t before = woken_.added().size();

@@ -30,9 +30,8 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
                                         Congested congested = {});
   std::size_t held() const { return polls_.index().size(); }
-  // Answers long-polling pulls with GO_AWAY, so that their clients reconnect and retry at once.
-  // Just closing the connection would stall Apache's client for 1 s, or at worst until its 30 s
-  // timeout. Pulls from clients that do not support GO_AWAY are left waiting.
+  // Answers long-polling pulls with GO_AWAY if their clients support it. They then reconnect at
+  // once, whereas a closed connection stalls Apache's client for 1 to 30 s.
   void send_away();
 
  private:

@@ -13,8 +13,8 @@
 
 namespace gantry::broker {
 
-// Whether `name` refers to a light message queue. Such queues need not be created, so every valid
-// name does, unless a topic of that name exists.
+// Whether `name` is a light message queue. Such queues exist without being created. A topic of the
+// same name takes precedence.
 inline bool is_light_queue(const MessagingContext& context, std::string_view name) {
   return context.config.enable_lmq && protocol::is_valid_light_queue_name(name) &&
          context.storage.proposals().find_topic(name) == nullptr;

@@ -7,10 +7,10 @@
 
 namespace gantry::broker {
 
-// offset_by_time() with kLower returns the first offset stored at or after `timestamp_ms`, or the
-// queue's end if there is none. With kUpper it returns the last offset stored at or before that
-// time, or 0 if there is none, as RocketMQ does. The result is valid only if lookup.complete().
 enum class Boundary : std::uint8_t { kLower, kUpper };
+// With kLower, returns the first offset stored at or after `timestamp_ms`, or else the queue's end.
+// With kUpper, returns the last offset stored at or before it, or else 0, as RocketMQ does.
+// The result is valid only if lookup.complete().
 QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::string_view topic,
                            std::int32_t queue_id, std::int64_t timestamp_ms, Boundary boundary);
 
@@ -26,8 +26,8 @@ std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLooku
                                              std::string_view topic, std::int32_t queue_id,
                                              QueueOffset offset);
 
-// Returns the store time of the message at `offset`. If the message is only in the bucket and
-// `lookup` has not downloaded it, returns an estimate that is too early rather than too late.
+// Returns the store time of the message at `offset`. For a message not yet downloaded from the
+// bucket, returns an estimate that errs on the early side.
 std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& lookup,
                                           std::string_view topic, std::int32_t queue_id,
                                           QueueOffset offset);

@@ -20,16 +20,16 @@ namespace gantry::broker {
 class QueueReader {
  public:
   explicit QueueReader(MessagingContext& context);
-  // `budget` limits the work spent on filtering. The read ends early when it is used up, but
-  // examines at least one message. `filter` is ignored for lite topics.
+  // Stops early when filtering has used up `budget`, but tests at least one message against
+  // `filter`. Lite topics are not filtered.
   PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                   std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter,
                   FilterBudget& budget);
   // Moves the records of the last read into `result.block`, so that they can be sent without a
   // copy. Does nothing for small results, which are cheaper to copy.
   void share(PullResult& result);
-  // Returns the bytes that `result.records` will occupy until it is sent. If share() hands over the
-  // whole read buffer, that includes the buffer's unused capacity.
+  // Returns the memory that `result` holds until it is sent. A large result counts the whole read
+  // buffer, which share() moves into it.
   std::size_t memory_of(const PullResult& result) const;
 
  private:

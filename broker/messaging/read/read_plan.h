@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses how to read a queue's records from the CommitLog files. It reads either whole blocks,
-// which also serve the topic's other queues and benefit from kernel read-ahead, or runs: byte
-// ranges with only the wanted records (docs/adr/0040-reading-along-a-queue.md). It does no I/O.
+// Plans how to read a queue's records from the CommitLog files, without doing I/O. It has two
+// choices (docs/adr/0040-reading-along-a-queue.md):
+//  - Whole blocks, which also serve the topic's other queues.
+//  - Runs, which are byte ranges with only the wanted records.
 #pragma once
 
 #include <cstdint>
@@ -30,13 +31,10 @@ class ReadPlan {
   bool wants(const index::QueueEntry& entry) const {
     return !entry.blank() && filter_.matches(entry.tags_code);
   }
-  // Returns the end of a byte range that covers the first entry's record and the matching records
-  // that follow it without a gap. Returns nullopt if the caller should read whole blocks of the log
-  // file instead: the record is too large, or the range is small and other wanted records lie
-  // nearby.
+  // Returns the end of the adjacent matching records that start at the first entry. They can be
+  // read as one range. Returns nullopt if the caller should read whole blocks instead.
   std::optional<LogPosition> run_end(Entries entries, ReadLimits limits);
-  // Returns the parts of the log to load from disk when the first entry's record is not in memory.
-  // Read-ahead extends them to at most `ahead` matching records.
+  // Returns the log ranges to load for reading `entries`. `ahead` limits read-ahead, in records.
   Missing to_fetch(Entries entries, ReadLimits limits, std::size_t ahead) const;
 
  private:

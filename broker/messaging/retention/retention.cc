@@ -14,8 +14,7 @@ namespace {
 constexpr Logger kLog("retention");
 constexpr std::chrono::milliseconds kPeriod{10000}, kPeriodIfNearlyFull{200};
 constexpr std::int64_t kMsPerHour = 3600 * 1000;
-// max_message_size + kRecordOverheadBytes bounds the size of a record, and therefore also the
-// unused space at the end of a log file.
+// The most by which a record can exceed max_message_size.
 constexpr std::int64_t kRecordOverheadBytes = 64 << 10;
 
 int local_hour(const Clock& clock) {
@@ -55,8 +54,7 @@ void Retention::run(bool at_any_hour) {
   const double used_percent = disk_ratio() * 100;
   refuse_messages_if_full(used_percent);
   if (running_) asked_ = asked_ || at_any_hour;
-  // With tiered storage, an "early round" deletes local files before fileReservedTime because they
-  // are already in the bucket. It starts once no other round of deletion is running.
+  // An early round deletes local files that are already in the bucket, before fileReservedTime.
   is_early_round_due_ = context_.storage.state().tier().is_enabled();
   if (!context_.storage.leading()) return;
   Round round;
@@ -64,8 +62,7 @@ void Retention::run(bool at_any_hour) {
   round.reserved_ms = c.file_reserved_time_hours * kMsPerHour;
   is_disk_nearly_full_ = round.reach == Reach::kOldest || refuses_messages(c, used_percent);
   if (is_early_round_due_ && is_disk_nearly_full_) {
-    // The disk is nearly full, so do not look for files older than fileReservedTime. Go straight to
-    // begin_early_round(), which then deletes files that are in the bucket, whatever their age.
+    // Go straight to deleting the files that are already in the bucket, whatever their age.
     round.reach = Reach::kNothing;
     repeat_timer_ = context_.loop.after(kPeriodIfNearlyFull, [this] { run(false); });
   }
@@ -87,8 +84,6 @@ void Retention::begin_round(const Round& round) {
 }
 
 bool Retention::old(LogPosition position, std::int64_t store_ms, const Round& round) const {
-  // No need to check that this member still leads: if it does not, the trim that it proposes from
-  // this result is rejected.
   return context_.storage.store_time().now_ms(position) - store_ms > round.reserved_ms;
 }
 
@@ -98,9 +93,8 @@ bool Retention::complete(LogPosition file) const {
   return next + log.file_bytes() <= log.files_end() && next < log.committed();
 }
 
-// Returns the start of the first log file that cannot be shown to have expired from a later file's
-// first message. Store times ascend, so if a file begins with an expired message, all earlier files
-// have expired.
+// Skips each log file whose successor begins with an expired message, because such a file has
+// expired entirely. Returns the start of the first remaining file.
 LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round& round) const {
   const replog::Log& log = context_.storage.log();
   LogPosition file = log.begin();
@@ -115,8 +109,8 @@ LogPosition Retention::first_not_followed_by_old(LogLookup& lookup, const Round&
   return file;
 }
 
-// Decides by the age of its last message whether `file` has expired. That is possible even if the
-// next file begins with a recent message, because days can pass between two messages.
+// Checks whether the last message of `file` has expired. It can be days older than the next file's
+// first message.
 void Retention::check_last_message(LogPosition file, const Round& round) {
   if (!complete(file)) return finish(file, round);
   const replog::Log& log = context_.storage.log();
@@ -186,17 +180,17 @@ bool Retention::is_over_local_bytes(LogPosition begin) const {
   return bytes_max > 0 && context_.storage.log().end() - begin > bytes_max;
 }
 
-// Returns the position up to which to trim on a nearly full disk. It covers one file at most,
-// because the file's undelivered messages must first be relocated, which takes disk space.
+// Returns where to trim on a nearly full disk. Only one file goes at a time, because relocating its
+// undelivered messages takes disk space.
 LogPosition Retention::end_of_forced_trim() const {
   const replog::Log& log = context_.storage.log();
   const LogPosition oldest = std::max(log.begin(), context_.storage.state().trim_position());
   return trimmed_to_ <= log.begin() && complete(oldest) ? oldest + log.file_bytes() : log.begin();
 }
 
-// Returns the position below which to relocate the pending messages that `hold` tracks. Before
-// fileReservedTime, only timers are relocated, unless local space is short: half messages and
-// delay-level messages usually stop needing their log file soon, so copying them would be wasted.
+// Returns the position below which to relocate the pending messages that `hold` tracks. Half
+// messages and delay-level messages usually finish soon anyway. So they are relocated only after
+// fileReservedTime, or if local space is short.
 LogPosition Retention::relocation_limit(const RetentionHold& hold, LogPosition keep,
                                         const Round& round) {
   if (!round.is_early) return keep;

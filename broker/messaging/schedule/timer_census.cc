@@ -15,8 +15,8 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::size_t kRecordsAtOnce = 64;
-// The most consume queue entries that one read_piece() examines. It exceeds kRecordsAtOnce, because
-// the entries of delivered timers are skipped without reading their records.
+// Limits the consume queue entries per read_piece(). This can exceed kRecordsAtOnce, because the
+// records of delivered timers are not read.
 constexpr std::int64_t kEntriesAtOnce = 1024;
 
 }  // namespace
@@ -85,7 +85,7 @@ void TimerCensus::read_piece(LogLookup& lookup) {
 }
 
 void TimerCensus::stored(const protocol::RecordView& record) {
-  if (!complete_) return;  // the scan of all stored timers has yet to reach this one
+  if (!complete_) return;  // the initial scan will count this timer
   if (const auto target = storage::timer_target(record.properties)) change(target->topic, 1);
 }
 

@@ -17,8 +17,7 @@ namespace {
 namespace property = protocol::property;
 using protocol::ResponseCode;
 
-// Returns the TIMER_OUT_MS of the timer to recall. The send has put that value plus 1 in the
-// handle.
+// Returns the timer's TIMER_OUT_MS. A recall handle stores that value plus 1.
 std::int64_t out_ms_of(const protocol::RecallHandle& handle) {
   return saturating_sub(handle.deliver_ms, 1);
 }

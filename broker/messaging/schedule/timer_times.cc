@@ -16,8 +16,8 @@ namespace {
 
 using protocol::ResponseCode;
 constexpr std::int64_t kMsPerSecond = 1000;
-// A delivery time at most this far ahead counts as reached, because store time and the wall clock
-// differ slightly.
+// A timer that is due within this time counts as due now. This allows for the small difference
+// between store time and the wall clock.
 constexpr std::int64_t kSameTimeMs = 10;
 
 // Clamps the result, so that later arithmetic cannot overflow.

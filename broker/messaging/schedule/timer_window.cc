@@ -73,8 +73,8 @@ Result<bool> TimerWindow::fill(const state::TimerTable& progress) {
   return false;
 }
 
-// Saves memory by keeping only about entries_max_ timers in part_->found, those that are due first.
-// A later fill() loads the others again. Timers due at the same time are all kept or all dropped.
+// Saves memory by keeping only the earliest timers, about entries_max_ of them. A later fill()
+// reloads the rest. Timers due at the same time stay together.
 void TimerWindow::shorten() {
   auto& found = part_->found;
   const auto middle = found.begin() + static_cast<std::ptrdiff_t>(entries_max_);

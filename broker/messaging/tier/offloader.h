@@ -67,8 +67,8 @@ class Offloader {
   static std::size_t builder_bytes();
   tier::Claim claim() const { return claim_of(context_.storage); }
   bool start_job();
-  // Calls `start`, unless this kind of job is waiting to retry after a failure. Both `start` and
-  // this function return whether a job was started.
+  // Calls `start` unless this kind of job is backing off after a failure. Returns whether a job was
+  // started.
   bool try_job(Job job, const std::function<bool()>& start);
   bool update_catalog();
   void note_space(bool is_reachable, const Error* error);
@@ -83,17 +83,16 @@ class Offloader {
   bool collect_segment(const state::TierSettings& settings);
   void decide_on(const state::Segment& segment, const tier::SegmentUsage& usage,
                  std::int64_t erase_within_ms);
-  // Registers a new segment name in the catalog, and calls `write` to upload the segment. Then adds
-  // the segment to `change` and commits that.
+  // Registers a new segment name in the catalog, and uploads the segment with `write`. Then commits
+  // `change` with the segment added.
   void write_segment(Change change, Write write);
 
-  // Checks this broker set's right to write to the bucket and runs `work`, both on the worker
-  // thread. On success, passes the result to `then` on the log shard; otherwise ends the current
-  // job.
+  // Runs `work` on the worker thread, and passes its result to `then` on the log shard. The job
+  // ends instead if `work` fails or the preceding tier::claim_prefix() returns an error.
   template <class Work, class Then>
   void run(Work work, Then then);
-  // Replicates `change`. Once it is committed, calls `then`, or ends the current job if there is no
-  // `then`. A failed commit ends the job with an error.
+  // Commits `change` and calls `then`. Ends the current job instead if the commit fails or `then`
+  // is empty.
   void commit(Change change, std::move_only_function<void()> then = {});
   void finish(const Result<void>& outcome);
 
@@ -110,7 +109,7 @@ class Offloader {
   LogPosition last_replaced_at_;
   std::int64_t reserve_pieces_ = 0, next_reclaim_us_ = 0;
   CollectionPlan plan_;
-  // The start position of the segment that the running job examines or rewrites.
+  // The start of the segment that the running job is clearing of expired messages.
   std::optional<LogPosition> collecting_;
   std::optional<LogPosition> missing_;
   Lifetime lifetime_;

@@ -34,8 +34,8 @@ Result<void> append_op(MessagingContext& context, MessageAppender& appender,
   return appended ? Result<void>() : std::unexpected(appended.error());
 }
 
-// Marks the half messages at the offsets [open.front(), to) as ended in RocketMQ's op topic, except
-// for those in `open`.
+// Writes RocketMQ op records for the ended half messages in [open.front(), to). `open` lists the
+// offsets of those that have not ended.
 Result<void> append_ops(MessagingContext& context, MessageAppender& appender,
                         const std::vector<QueueOffset>& open, QueueOffset to) {
   std::vector<QueueOffset> ended;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets Apache RocketMQ take over this store's transactions. Writes the offset in the half message
-// queue from which RocketMQ resumes checking. Transactions after that offset that have already
-// ended are marked as ended in RMQ_SYS_TRANS_OP_HALF_TOPIC. Log shard only.
+// Lets Apache RocketMQ take over this store's transactions. Stores the offset at which RocketMQ
+// resumes checking half messages. Writes op records for the later transactions that have ended.
+// Log shard only.
 #pragma once
 
 #include "broker/messaging/context.h"
@@ -9,9 +9,8 @@
 
 namespace gantry::broker {
 
-// Records in Apache RocketMQ's format which transactions have ended, so that RocketMQ does not
-// check them again if it is started on this store. Call it before a clean stop, whose final log
-// sync commits the records. Does nothing unless this broker is the leader and the only voter.
+// Marks ended transactions in Apache RocketMQ's format, so that RocketMQ would not check them
+// again. Call it before a clean stop. Does nothing unless this broker leads as the only voter.
 void leave_transactions(MessagingContext& context, MessageAppender& appender,
                         const TransactionEnder& ender);
 

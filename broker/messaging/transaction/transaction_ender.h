@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the record that ends a transaction: the final message for a commit, an op record for a
-// rollback, or a copy in TRANS_CHECK_MAX_TIME_TOPIC for a discard. Each names the half message, so
-// applying it closes the transaction (docs/adr/0010-transactions.md). Tracks the records in flight,
-// so that no transaction ends twice. Leader only, log shard only; owned by Transactions.
+// Ends each transaction at most once, by writing a record (docs/adr/0010-transactions.md):
+//  - A commit writes the final message.
+//  - A rollback writes an op record.
+//  - A discard writes a copy to TRANS_CHECK_MAX_TIME_TOPIC.
+// Leader only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -35,22 +36,21 @@ class TransactionEnder final : private storage::CommitObserver {
   // Returns null if no transaction is open at `half`, or if the record that ends it has been
   // appended but is not committed yet.
   const state::OpenTransaction* find(LogPosition half) const;
-  // `half` must be a copy of an open transaction's record, since an append may invalidate views of
-  // the log. Fails like an append, or with kNotFound if the topic has been deleted.
+  // Ends an open transaction. Copy `half` out of the log first, because appending can invalidate
+  // views. Fails with an append error, or with kNotFound if the topic was deleted.
   Result<Appended> end(const protocol::RecordView& half, TransactionEnd how);
   // Copies the half message to the end of the log, so that its old log file can be deleted. The
   // transaction stays open.
   Result<Appended> relocate(const protocol::RecordView& half);
-  // Forgets the uncommitted records that end transactions, and the resends of half messages. Call
-  // it when leadership begins or ends, because those records might never commit.
+  // Forgets the uncommitted results of end(), which might never commit, and all note_retry() calls.
+  // Call it when leadership begins or ends.
   void forget_pending();
 
   // Records that the producer has just resent this half message. That postpones checks, because the
   // producer begins its local transaction only after a send has succeeded.
   void note_retry(LogPosition half);
-  // Whether checks of this transaction must wait, because the producer might have just resent the
-  // half message and still be running its local transaction. A check at that time could roll back a
-  // transaction that the producer then commits.
+  // Whether to postpone checks because the half message might have just been resent. The producer
+  // could still be running its local transaction, and a check could wrongly roll it back.
   bool awaits_retry(LogPosition half) const;
 
   const StringMap<TopicCounts>& counts() const { return counts_; }
@@ -75,10 +75,10 @@ class TransactionEnder final : private storage::CommitObserver {
   MessagingContext& context_;
   MessageAppender& appender_;
   replog::CommitQueue<Pending> pending_;
-  // The original half message position of each transaction in pending_.
+  // The half message positions, before any relocation, of the transactions in pending_.
   std::set<LogPosition> ending_;
-  // Maps a half message's original position to the time when its producer last resent it, on the
-  // broker set's monotonic clock.
+  // When each half message was last resent, on the broker set's monotonic clock. The key is its
+  // position before any relocation.
   std::map<LogPosition, std::int64_t> retried_ms_;
   LogPosition term_begin_;
   std::int64_t term_begin_ms_ = 0;
