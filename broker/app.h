@@ -54,12 +54,12 @@ class BrokerApp {
   int optional_threads() const;
   // Blocks until the broker serves or has failed to start. Any thread.
   Result<void> start();
-  // A callback that sleeps for up to the given time. It returns true to make stop() quit forwarding
-  // requests early, for example after a second signal.
+  // stop() calls this to sleep for the given time while it forwards requests. Return true to end
+  // the forwarding early, for example after a second signal.
   using Interrupted = std::function<bool(std::chrono::milliseconds)>;
-  // Stops the broker cleanly. If `interrupted` is given and clients are still connected, a leader
-  // that has handed over forwards their requests for up to forwardAfterStopMillis, unless
-  // leaderAdvertisedAddress is set. Idempotent; callable from any thread.
+  // Stops the broker cleanly. Idempotent; any thread. A leader hands over, then forwards its
+  // clients' requests for up to forwardAfterStopMillis. It skips the forwarding if `interrupted` is
+  // empty or leaderAdvertisedAddress is set.
   void stop(const Interrupted& interrupted = {});
   // Takes a freshly loaded configuration and applies those settings that can change at run time.
   // Call it after start().

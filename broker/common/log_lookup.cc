@@ -13,9 +13,8 @@
 namespace gantry::broker {
 namespace {
 
-// Limits the log bytes and the parts of segments that are fetched at once. All of them must fit in
-// the caches until the function given to look_up() runs again and reads them. Other readers can
-// still evict the data first, so the same fetch is allowed several times.
+// Fetch only as much at once as the caches can hold until it is read. Other readers can still evict
+// the data too early, so a fetch is tried several times.
 constexpr std::size_t kRoundBytesMax = 2U << 20, kRoundPiecesMax = 8;
 constexpr int kFetchesMax = 5, kPieceFetchesMax = 20;
 

@@ -21,7 +21,7 @@ namespace gantry::broker {
 class BrokerStats;
 
 struct MessagingContext {
-  // Can be updated at run time, but never while another event loop task is running.
+  // Can change at run time, but only between event loop tasks.
   const config::BrokerConfig& config;
   Clock& clock;
   io::FileSystem& files;

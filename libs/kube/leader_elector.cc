@@ -94,8 +94,8 @@ ApiResult<void> LeaderElector::look(const std::stop_token& stop) {
   return take(&*lease, stop);
 }
 
-// Acquires or renews the Lease. held() then stays true for 2/3 of the lease duration, counted from
-// before the request. Other processes wait for the full duration, so two holders never overlap.
+// Acquires or renews the Lease. This process relies on it for only 2/3 of its duration. Other
+// processes wait for the full duration, so two holders never overlap.
 ApiResult<void> LeaderElector::take(const Object* lease, const std::stop_token& stop) {
   const std::int64_t until_us =
       clock_.steady_us() + microseconds(options_.duration).count() * 2 / 3;

@@ -51,8 +51,8 @@ class Connection {
 
   // Encodes the command into output() and calls touch().
   virtual void send(const protocol::Command& command) = 0;
-  // Sends a request with a new opaque (request id). `reply` runs on this shard exactly once, never
-  // inside call(), with the response, kTimeout, or kUnavailable if the connection closes.
+  // Sends a request with a new request id. `reply` runs exactly once, later, on this shard. It gets
+  // the response, kTimeout, or kUnavailable (the connection closed).
   virtual void call(protocol::Command request, std::chrono::milliseconds timeout, Reply reply) = 0;
   virtual void send_oneway(protocol::Command request) = 0;
 

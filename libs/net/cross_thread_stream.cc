@@ -84,7 +84,7 @@ void CrossThreadStream::on_answer(const SocketNews::Answer& answer, std::string_
 void CrossThreadStream::on_arrived(std::string_view bytes) {
   assert(unread_.empty());
   unread_ = bytes;
-  // The callback keeps this stream alive, so `ready` must live until on_arrived() returns.
+  // `ready` can hold the last reference to this stream, so keep it until this function returns.
   Ready ready = std::exchange(readable_, nullptr);
   if (ready) ready();
   if (unread_.empty()) return;

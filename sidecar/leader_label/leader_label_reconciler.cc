@@ -53,8 +53,8 @@ Step LeaderLabelReconciler::fail(kube::ApiError error) {
   return step;
 }
 
-// The label must carry the current term. A re-elected leader thus writes the label again, which is
-// needed because another pod's sidecar may have removed it in between.
+// Whether the label matches the broker's role. Comparing the term makes a re-elected leader write
+// the label again, in case another sidecar has removed it.
 bool LeaderLabelReconciler::as_wanted(bool leads, std::int64_t term) const {
   return leads ? label_.term_of(*pod_) == term : !label_.is_on(*pod_);
 }

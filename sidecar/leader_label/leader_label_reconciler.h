@@ -37,9 +37,8 @@ class LeaderLabelReconciler {
  public:
   LeaderLabelReconciler(kube::Pods pods, PodIdentity identity, LeaderLabel label);
 
-  // Sets the leader label if `leads` is true, removes it if false, and leaves it if nullopt. `term`
-  // is the leader's Raft term. `look` forces a fresh read of the pod from the API server. `stop`
-  // interrupts the waits between retries.
+  // Sets or removes the leader label to match `leads`; nullopt leaves it alone. `look` forces a
+  // fresh read of the pod. `stop` interrupts the waits between retries.
   Step step(std::optional<bool> leads, std::int64_t term, bool look,
             const std::stop_token& stop = {});
 

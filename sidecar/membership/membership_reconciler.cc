@@ -74,9 +74,8 @@ void MembershipReconciler::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "set-keeper");
   for (bool has_seen_it = false;;) {
     progress_.beat();
-    // Try to read the StatefulSet in each pass until one read succeeds. Only after such a read does
-    // a lasting "access denied" mean that the broker set is being uninstalled, rather than that the
-    // permission was never granted.
+    // Read the StatefulSet successfully at least once. A later "access denied" can then be
+    // recognized as an uninstall, rather than a permission that was never granted.
     has_seen_it = has_seen_it || wanted_.look().known != WantedSet::Known::kUnknown;
     std::string waiting;
     const auto set = broker_.own_state();
@@ -190,9 +189,9 @@ std::string MembershipReconciler::carry_out(const SetStep& step, const SetView& 
         return {"free-volume", step.waiting + ". The sidecar would do that", std::move(freed)};
       }
       case Act::kRestartPod:
-        // If there are more pods than voters, delete the pod instead of evicting it. The extra pod
-        // is a learner and never ready, so the PodDisruptionBudget would block every eviction. The
-        // deleted pod's preStop hook still waits for the leader's permission to stop.
+        // With more pods than voters, the extra pod is never ready, so the PodDisruptionBudget
+        // blocks all evictions. Delete the pod in that case. Its preStop hook still waits for the
+        // leader's permission to stop.
         return {"restart-pod", pod + " is being restarted",
                 of_pod(wanted_voters(view.wanted.replicas) == view.wanted.replicas
                            ? pods_.evict(pod, uid, stop)
@@ -218,8 +217,8 @@ bool MembershipReconciler::broker_is_gone() {
   return now_us - broker_gone_since_us_ >= kGoneUs;
 }
 
-// Deletes this pod, whose broker is not running, if its template is outdated. Normally the leader's
-// sidecar replaces outdated pods, but without this pod there may be no quorum and no leader.
+// Deletes this pod if its template is outdated. Called only while its broker is down: there might
+// then be no leader, whose sidecar normally replaces outdated pods.
 void MembershipReconciler::replace_own_pod(const std::stop_token& stop) {
   const WantedSet::Look look = wanted_.look();
   if (look.known != WantedSet::Known::kThere || !look.obstacle.empty()) return;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that makes the Raft membership match the StatefulSet, one change at a time, while this
-// pod's broker is the leader. Otherwise its only action is to replace its own pod, if the pod's
-// template is outdated and the broker is not running.
+// A thread that makes the Raft membership match the StatefulSet, one change at a time. Only the
+// leader's sidecar makes changes. A sidecar whose broker is down just replaces its own pod, if the
+// pod's template is outdated.
 //
-// Brokers do not need this thread to serve clients. A blocked change is logged once, shown in the
-// member list, posted as an Event if it stays blocked, and retried.
+// Brokers do not need this thread to serve clients. A blocked change is reported and retried.
 #pragma once
 
 #include <chrono>
@@ -47,8 +46,7 @@ class MembershipReconciler {
 
  private:
   void run(const std::stop_token& stop);
-  // lead() and too_few_pods() return a text for administrators that says why the broker set has not
-  // reached its desired state, or an empty string if there is nothing to report.
+  // Both return why the broker set has not reached its desired state, or an empty string.
   std::string lead(const SetState& set, const std::stop_token& stop);
   std::string too_few_pods(const SetState& set);
   // Fails only if permission is denied. Pods that cannot be read for another reason are omitted.
@@ -74,8 +72,7 @@ class MembershipReconciler {
   // Maps the ordinal of a missing pod to the time when it was first found missing.
   std::map<int, std::int64_t> missing_since_us_;
   std::int64_t broker_gone_since_us_ = 0;  // 0 while the broker is running
-  // The text last sent to the broker that says why the membership does not match the StatefulSet
-  // yet.
+  // Why a membership change is delayed, as last reported to the broker.
   std::string told_;
   std::jthread thread_;
 };

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides whether the broker of a terminating pod may stop now.
+// Decides whether the broker of a terminating pod is allowed to stop now.
 //
-//   restart          drain and stop once the broker set keeps its quorum without this member
-//   scale-down       leave the membership first, once all remaining members are healthy
-//   whole set stops  stop at once: the StatefulSet is being deleted or has no replicas
-//   cause unknown    as for a restart, but wait a few minutes at most
+// - On a restart, it stops once the broker set has a quorum without it.
+// - On a scale-down, it waits until the remaining members are healthy, then leaves the set.
+// - If the whole set is being deleted or scaled to zero, it stops at once.
+// - If the cause is unknown, it waits as on a restart, but a few minutes at most.
 //
-// An unreachable broker may always stop. Not thread-safe.
+// An unreachable broker is always allowed to stop. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -57,9 +57,8 @@ class ShutdownRules {
   // `left` is the time until Kubernetes kills the pod.
   ShutdownDecision judge(const WantedSet::Look& look, Leaving leaving, std::chrono::seconds left);
   ShutdownDecision judge_restart(Leaving leaving, std::chrono::seconds left);
-  // Decides when the StatefulSet cannot be read, so that it is unknown why the pod terminates.
-  // Waits for the leader's permission to stop, as for a restart, but only for a limited time: if
-  // the whole broker set is terminating, the permission never comes.
+  // Used if it is unknown why the pod terminates. Like judge_restart(), but with a time limit: if
+  // the whole broker set is terminating, the leader's permission to stop never comes.
   ShutdownDecision judge_in_doubt(Leaving leaving, std::chrono::seconds left);
 
  private:

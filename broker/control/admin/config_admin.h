@@ -18,8 +18,7 @@ namespace gantry::broker {
 // with caveats, such as keys that need a restart or a file that cannot be written.
 using WhenUpdated = std::move_only_function<void(std::expected<std::string, Refusal>)>;
 void update_config(HandlerContext& context, std::vector<config::Entry> entries, WhenUpdated done);
-// `read` is the reloaded configuration file. Applies its changed keys, except those that need a
-// restart, and reports which were applied and which were not.
+// Applies the changes in the reloaded configuration `read`, except those that need a restart.
 config::Reread take_over_config(HandlerContext& context, const config::BrokerConfig& read);
 // Sets leaderExternalAddress without saving it, so a restart or a reload of the file overrides it.
 Result<void> set_external_address(HandlerContext& context, const std::string& address);

@@ -27,9 +27,8 @@ std::string without_links(const std::string& path) {
   return failed ? path : real.string();
 }
 
-// Creates the empty temporary file that will replace `path`, and copies the permissions of `path`,
-// which can hold passwords. A leftover temporary file is deleted first, because a process that has
-// it open could read those passwords.
+// Creates the empty temporary file that will replace `path`, with the same permissions. The file
+// can hold passwords, so a leftover one is never reused: another process might have it open.
 Result<void> prepare_replacement(const std::string& path) {
   const std::string temporary = path + std::string(io::kTemporarySuffix);
   ::unlink(temporary.c_str());

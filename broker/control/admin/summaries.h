@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reports the offsets of many topics and the lag of many groups in one response. Call summarize()
-// from a callback of look_up(), which loads missing records and then runs the callback again. Log
-// shard only.
+// inside look_up(), which loads the log records that it needs. Log shard only.
 #pragma once
 
 #include <string>

@@ -23,8 +23,7 @@ std::unexpected<Refusal> not_permitted(std::string why, Cause cause = Cause::kBa
   return refuse(ResponseCode::kNoPermission, cause, std::move(why));
 }
 
-// Parses a two-valued field named `what`: true if `text` equals `yes`, false if it equals `no`, and
-// nullopt if it is missing or empty. Any other text is refused.
+// Parses the field named `what` as a boolean. `yes` and `no` are the words for true and false.
 std::expected<std::optional<bool>, Refusal> either(std::string_view what,
                                                    const std::optional<std::string>& text,
                                                    std::string_view yes, std::string_view no) {

@@ -104,8 +104,6 @@ std::optional<std::int64_t> NamesrvRegistrar::broker_id() const {
   return self->number;
 }
 
-// Returns the address to register. The leader uses leaderAdvertisedAddress if that is set; in all
-// other cases a member uses its own address.
 std::string NamesrvRegistrar::own_address() const {
   const std::string& leader = context_.config.leader_advertised_address;
   return leader.empty() || broker_id() != 0 ? context_.address : leader;
@@ -148,9 +146,8 @@ void NamesrvRegistrar::on_iteration_end() {
       if (namesrv.in_flight && !namesrv.warned) responses.insert(address);
     }
   };
-  // Collect the responses that the callers in waiting_for_changes_ must wait for. A NameServer with
-  // a registration in flight is added twice: it must answer that one before it is sent the changes,
-  // and then answer again.
+  // Count the responses to wait for. A busy NameServer counts twice: once for the registration in
+  // flight, and once for the changes that are sent after it.
   add_those_in_flight();
   send_changes();
   add_those_in_flight();
@@ -193,9 +190,7 @@ std::int32_t NamesrvRegistrar::visible_perm(const protocol::TopicConfig& topic) 
 
 protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   const state::TopicTable& table = context_.storage.state().topics();
-  // A follower sends no topics, because NameServers accept them only from the leader. They also
-  // require a changed data version, which this broker will have if it is elected, because the
-  // version includes the Raft term.
+  // A follower sends no topics, because NameServers accept them only from the leader.
   if (broker_id() != 0) {
     namesrv.unsent.forget();
     return registration({}, {}, false);
@@ -218,8 +213,7 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
               "multi-part registration receives several; it must not enable "
               "deleteTopicWithBrokerRegistration topics={}",
               table.size());
-    // Give each part its own data version. Otherwise the NameServer would ignore the part's updates
-    // to topics that it already has.
+    // Each part needs a new data version, or the NameServer would ignore changes to known topics.
     part.version.counter += ++parts_as_whole_;
     return registration(part.topics, part.version, false);
   }
@@ -247,8 +241,8 @@ protocol::Command NamesrvRegistrar::registration(
   // NameServers prefer the master with the higher state version. Using the Raft term keeps a former
   // leader from taking the route back.
   version.state_version = context_.storage.replica().core().term().v;
-  // Mix the broker's read/write permission into the version. That permission restricts every
-  // topic's, and the NameServer ignores changes to topics while the version stays the same.
+  // Changing the broker's permission changes the registered permission of its topics. The version
+  // must change too, or the NameServer would ignore the update.
   version.timestamp_ms += own_perm() ^ kReadWrite;
   body.topic_configs.data_version = version;
   for (const protocol::TopicConfig* topic : topics) {
@@ -278,9 +272,8 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   Namesrv& namesrv = namesrvs_[address];
   if (namesrv.in_flight || !namesrv.unsent.pending()) return;
   namesrv.in_flight = true;
-  // Remember the brokerId, so that this follower entry can be unregistered if this broker becomes
-  // the leader. Do so before sending, because the registration can succeed even if its response is
-  // lost.
+  // Remember the follower id, to unregister it if this broker is elected. Do not wait for the
+  // response: it can be lost even though the registration succeeded.
   if (broker_id() != 0) namesrv.follower = broker_id();
   protocol::Command request = next_registration(namesrv);
   const Sent sent{*broker_id(), own_address(),
@@ -389,9 +382,8 @@ void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
   done();
 }
 
-// Removes the entry that this broker, now the leader, had as a follower at the NameServer
-// `address`. A failure is harmless, because the entry expires after brokerNotActiveTimeout. The
-// next registration waits for the response, so that it cannot overtake this request.
+// Unregisters this new leader's old follower entry. A failure is harmless, because the entry
+// expires. The next registration waits for the response, so that it cannot overtake this request.
 void NamesrvRegistrar::forget_follower(const std::string& address, std::int64_t number) {
   client_.call(address, unregister_request(context_.address, number), kUnregisterTimeout,
                lifetime_.guard([this, address](const Result<protocol::Command>&) {
@@ -409,9 +401,8 @@ protocol::Command NamesrvRegistrar::unregister_request(const std::string& broker
   return make_request(protocol::RequestCode::kUnregisterBroker, member);
 }
 
-// Registers one topic at the NameServer `address`, or all topics if that fails. A NameServer that
-// has just restarted reports success but ignores the topic. As in RocketMQ, the next periodic
-// registration repairs that.
+// Registers one topic; on failure, falls back to a full registration. A NameServer that has just
+// restarted silently ignores the topic until the next full registration, as in RocketMQ.
 void NamesrvRegistrar::send_topic(const std::string& address, const protocol::TopicConfig& topic) {
   protocol::TopicRouteData route;
   route.queue_datas.push_back({.broker_name = context_.config.broker_name,

@@ -115,8 +115,8 @@ class NamesrvRegistrar final : private LifecycleListener,
   // Returns the brokerId to register: 0 for the leader, Member::number for a follower. Returns
   // nullopt, meaning "do not register", if this broker is not a member or is between the two roles.
   std::optional<std::int64_t> broker_id() const;
-  // Keeps a former leader in the routes as master while its successor registers. Producers fail on
-  // a route without a master, whereas requests to an old master are forwarded.
+  // Delays a former leader's registration as a follower, to give the new leader time to register.
+  // Without the delay, the route would briefly have no master, and sends would fail.
   void step_down();
   // Sends all topics, after the registration in flight if there is one.
   void send_registration(const std::string& address);
@@ -125,7 +125,6 @@ class NamesrvRegistrar final : private LifecycleListener,
                      const Result<protocol::Command>& reply);
   // Handles a lost connection. The NameServer may have restarted, so the broker registers again.
   void on_lost(const std::string& address);
-  // Clears `in_flight`, sends pending changes, and runs the callbacks that await no more responses.
   void on_request_done(const std::string& address);
   void send_changes();
   void wait_for(std::multiset<std::string> addresses, std::move_only_function<void()> done);
@@ -158,9 +157,8 @@ class NamesrvRegistrar final : private LifecycleListener,
   bool all_changed_ = false;
   std::optional<std::int64_t> registered_id_;
   Term registered_term_;
-  // A NameServer without multi-part registration receives a large topic table in several plain
-  // REGISTER_BROKER requests. This count of them is added to the data version, because the
-  // NameServer ignores updates to known topics while the version stays the same.
+  // Counts the parts of the topic table that were sent as plain REGISTER_BROKER requests. Used to
+  // give each part a new data version.
   std::int64_t parts_as_whole_ = 0;
   bool read_only_ = false;
   bool running_ = false;

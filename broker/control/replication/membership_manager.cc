@@ -18,8 +18,7 @@ namespace {
 
 constexpr Logger kLog("group");
 
-// The tolerated difference between the clocks of the leader and of a joining broker. replog::Log
-// applies the same limit to store times that lie in the future.
+// A broker cannot join if its clock differs from the leader's by more than this.
 constexpr std::int64_t kClocksTooFarApartMs = 60000;
 constexpr std::chrono::seconds kTransferWaitMax{3};
 
@@ -102,9 +101,8 @@ Result<void> MembershipManager::check_candidate(const raft_transport::Hello& hel
                   hello.address, hello.membership.members.size()));
 }
 
-// Fails if another member has the address of `member`. Exception: a learner is allowed to share the
-// address of a disconnected member, because a broker that has lost its disk returns at its old
-// address with a new uuid.
+// Fails if another member has the same address. However, a learner can reuse a disconnected
+// member's address. This lets a broker that has lost its disk rejoin with a new uuid.
 Result<void> MembershipManager::check_address(const raft::Membership& membership,
                                               const raft::Member& member) const {
   for (const raft::Member& other : membership.members) {
@@ -256,7 +254,7 @@ void MembershipManager::carry_out(const std::string& request, Result<Plan> plan,
 }
 
 void MembershipManager::refused(const std::string& request, const Error& why) {
-  // kUnavailable asks for a retry and is not a rejection.
+  // Do not log kUnavailable, which only means "try again".
   if (why.code == ErrorCode::kUnavailable || !log_deduplicator_.is_new(request, why.message))
     return;
   kLog.warn("membership change rejected request={} reason=\"{}\"", request, why.message);

@@ -45,8 +45,7 @@ class RaftPeers final : private LifecycleListener {
   void close();
   replog::PeerTransport& transport() { return transport_; }
   const raft_transport::Hello& self() const { return transport_.self(); }
-  // Returns the handshake message of broker `uuid`, if that is this broker or a connected peer. The
-  // peer need not be a member.
+  // Returns the handshake message of this broker or of any connected peer, even a non-member.
   std::optional<raft_transport::Hello> hello_of(const raft::MemberId& uuid) const;
   std::optional<raft_transport::Hello> hello_at(const std::string& address) const;
   // Sends the tiered storage settings to the other members if the settings have changed.
@@ -62,9 +61,8 @@ class RaftPeers final : private LifecycleListener {
   void unwatch(const void* watcher) {
     std::erase_if(watchers_, [&](const auto& entry) { return entry.first == watcher; });
   }
-  // Returns the connected peers that are not members. If the setting setRemovedStoreAside is on, a
-  // peer whose store has belonged to a broker set is omitted for a moment after it connects. It
-  // could be a removed member, which needs time to learn that and to restart with an empty store.
+  // Returns the connected peers that are not members. With setRemovedStoreAside, a peer that might
+  // be a removed member is listed only after a delay. That gives it time to restart empty.
   std::vector<raft_transport::Hello> non_members() const;
   // Returns the handshake messages of members, and of peers that proved they know the Raft secret.
   std::vector<raft_transport::Hello> trusted_hellos() const;

@@ -163,8 +163,8 @@ std::string raft_json(const BrokerContext& context, const RaftPeers& peers) {
   for (const raft::Recovery& recovery : core.membership().recoveries) {
     json["recoveries"].push_back(recovery.id);
   }
-  // For `gantry cluster recover`, list the consumer groups whose offsets the broker does not store.
-  // It cannot correct those offsets after messages are lost, so they need a manual reset.
+  // List the groups whose consumers store their own offsets. Those offsets need a manual reset if
+  // `gantry cluster recover` loses messages.
   if (core.leader().empty())
     json["groupsToReset"] = state::groups_with_own_offsets(context.storage.state());
   for (const raft::Epoch& epoch : core.epochs().all()) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that all members of the broker set hold the same replicated state: the leader lets them
-// compare digests every compareStateInterval. A difference means a bug in Gantry or faulty memory.
-// It is logged, counted and shown; the member continues, because stopping it would not repair the
-// state. Log shard only.
+// Checks that all members hold the same replicated state, by comparing digests every
+// compareStateInterval. A difference means a bug or faulty memory. It is only reported, because
+// stopping the member would not repair it. Log shard only.
 #pragma once
 
 #include <cstdint>

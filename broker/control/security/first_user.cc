@@ -23,8 +23,7 @@ FirstUser::~FirstUser() {
 void FirstUser::on_leading(Term /*term*/) { make_later(); }
 void FirstUser::on_feature_level(std::int32_t /*level*/) { make_later(); }
 
-// Creates the user in a later turn of the event loop. This function is called from callbacks of the
-// state machine and the replica, and neither may be re-entered.
+// Defers creating the user, because doing it now would re-enter the state machine or the replica.
 void FirstUser::make_later() {
   if (user_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { make(); }));

@@ -46,8 +46,8 @@ bool TopicRights::allow_every_topic() const {
     return access::decide(user_.rules, {access::Kind::kTopic, name, actions_}, address_) ==
            access::Decision::kAllowed;
   };
-  // Tests one sample topic per rule, and the empty name for all other topics. The sample for the
-  // prefix "abc" is "abc*": no rule's name contains '*', so no more specific rule can match it.
+  // Test one sample topic name per rule. "abc*" stands for the prefix "abc"; no narrower rule can
+  // match it. The empty name stands for the topics that no rule names.
   return is_allowed({}) && std::ranges::all_of(user_.rules, [&](const access::Rule& rule) {
            const auto& [kind, match, name] = rule.resource;
            return kind != access::Kind::kTopic ||
@@ -83,12 +83,12 @@ bool TopicRights::allow(const protocol::RecordView& record, std::string_view sou
   if (first_topic && deny_by_name(*first_topic)) return false;
   const auto origin = protocol::find_property(record.properties, protocol::property::kRetryTopic);
   if (!origin) return true;
-  // The message was copied from an internal topic such as the timer topic, and has lost its
-  // REAL_TOPIC property. It could belong to any topic, so require the right to all of them.
+  // The message was copied from an internal topic such as the timer topic, and its real topic is
+  // unknown. Require access to all topics.
   if (is_staging_topic(*origin)) return allow_every_topic();
-  // The message is a retry or dead-letter copy from the topic `origin`. A user without access to
-  // `origin` can still read it if one rule allows the topic or group being read, and none denies
-  // `origin`. Only rules with a name or prefix count for this, not rules for all resources.
+  // The message is a retry or dead-letter copy from `origin`. Access to `origin` is enough. So is a
+  // rule that allows the copy's topic or group by name or prefix, unless such a rule denies
+  // `origin`.
   return allow(*origin) ||
          (has_named_rule(source.empty() ? topic : source, true) && !deny_by_name(*origin));
 }

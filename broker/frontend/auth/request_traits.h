@@ -10,11 +10,10 @@ namespace gantry::broker {
 // Which members of a broker set may serve a request.
 enum class Decides : std::uint8_t {
   kAnyMember,
-  // The request changes state or must see every earlier change, as sends, offset commits, locks and
-  // administration do.
+  // For requests that change state or need the latest state, such as sends and locks.
   kLeader,
-  // Followers serve the request only while there is no leader, because their consumer offsets can
-  // be stale or missing, and a consumer that gets no offset skips to the end of its queue.
+  // Followers serve the request only while there is no leader. A follower can lack a consumer's
+  // offset, which would make the consumer skip to the end of its queue.
   kLeaderIfThereIsOne,
 };
 

@@ -21,18 +21,16 @@ inline constexpr std::string_view kFencingToken = "gantryFence";
 // Issues the fencing tokens that a broker attaches to the requests it forwards.
 class FencingTokens {
  public:
-  // `forwarder` identifies this broker, also across restarts. Tokens carry a counter that must
-  // never decrease, even after a restart, so its initial value is derived from the wall clock,
-  // `now_ms`.
+  // `forwarder` identifies this broker across restarts. The wall time `now_ms` seeds the counter in
+  // the tokens, so that a restart does not lower it.
   FencingTokens(std::string forwarder, std::int64_t now_ms);
 
-  // Returns the newer of `known` and the term that the leader of broker set `set` last reported.
-  // For this broker's own set, pass the current Raft term as `known`.
+  // Returns the latest known term of broker set `set`, but at least `known`. For this broker's own
+  // set, pass the current Raft term.
   Term term_of(std::string_view set, Term known) const;
   std::string token(Term term) const;
-  // Increments the counter that this broker puts in its tokens. Call it after giving up on a
-  // forwarded request that might still be in flight. Once the leader has seen the new counter, it
-  // rejects lower ones, so the abandoned request cannot be served after newer requests.
+  // Call this after giving up on a forwarded request. Later tokens get a higher counter. Once the
+  // leader has seen one of them, it rejects the abandoned request.
   void abandon() { ++epoch_; }
   // If `response` rejects a token as outdated, adopts the term and counter that the leader expects
   // and returns true. The request was then not served, and is safe to repeat with a new token.

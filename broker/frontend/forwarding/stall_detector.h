@@ -24,8 +24,7 @@ class StallDetector {
   StallDetector(runtime::Loop& loop, const Clock& clock)
       : clock_(clock), timer_(loop.every(std::chrono::milliseconds(100), [this] { tick(); })) {}
 
-  // Whether the event loop has stalled recently. Reads the clock instead of relying on the periodic
-  // timer alone, because after a stall the loop can read sockets before it runs timers.
+  // Whether the event loop has stalled recently. Works even before timer_ has noticed the stall.
   bool is_after_stall() const {
     const std::int64_t now_us = clock_.steady_us();
     return now_us < until_us_ || now_us - ticked_us_ > kStallUs;

@@ -48,7 +48,7 @@ class Call {
   const Method& method;
   const Caller caller;
   std::string request;
-  // The call's place in the order of arrival, by which waiting calls are retried; 0 until assigned.
+  // Numbers the calls by arrival, so that waiting calls are retried in order. 0 until assigned.
   std::uint64_t number = 0;
   std::int64_t began_us = 0, deadline_us = 0;  // by the monotonic clock
 
@@ -57,24 +57,23 @@ class Call {
   net::ConnectionId via = 0;
   const ConnectionDirectory* connections = nullptr;  // used to look up `via`
   std::int32_t hops = 0;
-  // The fencing token, by which the leader detects a call that its forwarding broker has since
-  // abandoned. Empty unless another broker has forwarded the call to this one.
+  // The fencing token of a forwarded call. It lets the leader reject a call that the forwarding
+  // broker has given up on.
   std::string token;
-  // Returns a call that was forwarded here, and could not be served, to the broker that first
-  // forwarded it. Retrying the call is up to that broker.
+  // Rejects a forwarded call. The broker that first forwarded it decides whether to retry.
   std::function<void(protocol::Command)> reject;
   // The destination broker set and queue. The broker that receives the call from the client chooses
   // them, and forwarding does not change them.
   std::string chosen_set;
   std::int32_t chosen_queue = -1;
 
-  // For an ordered send, its topic and its message group or lite topic; otherwise empty. Calls with
-  // the same non-empty value are served in their order of arrival.
+  // Sends with the same key are served in order of arrival. The key is the topic plus the message
+  // group or lite topic. Empty if order does not matter.
   std::string order;
-  // Whether Leases::watch() has run for this call, to track the messages in its response.
+  // Keeps Leases::watch() from tracking this call twice when its handler runs again.
   bool is_watched = false;
-  // The `text` field of an error response. For a request to change the invisible time it is the
-  // receipt handle, which clients take from the response before they check the status.
+  // The `text` field of an error response. ChangeInvisibleDuration echoes the receipt handle here,
+  // because clients overwrite their handle with this field even on an error.
   std::string text_of_refusals;
   // Receives the response: its status, and its length-prefixed messages.
   std::function<void(Call&, wire::Code, std::string frames)> on_answer;

@@ -3,11 +3,13 @@
 // not say how long they need. The broker that delivered a message renews it while the consumer is
 // alive, whichever broker leads. Messages that never reached a consumer become visible at once.
 //
-// A client silently drops a response that it reads after its deadline. The messages of a response
-// are therefore renewed only briefly, unless there is evidence that the client has them: either it
-// has acked or returned one of them, or, before the deadline, the response arrived and the client
-// made another call. Arrival alone is not enough, because the peer could be a proxy. Log shard
-// only.
+// A client silently drops a response that it reads after its deadline. Renewal therefore stops
+// soon, unless one of these shows that the client has the messages:
+// - The client has acked or returned one of them.
+// - The response arrived and the client made another call, both before the deadline. Arrival
+//   alone is not enough, because the peer could be a proxy.
+//
+// Log shard only.
 #pragma once
 
 #include <memory>
@@ -28,8 +30,8 @@ class Leases {
  public:
   explicit Leases(Service& service);
 
-  // Watches for the response to a ReceiveMessage call. If the response cannot be sent, its messages
-  // become visible again. Otherwise their invisible time is renewed, if the request asks for that.
+  // Tracks the messages that this ReceiveMessage call will return. Renews their invisible time if
+  // the request sets auto_renew. Makes them visible again if the response cannot be sent.
   void watch(Call& call, const wire::ReceiveRequest& request);
   // Records that the client is running. Must be called for each gRPC call that the client makes.
   void note_heard(const Call& call);
@@ -85,8 +87,7 @@ class Leases {
   const std::size_t count_max_;
   memory::PressureLimit pressure_limit_{memory::Holds::kOfConnections};
   std::size_t count_ = 0;
-  // Maps a consumer (group and client) to the receipt handles of its unacked messages, and each
-  // handle to the response that delivered the message.
+  // Consumer (group and client) -> receipt handle of an unacked message -> its Batch.
   StringMap<ByReceipt> consumers_;
   StringMap<std::weak_ptr<Holder>> holders_;  // keyed by Caller::key()
   std::unique_ptr<runtime::Timer> timer_;

@@ -30,8 +30,8 @@ constexpr std::int64_t kFirstCheckMaxMs = 3'600'000;
 // in one remoting frame, whose size is limited.
 constexpr std::size_t kUnpackedBytesMax = 12U << 20;
 
-// Whether `name` is reserved. Such properties are hidden from gRPC consumers and rejected among a
-// producer's user properties, except that producers are allowed to set kLiteQueue.
+// System properties are hidden from gRPC consumers. Producers cannot set them as user properties,
+// except for kLiteQueue.
 bool is_system_property(std::string_view name) {
   using namespace property;
   static const std::unordered_set<std::string_view> kNames = {kKeys,
@@ -195,9 +195,8 @@ std::string md5_of(std::string_view bytes) {
   return text;
 }
 
-// Copies the record's body into `message`, decompressed. If decompression fails, the compressed
-// bytes are sent and labeled GZIP, whatever their format, so that no client takes them for the
-// payload.
+// Copies the record's body into `message`, decompressed. A body that fails to decompress is sent as
+// is. It is always labeled GZIP, so that no client mistakes it for uncompressed data.
 void fill_body(wire::Message& message, const protocol::RecordView& record) {
   wire::SystemProperties& system = *message.mutable_system();
   system.set_encoding(wire::IDENTITY);

@@ -37,9 +37,8 @@ protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
   return response_of(result.error());
 }
 
-// Responds with the result of `answer`. If `answer` needed log records that were not in memory,
-// they are loaded and it is called again. It can run after the request is destroyed, so it must not
-// refer to the request.
+// Responds with the result of `answer`. If it needs records that are not in memory, loads them and
+// calls it again. `answer` must not refer to the request, which can be gone by then.
 inline void answer_from_log(BrokerContext& context, remoting::Exchange& exchange,
                             std::move_only_function<protocol::Command(LogLookup&)> answer,
                             HistoryUse use = HistoryUse::kIfAvailable) {

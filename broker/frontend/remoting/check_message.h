@@ -12,8 +12,8 @@
 
 namespace gantry::broker {
 
-// `half` must have the REAL_TOPIC property. The request's body is the message under that topic, but
-// with the half message's position and offset, by which the producer's reply identifies it.
+// `half` must have the REAL_TOPIC property; the producer sees the message under that topic. The
+// position and offset stay those of `half`, because the producer's reply refers to them.
 protocol::Command check_message(const protocol::RecordView& half, std::int32_t checks,
                                 std::string_view broker_name);
 

@@ -43,7 +43,7 @@ class LeaderForwarder final : private LifecycleListener {
  public:
   using Serve = std::function<void(net::Connection&, const protocol::CommandView& request)>;
 
-  // `serve` handles a request that has waited, as if it had just arrived. `send_consumers_away`
+  // `serve` is called to handle a request that had to wait for a leader. `send_consumers_away`
   // makes long-polling clients reconnect, so that they reach the leader.
   LeaderForwarder(BrokerContext& context, runtime::Shard& shard, const LeaderRoute& route,
                   Serve serve, std::function<void()> send_consumers_away);

@@ -23,9 +23,8 @@ std::vector<protocol::MessageQueue> share_queues(Sharing how,
                                                  const std::vector<std::string>& clients,
                                                  std::string_view client);
 
-// Like share_queues(), but for POP consumers: `client` gets its own queues and the queues of the
-// next `others` clients. If `others` is below 1 or covers all clients, the result has one entry per
-// broker, with queue id -1, which means any queue.
+// Like share_queues(), but `client` also gets the queues of the next `others` clients. If `others`
+// is below 1 or covers all clients, it gets queue id -1 ("any queue") on every broker.
 std::vector<protocol::MessageQueue> share_for_pop(Sharing how,
                                                   const std::vector<protocol::MessageQueue>& queues,
                                                   const std::vector<std::string>& clients,

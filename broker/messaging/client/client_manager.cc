@@ -22,18 +22,16 @@ using protocol::ResponseCode;
 constexpr Logger kLog("clients");
 constexpr std::chrono::milliseconds kExpiryPeriod{10000};
 constexpr std::chrono::milliseconds kReplicatorPeriod{500};
-// A follower tells its consumers to rebalance after kSilentLeaderTicks Raft ticks without a message
-// from the leader. That time plus kSilenceCheckPeriod is half of the shortest election timeout, so
-// they are told before the election even if the check runs late.
+// A follower tells its consumers to rebalance after kSilentLeaderTicks Raft ticks of silence from
+// the leader. Both values are small enough for this to happen before an election starts.
 constexpr std::chrono::milliseconds kSilenceCheckPeriod{100};
 constexpr int kSilentLeaderTicks = 4;
-// A follower that stops hearing from the leader tells its consumers to rebalance at most this
-// often, and not within this time after its own start. Until every consumer has sent it a heartbeat
-// (up to 30 s), its consumer lists are incomplete, and consumers missing from them would give up
-// their queues.
+// The minimum time between rebalances caused by a silent leader, and from startup to the first one.
+// It exceeds the clients' 30 s heartbeat period, so that the follower knows all consumers. An
+// unknown consumer would give up its queues.
 constexpr std::int64_t kWakeIntervalUs = 35'000'000;
-// The cost of processing a heartbeat: each subscription counts 1. A group counts more, because the
-// broker may have to create the group and its retry topic.
+// Heartbeat processing is measured in work units, one per subscription. A group costs more, because
+// the broker might have to create it and its retry topic.
 constexpr std::size_t kWorkPerGroup = 30;
 constexpr std::size_t kWorkPerIteration = 1000;
 
@@ -41,8 +39,7 @@ std::size_t work_of(const protocol::ConsumerData& data) {
   return kWorkPerGroup + data.subscriptions.size();
 }
 
-// If a heartbeat lists a group several times, keeps only the last entry, because processing each
-// entry takes a pass over all of the group's subscriptions.
+// Keeps only each group's last entry in a heartbeat, because every entry is costly to process.
 void drop_repeated_groups(std::vector<protocol::ConsumerData>& consumers) {
   std::map<std::string, std::size_t> left;
   for (const protocol::ConsumerData& data : consumers) ++left[data.group_name];
@@ -65,9 +62,8 @@ std::string too_much(const protocol::HeartbeatData& data) {
                      subscriptions, kHeartbeatSubscriptionsMax);
 }
 
-// Whether a group without offsets should start `topic` at the current end of the log: its consumers
-// want only new messages, and ask the broker where to start. A retry topic is always read from its
-// start.
+// Whether a group without stored offsets should skip the existing messages of `topic`. Pull
+// consumers (kActively) choose their start themselves.
 bool begins_now(const protocol::ConsumerData& data, std::string_view topic) {
   return data.consume_from_where == protocol::ConsumeFromWhere::kLastOffset &&
          data.consume_type != protocol::ConsumeType::kActively &&
@@ -125,10 +121,9 @@ void ClientManager::on_leading(Term /*term*/) {
   for (const auto& [name, group] : consumers_) replicator().note(name, group, Heard::kPart);
 }
 
-// Tells consumers to rebalance when this follower stops hearing from the leader. A consumer that
-// long-polls a dead host notices the failure only when a synchronous request times out, and a
-// rebalance sends such a request. This is done before the election, so that the request's
-// three-second timeout overlaps with the election.
+// Tells consumers to rebalance when this follower stops hearing from the leader. Long polling does
+// not notice a dead leader, but a rebalance does: its request times out after three seconds.
+// Starting now lets those seconds pass during the election.
 void ClientManager::wake_consumers_of_silent_leader() {
   const std::int64_t now_us = context_.clock.steady_us();
   if (consumers_.empty() || now_us < may_wake_us_ ||
@@ -386,8 +381,8 @@ bool ClientManager::update_subscriptions(ConsumerGroup& group, const protocol::C
       continue;
     }
     it->second.last_seen_ms = now_ms;
-    // Keep the subscription with the newest version. Exception: once the consumer that reported it
-    // has left, a different filter expression replaces it, even with an older version.
+    // Normally the newest version wins. But if its consumer has left, accept an older version that
+    // has a different filter expression.
     const bool is_orphaned = !group.channels.contains(it->second.reported_by) &&
                              subscription.sub_string != it->second.data.sub_string;
     if (subscription.sub_version <= it->second.data.sub_version && !is_orphaned) continue;

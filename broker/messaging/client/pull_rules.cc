@@ -30,11 +30,9 @@ std::expected<MessageFilter, PullRefusal> filter_of(const MessagingContext& cont
   return MessageFilter(*std::move(expression));
 }
 
-// Builds the filter from the subscription of the group's online clients, or else from the
-// replicated subscription, which covers clients that have not sent this broker a heartbeat yet. A
-// subscription that might be older than the client's is not used, because it could skip messages
-// that the client wants. A pull by tag is then served unfiltered, and the client filters as usual.
-// RocketMQ instead rejects such a pull until the next heartbeat, for up to 30 s.
+// Builds the filter from the group's subscription, taken from heartbeats or else from the
+// replicated state. An outdated subscription could skip wanted messages. When in doubt, a pull by
+// tag is served unfiltered, and the client filters. RocketMQ rejects such a pull instead.
 std::expected<MessageFilter, PullRefusal> group_filter(const MessagingContext& context,
                                                        const ConsumerGroup* group,
                                                        const PullRequest& pull) {

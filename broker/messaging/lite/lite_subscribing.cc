@@ -43,7 +43,7 @@ std::optional<QueueOffset> begin_at(const MessagingContext& context, std::string
   return std::nullopt;
 }
 
-// The number of existing subscriptions that processing `entry` has to examine or copy.
+// Estimates the cost of processing `entry`, as the number of subscriptions involved.
 std::size_t subscriptions_touched(const MessagingContext& context,
                                   const protocol::LiteSubscription& entry) {
   const state::LiteSubscriptions& known = context.storage.state().lite_subscriptions();
@@ -84,8 +84,8 @@ Verdict check_size(const MessagingContext& context,
 
 }  // namespace
 
-// The changes that one subscription request will make. `losses` lists the clients whose lite topic
-// another client takes over; they are notified once the changes are committed.
+// The changes that one subscription request will make. `losses` lists the clients that lose a lite
+// topic to another client. They are notified after the commit.
 struct LiteSubscribing::Plan {
   std::string_view user;
   struct Loss {
@@ -232,9 +232,8 @@ void LiteSubscribing::plan_adding(const protocol::LiteSubscription& wanted,
   plan.look_again.push_back({wanted.group, wanted.client_id});
 }
 
-// Clients periodically resend their full subscription set, which usually changes nothing. If the
-// group allows only one subscriber per lite topic, resending does not win back a lite topic that
-// another client has taken over.
+// Handles the full list of subscriptions that a client resends periodically. If the group allows
+// only one subscriber per lite topic, skips the lite topics that another client now has.
 void LiteSubscribing::plan_replacing(const protocol::LiteSubscription& wanted,
                                      const protocol::SubscriptionGroupConfig& group, Plan& plan) {
   const state::LiteSubscriptions& known = context_.storage.state().lite_subscriptions();

@@ -28,9 +28,8 @@ std::int64_t QueueLocks::next_stamp(std::int64_t store_time_ms) {
   return last_stamp_ms_;
 }
 
-// Returns a timestamp such that every lock last renewed before it has expired, and can be removed
-// from the replicated state. Recomputes it at most once per lease_ms_, dropping the expired local
-// locks.
+// Returns a cutoff time: locks last renewed before it have expired. At most once per lease_ms_,
+// updates the cutoff and drops the expired locks from groups_.
 std::int64_t QueueLocks::void_before(std::int64_t now_ms) {
   if (now_ms - swept_ms_ <= lease_ms_) return void_before_ms_;
   swept_ms_ = now_ms;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pull consumers keep their offsets in memory. When a queue gives out offsets a second time, after
-// a fork or in a recreated topic, a consumer's stale offset would skip new messages (ADR 0045).
-// Until a group's stored offset has passed the fork, an offset beyond the fork is accepted only if
-// this broker has given it to the consumer. Log shard only.
+// Detects stale consumer offsets (ADR 0045). A queue reuses offsets after a fork, or when its topic
+// is recreated. A consumer that remembers an offset from before then would skip new messages.
+//
+// An offset beyond the fork is therefore accepted only if this broker gave it out. This rule ends
+// once the group's stored offset has passed the fork. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -27,16 +28,13 @@ class StaleOffsets {
   bool admit_commit(const PullRequest& pull) {
     return admit({pull.group, pull.topic, pull.queue_id}, pull.commit_offset, pull.session, false);
   }
-  // Returns false if an offset that is committed outside a pull is stale and must be ignored. A
-  // client can commit and pull on different connections, so an offset that was served to any
-  // session of the group is accepted.
+  // Returns false if the committed offset is stale and must be ignored. Accepts offsets served to
+  // any session of the group, because a client can commit and pull on different connections.
   bool admit_commit(const GroupQueue& queue, QueueOffset offset, SessionId session) {
     return admit(queue, offset, session, true);
   }
-  // Whether this member checks that the group's offsets in this queue do not date from before a
-  // fork. If so, do not suggest that the consumer pull from a follower, which does not know the
-  // offsets served here and would reject them. Stays true after the group's stored offset has
-  // passed the fork, because followers learn of that offset only later.
+  // Whether the group's offsets in this queue are, or were, checked for staleness after a fork. If
+  // so, do not send its consumers to a follower, which could mistake their offsets for stale ones.
   bool is_guarded(const GroupQueue& queue) {
     return has_forks() && (served_.contains(key_of(queue)) || find_guard(queue, 0));
   }
@@ -49,8 +47,8 @@ class StaleOffsets {
     // The broker gave the client this offset in a search by time or an offset reset. The client is
     // allowed to pull from it, whether or not its group has a stored offset.
     kTarget,
-    // The client asked for the queue's end offset. Clients also do that without meaning to consume
-    // from there, so a pull at that offset is accepted only from a group without a stored offset.
+    // The client asked for the queue's end offset, perhaps just for information. It is allowed to
+    // pull from there only if its group has no stored offset.
     kQueueEnd,
   };
   void note_told(SessionId session, std::string_view topic, std::int32_t queue_id,
@@ -73,8 +71,8 @@ class StaleOffsets {
     QueueOffset valid_to{};   // the highest offset that is accepted from this session
     QueueOffset served_to{};  // the highest offset served to any session of the group
     QueueOffset queue_end{};
-    // The group has consumed past the fork, and this session has been served valid offsets. A jump
-    // to another offset is therefore a deliberate seek, and is allowed.
+    // Whether a jump to another offset counts as a deliberate seek. True once the group has passed
+    // the fork and this session has been served valid offsets.
     bool may_seek = false;
   };
 
@@ -95,9 +93,8 @@ class StaleOffsets {
 
   MessagingContext& context_;
   RecreatedTopics recreated_;
-  // The offsets that this broker has given to groups and sessions, which are thus known not to be
-  // stale. Keys are hashes (key_of(), told_key()), to save memory. If an entry is evicted, its
-  // consumer can be sent back to an earlier offset, which repeats messages but loses none.
+  // The offsets that this broker gave out, and thus knows to be valid. Keyed by key_of() or
+  // told_key(). Evicting an entry can cause redelivery, but no loss.
   std::unordered_map<std::uint64_t, Served> served_;
   std::deque<std::uint64_t> oldest_first_;
 };

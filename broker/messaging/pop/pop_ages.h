@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tracks which messages are still unacknowledged a day after they were first popped. The log does
-// not record that first time, so a new leader starts counting when it first serves a pop from the
-// queue. Leader only, log shard only.
+// Finds messages that are still unacknowledged a day after their first pop. That time is not
+// replicated, so a new leader starts counting anew. Leader only, log shard only.
 #pragma once
 
 #include <chrono>
@@ -22,8 +21,8 @@ class PopAges {
   // where moving an old message to a retry topic would break the order.
   void forget(const state::QueueKey& of) { marks_.erase(of); }
   void clear() { marks_.clear(); }
-  // Ages are tracked for one batch per queue: the messages popped before a recorded time. For each
-  // queue whose batch is fully acknowledged, starts a new one with all messages popped by `now_us`.
+  // Each queue times one batch of popped messages. If that batch is fully acknowledged, this starts
+  // timing the next one: all messages popped so far.
   void follow(const state::PopTable& windows, std::int64_t now_us);
 
   // Unacknowledged messages below the returned offset were first popped at least kAgeMax ago.

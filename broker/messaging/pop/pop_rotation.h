@@ -10,14 +10,13 @@ namespace gantry::broker {
 struct PopRotation {
   std::uint32_t next = 0;  // the index of the queue at which the next pop begins
   std::uint8_t pops = 0;   // Counts the group's pops, modulo 100.
-  // Whether new messages are read before redeliveries, which normally go first. Set for one cycle
-  // through the queues after redeliveries have filled a response, so that new messages do not
-  // starve.
+  // Whether new messages go before redeliveries. Set for one cycle through the queues after
+  // redeliveries have crowded out new messages.
   bool prefers_new = false;
   bool has_displaced_new = false;
   std::uint8_t turns_until_read_ahead = 0;
 
-  // Whether the current pop belongs to an evenly spaced sample of `percent` out of every 100 pops.
+  // Returns true for `percent` out of every 100 pops, evenly spaced.
   bool is_among(std::uint32_t percent) const { return pops * percent % 100 < percent; }
   void count_pop() { pops = static_cast<std::uint8_t>((pops + 1) % 100); }
   void move_past(std::size_t served, bool displaced_new) {

@@ -33,8 +33,8 @@ class StaleLeaseMover final : public RetentionHold {
   std::string_view needs() const override { return "unacknowledged POP messages"; }
   std::optional<LogPosition> needed_before(LogPosition limit) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
-  // Moves the topic's popped, unacknowledged messages below start.offsets to retry topics, so that
-  // they survive when that range expires. `done` receives whether all were moved.
+  // Saves the popped, unacknowledged messages below start.offsets from expiry, by moving them to
+  // retry topics. `done` gets true if all were moved.
   void move_before(const std::string& topic, const state::TopicStart& start,
                    std::move_only_function<void(bool)> done);
 
@@ -52,14 +52,14 @@ class StaleLeaseMover final : public RetentionHold {
     std::set<std::string> stuck_groups;
   };
   using WhenMoved = std::move_only_function<void(Round)>;
-  // Calls visit(StaleLease) for each popped, unacknowledged message stored before `limit`, until
-  // `visit` returns false. Unless `span` is kAnySpan, also visits those first popped over a day
-  // ago, or more than `span` offsets behind the queue's newest popped message.
+  // Visits popped, unacknowledged messages until `visit` returns false. A message qualifies if:
+  // - it is stored before `limit`, or
+  // - it is over `span` offsets behind the newest popped message, or
+  // - it was first popped over a day ago (not checked with kAnySpan).
   template <class Visit>
   void visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
                  Visit&& visit) const;
-  // Adds a batch of the messages that visit_old() finds to round.left. Returns false if round.left
-  // is still empty.
+  // Fills round.left with a batch of messages from visit_old(). Returns false if it stays empty.
   bool find_old(LogPosition limit, std::int64_t span, Round& round) const;
   bool find_before(const std::string& topic, const state::TopicStart& start, Round& round) const;
   void move_all(std::function<bool(Round&)> find, Round round,

@@ -18,17 +18,15 @@ using protocol::ResponseCode;
 constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kBackpressurePeriod{5};
 constexpr std::size_t kSmallPullResponseBytes = 64 << 10;
-// A pull that is more than this many messages behind its queue's end goes to backlog_, which serves
-// such pulls in short time slices so that their large responses do not delay other requests.
+// Pulls that lag by more than this many messages are queued in backlog_. They are served in short
+// time slices, so that they do not delay other requests.
 constexpr std::int64_t kBacklogMessages = 256;
-// A pull whose read quota is used up times out no sooner than this, even without long polling.
+// The minimum timeout of a pull that waits for read quota, even without long polling.
 constexpr std::int64_t kQuotaWaitMinMs = 1000;
-// A pull fails after this many consecutive disk reads that do not advance its offset. On a failing
-// disk, they take about three seconds.
+// A pull fails after this many disk reads in a row without progress (about 3 s on a failing disk).
 constexpr int kFutileFetchesMax = 30;
-// A pull fails after this many consecutive downloads from the bucket that do not advance its
-// offset. The limit is high, because finding one message of a lite topic can require reading 64
-// segments.
+// A pull fails after this many downloads from the bucket in a row without progress. The limit is
+// high, because finding one message of a lite topic can take 64 segments.
 constexpr int kFutileDownloadsMax = 300;
 
 ResponseCode response_code(PullStatus status, QueueOffset requested) {
@@ -110,8 +108,8 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
                 .done = std::move(done),
                 .congested = std::move(congested),
                 .arrived_us = context_.clock.steady_us()};
-  // If this session already has pulls waiting in backlog_, queue behind them. They run only while
-  // the connection is not congested, so responses to pulls that overtook them could starve them.
+  // Do not overtake this session's pulls in backlog_. Newer pulls could keep the connection
+  // congested, and then the waiting ones would never run.
   if (backlog_.has(pull.request.session) || has_backlog(pull.request)) {
     backlog_.add(std::move(pull));
   } else {
@@ -307,11 +305,10 @@ void PullService::on_session_ended(SessionId session) {
                 [&](const HeldPull& pull) { return pull.request.session == session; });
 }
 
-// Returns the brokerId to suggest to a consumer whose next messages are no longer in memory. The
-// leader suggests the live follower with the longest log, or itself (0) if there is none. A
-// follower suggests itself, unless it is draining: then it suggests the leader, because clients
-// would keep dialing the follower after it has stopped. The group's whichBrokerWhenConsumeSlowly is
-// ignored, because it might not be the id of any member.
+// Returns the brokerId from which a consumer should read messages that are no longer in memory.
+// - The leader suggests the live follower with the longest log, or itself if there is none.
+// - A follower suggests itself, or the leader while the follower drains.
+// whichBrokerWhenConsumeSlowly is ignored, because it might not name a member.
 std::int64_t PullService::reader_of_old_messages(const replog::RaftStatus& status) {
   const auto number_of = [&](const raft::MemberId& id) -> std::int64_t {
     const raft::Member* member = status.membership().find(id);

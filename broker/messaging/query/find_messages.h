@@ -32,9 +32,8 @@ Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
 void find_at(MessagingContext& context, LogPosition position,
              std::move_only_function<void(const FoundMessages&)> done);
 
-// Reads the records at `positions`, which the caller has found in the local log, and then searches
-// the bucket for older messages that match `query`. `done` gets those for which `wanted` returns
-// true, in that order, as many as fit into a response.
+// Reads the local records at `positions`, then searches the bucket for older matches of `query`.
+// `done` gets the records that `wanted` accepts, as many as fit into a response.
 void read_matches(MessagingContext& context, tier::MessageQuery query,
                   std::vector<LogPosition> positions,
                   std::function<bool(const protocol::RecordView&)> wanted,

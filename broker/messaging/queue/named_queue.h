@@ -24,8 +24,8 @@ struct NamedQueue {
   // All lite topics and light message queues share one placeholder configuration.
   const protocol::TopicConfig& config;
 
-  // Whether the queue has no consume queue, and is instead a linked list of records in the log.
-  // Each such record belongs to an ordinary topic, whose retention applies to it.
+  // Whether the queue is stored as a linked list of log records instead of a consume queue. Each
+  // record also belongs to an ordinary topic, and follows that topic's retention.
   bool is_linked() const { return kind == QueueKind::kLiteTopic || kind == QueueKind::kLightQueue; }
   // The count includes read-only and write-only queues.
   std::int32_t queue_count() const {

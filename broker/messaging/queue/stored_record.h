@@ -9,7 +9,7 @@
 
 namespace gantry::broker {
 
-// Calls look_up() with a LogLookup that reads both local and offloaded messages.
+// Runs `pass` with access to local and offloaded messages. Reruns it after loading missing data.
 inline void look_up_messages(MessagingContext& context,
                              std::move_only_function<void(LogLookup&)> pass,
                              HistoryUse use = HistoryUse::kRequired) {
@@ -27,9 +27,8 @@ inline bool is_of_deleted_topic(const MessagingContext& context,
          record.position < topics.retained_from(record.topic);
 }
 
-// Whether a record counts as deleted although it is still stored, because it has expired or its
-// topic was purged. Deleting its topic has that effect only if has_topic_retention(); otherwise the
-// record can still be looked up, as in Apache RocketMQ.
+// Whether a stored record must be hidden, because it has expired or its topic was purged. Records
+// of a deleted topic stay visible, as in Apache RocketMQ, unless has_topic_retention().
 inline bool is_expired(const MessagingContext& context, const protocol::RecordView& record) {
   const state::TopicTable& topics = context.storage.state().topics();
   if (const state::TopicStart* const start = topics.start(record.topic)) {
@@ -46,8 +45,7 @@ inline bool is_expired(const MessagingContext& context, const protocol::RecordVi
 inline bool is_in_its_queue(MessagingContext& context, const protocol::RecordView& record,
                             LogPosition position) {
   if (is_expired(context, record)) return false;
-  // A record from the bucket cannot be an imitation inside another message's body, because segments
-  // are read by whole message. So it need not be checked against the consume queue.
+  // The bucket returns only whole messages, so this cannot be a fake record inside a message body.
   if (position < context.storage.log().begin()) {
     return context.storage.state().tier().segment_at(position) != nullptr;
   }

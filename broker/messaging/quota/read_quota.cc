@@ -23,8 +23,8 @@ std::int32_t lowered_to(double balance, std::int32_t most) {
   return static_cast<std::int32_t>(std::clamp(balance, 1.0, static_cast<double>(most)));
 }
 
-// Returns two keys into places_, which remembers the order in which throttled consumers are served.
-// The group's consumers of the queue share the first key; the second is this consumer's own.
+// Returns the keys under which places_ stores a throttled consumer's turn: {the key shared by the
+// group's consumers of this queue, the consumer's own key}.
 std::pair<std::uint64_t, std::uint64_t> place_keys(const ReadQuota::Line& line,
                                                    ReadQuota::Reader reader) {
   const std::uint64_t of_queue = hashed_key(line.account->number(), line.is_cold, reader.queue);
@@ -66,8 +66,7 @@ void ReadQuota::limit_by(const std::shared_ptr<QuotaAccount>& payer, const Quota
       payer->progress(is_cold) = {next_place_, true};
     }
   }
-  // A request that would have to wait for tokens reads one message, only to learn whether the queue
-  // has anything to deliver.
+  // A throttled request reads just one message, to learn whether there is anything to wait for.
   if (allowance.line) allowance.messages = 1;
 }
 
@@ -127,9 +126,8 @@ memory::Pool::Claim ReadQuota::claim(const Line& line, std::size_t bytes) {
   return claim;
 }
 
-// Returns the reader's sequence number among the consumers waiting for tokens; the lowest is served
-// first. A new consumer inherits the number stored for its queue, so that a reconnect or rebalance
-// does not restart the wait.
+// Returns a throttled consumer's ticket number; the lowest is served first. A new consumer inherits
+// its queue's number, so that a reconnect or rebalance does not restart the wait.
 std::uint64_t ReadQuota::place_of(const Line& line, Reader reader) {
   const auto [of_queue, own] = place_keys(line, reader);
   return places_.use(own, places_.use(of_queue, next_place_++));
@@ -151,9 +149,9 @@ void ReadQuota::wait(const Line& line, Waiter waiter) {
   }
 }
 
-// Resumes the first waiting request if the quota has tokens. A consumer whose requests always time
-// out just before its turn would starve. So after each request served with tokens, one consumer
-// that has missed its turn is allowed to read even if no tokens are left.
+// Resumes the first waiting request if the quota has tokens. A consumer can miss its turn because
+// its request has timed out. To keep it from starving, each regular turn also lets one such
+// consumer read without tokens.
 bool ReadQuota::serve_next(const Line& line) {
   const auto found = lines_.find(line);
   if (found == lines_.end()) return false;
@@ -174,8 +172,7 @@ bool ReadQuota::serve_next(const Line& line) {
   return true;
 }
 
-// Iterates over a copy of the keys, because resuming a request can change lines_: the request might
-// start to wait for another quota, or end its session and so remove other waiting requests.
+// Iterates over a copy of the keys, because resuming a request can add or remove entries of lines_.
 void ReadQuota::serve_lines() {
   std::vector<Line> lines;
   for (const auto& entry : lines_) lines.push_back(entry.first);

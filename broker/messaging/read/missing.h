@@ -23,9 +23,8 @@ struct MissingEntries {
 using Missing =
     std::variant<replog::Log::Missing, replog::RunsToFetch, MissingEntries, tier::Piece>;
 
-// Loads `missing` on another thread, then posts `fetched` to the shard unless the log has been
-// closed. `fetched` gets an error only if a download from the bucket fails; after a read from the
-// local disk, it always gets success.
+// Loads `missing` on another thread, then runs `fetched` on the shard, unless the log has closed.
+// Only bucket errors are passed to `fetched`; disk errors are not.
 void fetch_missing(MessagingContext& context, Missing missing,
                    std::move_only_function<void(const Result<void>&)> fetched);
 

@@ -33,8 +33,8 @@ namespace gantry::broker {
 class Retention final : private LifecycleListener {
  public:
   struct Holds {
-    // The components whose undelivered messages, such as timers, must stay in the local log,
-    // because such messages are never offloaded to the bucket.
+    // The components with undelivered messages, such as timers. These messages are never offloaded,
+    // so they must stay in the local log.
     std::vector<RetentionHold*> waiting;
     RetentionHold* timers = nullptr;  // Points to the element of `waiting` that holds the timers.
     // The components that track unacknowledged POP messages. They are ignored with tiered storage,
@@ -62,7 +62,7 @@ class Retention final : private LifecycleListener {
   void on_leading(Term /*term*/) override { run(false); }
   // One search for files to delete, from begin_round() to end_round().
   struct Round {
-    // Files older than this are deleted. It is fileReservedTime, or tierLocalTime if is_early.
+    // The age at which files are deleted: tierLocalTime if is_early, else fileReservedTime.
     std::int64_t reserved_ms = 0;
     Reach reach = Reach::kNothing;
     // If set, the round deletes offloaded files without waiting for fileReservedTime.
@@ -81,17 +81,17 @@ class Retention final : private LifecycleListener {
   void refuse_messages_if_full(double used_percent);
   // Whether the log file that begins at `file` is full, and the next file has committed records.
   bool complete(LogPosition file) const;
-  // Returns the start of the oldest log file that might not have expired. Reads only each file's
-  // first message: if that message has expired, so have all earlier files.
+  // Returns the start of the newest log file whose first message has expired, or else the log's
+  // start. All files before it have expired completely.
   LogPosition first_not_followed_by_old(LogLookup& lookup, const Round& round) const;
   void check_last_message(LogPosition file, const Round& round);
   std::optional<std::int64_t> scan_last_message_ms(LogPosition file) const;
   void finish(LogPosition keep, const Round& round);
-  // Asks the components in holds(), starting at index `first`, to relocate the records that they
-  // still need below the position `keep`. Then trims the log, at most up to `keep`.
+  // Relocates the records below `keep` that are still needed, then trims the log. `first` is the
+  // index in holds() at which to continue.
   void relocate_holds(std::size_t first, LogPosition keep, const Round& round);
-  // Returns how far the log can be trimmed, at most to `keep`, without deleting pending messages or
-  // the deduplication window. If a full disk forces the deletion (Reach::kOldest), returns `keep`.
+  // Lowers the trim position `keep` to spare pending messages and the deduplication window. Spares
+  // nothing if the disk is full (Reach::kOldest).
   LogPosition spare_needed(LogPosition keep, const Round& round) const;
   void trim(LogPosition keep);
 
@@ -112,7 +112,7 @@ class Retention final : private LifecycleListener {
   LogPosition trimmed_to_;  // the last trim that this process proposed and committed
   // Set while a search for files to delete, or the resulting trim, is in progress.
   bool running_ = false;
-  // Set if run(at_any_hour=true) was called while running_ was set. end_round() repeats that call.
+  // run(true) was called during another run, and will be repeated when that run ends.
   bool asked_ = false;
   std::optional<LastMessage> last_message_;
   std::unique_ptr<runtime::Timer> timer_, repeat_timer_;

@@ -22,9 +22,8 @@ constexpr int kDeliveriesPerRun = 512;
 constexpr milliseconds kRetryAfter{200};
 constexpr std::size_t kRelocationsAtOnce = 64;
 
-// Converts a delayed message's properties into those of a timer with TIMER_OUT_MS = `out_ms`,
-// replacing any delivery time or recall key that they already contain. If the result exceeds the
-// size limit for properties, drops the region, cluster and trace properties.
+// Converts a delayed message's properties into those of a timer. Drops nonessential properties if
+// the result would be too large.
 std::string as_timer(std::string_view stored, std::int64_t out_ms) {
   namespace property = protocol::property;
   auto properties = protocol::Properties::parse(stored);
@@ -55,10 +54,9 @@ Scheduler::Source::Next DelayLevel::begin() {
   return kAtOnce;
 }
 
-// Rewinds the next offset to deliver if it lies past the end of this delay level's queue. That
-// happens if the log has lost its newest records, or if an earlier release imported a bad offset
-// from Apache RocketMQ. A bad import has blocked all deliveries since, so after an import this
-// rewinds to the first message stored after it; otherwise, to the end of the queue.
+// Rewinds next_ if it is past the end of the queue, as after data loss. The usual target is the
+// queue's end. In a store imported from Apache RocketMQ, it is the first message after the import:
+// earlier releases could import a bad offset, which blocked all deliveries.
 void DelayLevel::correct_offset_beyond_end() {
   index::ConsumeQueue* const waiting = queue();
   const QueueOffset end = waiting == nullptr ? QueueOffset(0) : waiting->max();
@@ -89,8 +87,8 @@ void DelayLevel::propose_correction() {
       }));
 }
 
-// Applying a delivered message's record advances the level's replicated offset. Skipping a message
-// writes no record, so the new offset must be proposed separately.
+// Replicates next_ after messages were skipped. Deliveries do not need this, because their records
+// carry the offset.
 void DelayLevel::save_progress() {
   if (!std::exchange(has_skipped_, false)) return;
   // A failure is harmless: the next delivery also saves the offset, and if the leader changes
@@ -105,7 +103,7 @@ void DelayLevel::on_message(const protocol::RecordView& record, std::int64_t del
   wake(due_in({record.position, record.store_timestamp_ms, deliver_ms}));
 }
 
-// The delay is min(the level's delay when the message was stored, its delay now).
+// If the level's delay was reconfigured after the message was stored, the shorter delay applies.
 milliseconds DelayLevel::due_in(const Stored& message) const {
   const std::int64_t delay_ms = std::min(message.deliver_ms - message.store_ms,
                                          context_.storage.delay_levels().delay_ms(level_));

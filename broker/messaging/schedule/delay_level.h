@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Delivers the due messages of one delay level, in queue order. The delivered record names its
-// source level and offset, so applying it also advances the level. Before retention deletes a log
-// file, the pending messages in it become timers. Leader only, log shard only.
+// Delivers the due messages of one delay level, in queue order. Each delivered record also carries
+// the level's progress. Before a log file is deleted, its pending messages become timers. Leader
+// only, log shard only.
 #pragma once
 
 #include <cstdint>
@@ -42,8 +42,7 @@ class DelayLevel final : private Scheduler::Source {
 
   Next begin() override;
   Next run() override;
-  // Makes run() stop delivering; `next` says when to run again. A function that returns nullopt
-  // instead of a Wait lets run() go on to the next message.
+  // Tells run() to pause until `next`. Helpers return nullopt instead to let it continue.
   struct Wait {
     Next next;
   };
@@ -66,8 +65,8 @@ class DelayLevel final : private Scheduler::Source {
   const std::int32_t level_;
   QueueOffset next_;
   bool fetching_ = false;
-  // The replicated offset of the next message to deliver can lie beyond the end of the queue, as
-  // after data loss. Delivery then pauses until a corrected offset is committed (kNone).
+  // The progress of correcting a delivery offset that is past the queue's end, as after data loss.
+  // Messages are delivered only in state kNone.
   enum class Correction : std::uint8_t { kNone, kNeeded, kProposed } correction_{};
   // `next_` has moved past undeliverable messages, and its new value has yet to be replicated.
   bool has_skipped_ = false;

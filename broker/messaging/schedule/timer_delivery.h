@@ -72,10 +72,9 @@ class TimerDelivery final : private LifecycleListener,
 
   bool delivers() const { return active(); }
   bool waits(const storage::TimerEntry& timer) const;
-  // Returns pending timers at positions below `limit`, in log order. Scans the timer topic's
-  // consume queue from `from`, and stops after `entries_max` entries, or once the timers found
-  // reach `max` in number or kLookupBytesMax in size. Advances `from` to the first timer returned,
-  // or to the end of the scan if there is none.
+  // Returns up to `max` pending timers stored below `limit`, in log order. Scans at most
+  // `entries_max` entries of the timer topic, and stops after kLookupBytesMax of timers. The scan
+  // starts at `from`, which is advanced past leading entries that are not pending.
   Result<std::vector<StoredTimer>> next_stored(QueueOffset& from, LogPosition limit,
                                                std::size_t max, std::int64_t entries_max) const;
 
@@ -84,17 +83,15 @@ class TimerDelivery final : private LifecycleListener,
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
 
  private:
-  // On a broker without replicas, rewrites the pending timers after all delivered ones, so that
-  // Apache RocketMQ would deliver none twice if it took over the store. Timer delivery has already
-  // stopped when this runs.
+  // Prepares a standalone broker's store for a switch back to Apache RocketMQ. Relocates the
+  // pending timers behind all delivered ones, so that RocketMQ delivers none twice.
   void on_stopping() override;
   Next begin() override;
   Next run() override;
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_committed(LogPosition position) override;
 
-  // The helpers of run() below return nullopt to go on to the next timer, or a Wait to make run()
-  // return `next`.
+  // Tells run() to pause until `next`. Helpers return nullopt instead to let it continue.
   struct Wait {
     Next next;
   };
@@ -119,8 +116,8 @@ class TimerDelivery final : private LifecycleListener,
   MessagingContext& context_;
   MessageAppender& appender_;
   TimerWindow window_;
-  // `newest_` is the last delivered timer. Pending timers below `moved_below_` have been rewritten
-  // at the end of the log. Both include the effect of uncommitted records.
+  // The last delivered timer, and the position below which pending timers have been relocated. Both
+  // advance before the commit.
   state::TimerKey newest_;
   LogPosition moved_below_;
   replog::CommitQueue<std::int64_t> uncommitted_;  // TIMER_OUT_MS of the timers in flight

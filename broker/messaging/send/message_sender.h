@@ -94,8 +94,8 @@ class MessageSender {
                                                 const Target* batch_target,
                                                 const protocol::BatchItem& message,
                                                 const std::optional<MessageDigest>& digest);
-  // Decides whether the message is immediate, delayed, a timer, a half message or a dead letter,
-  // and updates `placement` to match. The caller presets `placement` to an immediate delivery.
+  // Decides how the message is delivered (see Delivery), and updates `placement`. Pass in a
+  // placement for immediate delivery.
   Verdict classify(const SendRequest& send, const protocol::TopicConfig& topic,
                    const ClientProperties& properties, Placement& placement);
   // Changes the target of a delayed, timer or half message to the system topic in which it waits.
@@ -107,7 +107,7 @@ class MessageSender {
   Sent sent_before(const protocol::RecordView& original);
   // Whether a message sent to %RETRY%group must be dead-lettered. If so, sets dlq_topic_.
   std::expected<bool, Refusal> is_dead(const SendRequest& send);
-  // Checks that a new transaction may begin.
+  // Fails if transactions are not enabled, or if too many are open.
   Verdict admit_half() const;
   // Returns the message's TIMER_OUT_MS (one second before it is due), or 0 to deliver it at once.
   std::expected<std::int64_t, Refusal> timer_out_ms(const TimerProperties& timer) const;

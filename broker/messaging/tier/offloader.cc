@@ -109,8 +109,7 @@ bool Offloader::try_job(Job job, const std::function<bool()>& start) {
   return false;
 }
 
-// Uploading log files normally has priority over rewriting segments to drop their deleted messages.
-// After the bucket has filled up, rewriting goes first, because it frees the space for uploads.
+// Uploads normally go before garbage collection. A full bucket reverses the order, to make room.
 bool Offloader::start_job() {
   if (try_job(kCatalog, [this] { return update_catalog(); })) return true;
   if (!catalog().is_enabled() || !with_.prefix.may_write()) return false;

@@ -16,9 +16,8 @@ std::string reserve_folder(const std::string& lineage) { return lineage + "/rese
 
 }  // namespace
 
-// Whether it is safe to delete the bucket data that this broker set took over from another set, as
-// in a restore. The time tierDeleteAfter must have passed since then, and this set must have its
-// own recovery point, unless recovery points are disabled.
+// Whether bucket data taken over from another broker set, as in a restore, can be deleted. Requires
+// that tierDeleteAfter has passed, and that this set has its own recovery point (if enabled).
 bool Offloader::may_delete_inherited(const state::TierSettings& settings) const {
   const auto& since_ms = with_.prefix.rights().inherited_since_ms;
   return since_ms && with_.recovery.is_established() &&
@@ -47,10 +46,11 @@ bool Offloader::erase_former_points(const state::TierSettings& settings) {
   return true;
 }
 
-// Deletes segments that have been unused for the time tierDeleteAfter. The delay allows for reads
-// in flight, lagging followers and late writes of a former leader. A segment is also kept while a
-// recovery point refers to it, unless the bucket is full: then no newer recovery point could be
-// written to replace that one, and the space would never be freed.
+// Deletes segments that have been unused for tierDeleteAfter. The delay allows for reads in flight,
+// lagging followers and a former leader's late writes.
+//
+// Segments that a recovery point needs are deleted only if the bucket is full. Keeping them would
+// then leave no room to ever replace that recovery point.
 bool Offloader::delete_garbage(const state::TierSettings& settings) {
   const std::int64_t freed_before_ms =
       context_.storage.store_time().passed_ms() - 1000 * settings.delete_after_s;
@@ -75,9 +75,8 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
           if (!owns && !garbage.upload.starts_with(own + '/')) continue;
           GANTRY_TRY(bucket_.remove_folder(garbage.upload + '/'));
           deleted.push_back(garbage.upload);
-          // If a recovery point refers to the segment, write a marker that the deletion was
-          // intended. Otherwise a restore would report the segment as missing. Deletions go on even
-          // if the marker cannot be written.
+          // If a recovery point refers to the segment, mark the deletion as intended, so that a
+          // restore does not report it as missing. After one failure, stop writing markers.
           if (garbage.freed_at > marks_from && !tier::mark_erased(bucket_, own, garbage)) {
             marks_from = LogPosition(INT64_MAX);
           }
@@ -85,8 +84,8 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
         return deleted;
       },
       [this, first_freed_at = due.front().freed_at](std::vector<std::string> deleted) {
-        // Segments are rewritten to drop deleted messages. If the old copy of such a segment was
-        // just deleted, there is free space again, so retry the rewrites that did not fit.
+        // Deleting the old copy of a rewritten segment frees space. Retry the rewrites that did not
+        // fit into the bucket.
         if (first_freed_at <= last_replaced_at_)
           next_reclaim_us_ = failures_[kCollect].retry_us = 0;
         commit({Change::Kind::kForget, std::move(deleted)});
@@ -94,9 +93,8 @@ bool Offloader::delete_garbage(const state::TierSettings& settings) {
   return true;
 }
 
-// Reserves space in the bucket by writing objects of zeros, up to a quarter of the size of all
-// segments. They are deleted when the bucket is full, because shrinking a segment needs room for
-// its new copy before the old copy can go.
+// Reserves bucket space by writing filler objects, which are deleted when the bucket is full.
+// Garbage collection needs that space: it writes a segment's new copy before deleting the old one.
 bool Offloader::fill_reserve() {
   const std::int64_t file_bytes = context_.storage.log().file_bytes();
   const std::int64_t piece_bytes = std::min<std::int64_t>(4 << 20, file_bytes);

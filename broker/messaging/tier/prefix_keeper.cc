@@ -13,9 +13,8 @@ constexpr std::int64_t kHeartbeatSecondsMax = 30, kHeartbeatRetryUs = 5'000'000;
 
 }  // namespace
 
-// A raft::Recovery that removed no members (`given_up` is empty) records a restore from a backup.
-// The original broker set might still be running, so its data in the bucket is claimed only if
-// `takes_over` is set.
+// Describes which bucket data this broker set owns. After a restore from a backup, the original set
+// might still be running. Its data is therefore claimed only if `takes_over` is set.
 tier::Claim claim_of(storage::StoreView& storage, bool takes_over) {
   const state::TierTable& catalog = storage.state().tier();
   tier::Claim claim{{catalog.id()}, !catalog.segments().empty()};
@@ -39,8 +38,8 @@ void PrefixKeeper::begin_term(std::stop_token term_end) {
   next_us_ = 0;
 }
 
-// The time between heartbeats to the bucket. It is shorter than tierDeleteAfter, so that another
-// broker set that uses the same key prefix is noticed before this set deletes any object there.
+// The time between heartbeats to the bucket. They reveal another broker set that uses the same
+// prefix. That must happen before anything is deleted, so the period is below tierDeleteAfter.
 std::int64_t PrefixKeeper::period_ms() const {
   const config::BrokerConfig& c = context_.config;
   std::int64_t seconds = std::min(kHeartbeatSecondsMax, c.tier_delete_after_s / 4);

@@ -13,8 +13,8 @@ constexpr std::int64_t kPruneOnlySeconds = 600;
 // The most log files that are open at once for writing a recovery point. The number is small,
 // because deleting a file does not free its disk space while the file is open.
 constexpr std::size_t kFilesPerPoint = 3;
-// If more than kFilesPerPoint log files would have to be copied into a recovery point, wait up to
-// this long first. Files that the Offloader uploads meanwhile need not be copied in full.
+// How long to postpone a recovery point that needs more than kFilesPerPoint log files. Files that
+// are offloaded meanwhile need not be copied in full.
 constexpr std::int64_t kBacklogWaitUs = 20'000'000;
 constexpr std::int64_t kOverdueIntervals = 5, kOverdueSecondsMin = 20;
 
@@ -67,9 +67,8 @@ LogPosition RecoverySchedule::dedup_begin() const {
   return oldest == nullptr ? context_.storage.log().committed() : oldest->position;
 }
 
-// Returns the range of the log that the next recovery point covers. Below kRelocationLevel this
-// includes local files that are already offloaded, because older releases expect a recovery point
-// to hold the whole local log.
+// Returns the log range for the next recovery point. Before feature level kRelocationLevel, this is
+// the whole local log, as older releases expect.
 RecoverySchedule::Writer::Range RecoverySchedule::range() {
   const state::StateMachine& state = context_.storage.state();
   const replog::Log& log = context_.storage.log();
@@ -118,10 +117,9 @@ void RecoverySchedule::advance() {
   if (context_.storage.state().applied() > wanted.end) return;
   const std::vector<LogPosition> files = writer_->files_to_read(wanted);
   if (files.size() <= kFilesPerPoint) return write(source_of(wanted, files));
-  // Too many log files remain to open at once, so copy just one into the recovery point now.
-  // Offloaded files go first; only their records that are still needed, such as pending timers, are
-  // copied. The other files must be copied in full. They go newest first, because the Offloader
-  // might upload the oldest meanwhile, which saves copying those.
+  // There are too many log files to open at once, so copy just one now. Start with offloaded files,
+  // from which only pending records are extracted. Copy the rest newest first, because the oldest
+  // might be offloaded meanwhile.
   const bool extracts = files.front() < wanted.begin;
   if (!extracts && context_.clock.steady_us() - due_since_us_.value_or(0) < kBacklogWaitUs) return;
   const std::size_t next = extracts ? 0 : files.size() - 2;

@@ -36,7 +36,7 @@ class StagedUpload {
   bucket::Bucket& bucket_;
   // The local folder of restored segments, or null if the store has none.
   std::unique_ptr<bucket::Bucket> staged_;
-  // The names of the segments left to upload. If it is empty, step() lists the folder again.
+  // The segments left to upload. When none remain, step() lists the local folder again.
   Uploads uploads_;
   bool is_done_ = true;
   std::string error_;

@@ -21,8 +21,8 @@ constexpr Logger kLog("transaction");
 
 constexpr const char* kNotFound = "Find prepared transaction message failed";
 
-// Whether the request's message id clearly belongs to a message other than `half`. RocketMQ ignores
-// the id, so clients may send an offset message id or a placeholder instead of the unique key.
+// Whether the request's message id clearly belongs to a message other than `half`. The check is
+// lenient, because some clients send an offset message id or a placeholder, which RocketMQ accepts.
 bool names_another_message(const EndRequest& request, const protocol::RecordView& half) {
   const std::string_view id = request.message_id;
   const auto own =
@@ -80,9 +80,8 @@ Verdict EndRequests::check(const EndRequest& request, const protocol::RecordView
                   "the message is for a topic to which this user may not send");
   }
   const state::OpenTransaction* const open = ender_.find(half.position);
-  // Once the half message is older than its CHECK_IMMUNITY_TIME_IN_SECONDS, the producer is allowed
-  // to end the transaction only in reply to the broker's transaction check. A recently resent half
-  // message is exempt, because the producer's local transaction started anew.
+  // After CHECK_IMMUNITY_TIME_IN_SECONDS, only a reply to a transaction check can end the
+  // transaction. A recently resent half message is exempt: its local transaction has started anew.
   const std::int64_t immunity = storage::immunity_ms(half.properties);
   const std::int64_t age_ms =
       saturating_sub(context_.storage.store_time().now_ms(half.position),

@@ -63,8 +63,7 @@ Outcome<Group> find_group(Cluster& cluster, const std::string& name, const std::
   return group;
 }
 
-// Returns the groups that consume the request's topic, narrowed to the request's group if it names
-// one. Without a topic, returns just that group.
+// Returns the groups that match the request's topic and group name. One of the two can be empty.
 Outcome<std::vector<Group>> find_groups(Cluster& cluster, const wire::RelationsRequest& request) {
   const std::string &topic = request.topic().name(), &wanted = request.group().name();
   Names names;

@@ -21,9 +21,8 @@ using protocol::RequestCode;
 constexpr int kCountUsual = 32, kCountMax = 256;
 constexpr std::size_t kPageBytesMax = 3U << 20;  // gRPC clients accept 4 MiB by default
 
-// Collects one page of messages from the broker sets, in the order of their names. The cursor for
-// the next page is a set's name, a line break, and a key that identifies the last message returned
-// (see protocol/query_page.h).
+// Collects one page of messages, visiting the broker sets in name order. The cursor for the next
+// page is "SET\nKEY". KEY identifies the last message returned (see protocol/query_page.h).
 class Search {
  public:
   Search(Cluster& cluster, const wire::SearchRequest& request)
