@@ -52,8 +52,8 @@ constexpr std::chrono::seconds kSamplePeriod{10};
 constexpr int kEventLoopsMax = 8;     // the `shards` setting overrides this limit
 constexpr int kFastPortDistance = 2;  // RocketMQ's "VIP" port: listenPort - 2
 
-// Owns every part that needs an open store. Each part is constructed from those declared above it
-// and destroyed before them, even if a later one fails to start. Shard only.
+// Owns every part that needs an open store. The fields are declared in dependency order, so that
+// destruction is safe even after a failed start. Shard only.
 class BrokerParts final : public RunningBroker, private storage::RoleObserver {
  public:
   BrokerParts(BrokerDependencies dependencies, std::unique_ptr<storage::Storage> storage);
@@ -117,7 +117,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   ClientConnections client_connections_;
   ConnectionDirectory connections_;
   BrokerStats stats_;
-  // Deferred responses refer to hooks_, so it must outlive the fields declared below.
+  // Declared early to outlive the fields below, whose deferred responses refer to it.
   const remoting::ExchangeHooks hooks_{
       [this](net::ConnectionId id) { return connections_.find(id); },
       [this](const remoting::Answered& answered) { note_answer(answered); },
@@ -125,8 +125,8 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   net::BufferBudget buffers_{net::client_buffer_bytes(runtime::process_limits().memory_bytes)};
   const std::unique_ptr<net::SocketThreads> socket_threads_ = make_socket_threads();
   Listener main_listener_{*this, false}, fast_listener_{*this, true};
-  // The destructor resets the servers first, because closing a connection notifies fields that are
-  // declared below and would otherwise be destroyed already.
+  // Closing a connection notifies fields declared below. The destructor therefore resets the
+  // servers first, while those fields still exist.
   std::unique_ptr<net::RemotingServer> server_ =
       std::make_unique<net::RemotingServer>(shard_, main_listener_, server_options());
   std::unique_ptr<net::RemotingServer> fast_server_ =
@@ -288,8 +288,8 @@ Result<void> BrokerParts::begin() {
     warn_of_unsupported_attributes(handlers_, *topic);
   dependencies_.attach({handlers_, *server_, access_, reports_, peers_, forwarder_, comparison_},
                        {context_, peers_, members_, maintenance_});
-  // A sole voter is about to elect itself, and reports that it is serving once it leads. Any other
-  // member reports that now, because it might never become leader.
+  // A sole voter reports "serving" later, once it has elected itself. Other members report it now,
+  // because they might never lead.
   const raft::Core& core = storage_->replica().core();
   const bool alone =
       core.membership().voter_count() == 1 && core.membership().is_voter(core.self());

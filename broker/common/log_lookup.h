@@ -43,24 +43,21 @@ class LogLookup {
   // Returns false if requested data was not in memory. The handler must then return without side
   // effects, because look_up() runs it again after fetching the data.
   bool complete() const { return missing_.empty() && pieces_.empty() && !deferral_ && !failure_; }
-  // Returns the error if reading from the bucket failed. The current run of the handler is then its
-  // last, so the handler must respond with an error now.
+  // Returns the error of a failed read from the bucket. After such an error, look_up() does not
+  // rerun the handler, so the handler must respond now.
   const std::optional<Error>& failure() const { return failure_; }
 
-  // defer() makes look_up() run the handler again later, for example when a count of messages that
-  // the handler wants to report is still being computed. After the handler returns, `wait` is
-  // called and must schedule `resume`, which reruns the handler; it must not call `resume`
-  // directly. After too many deferrals, defer() does nothing, and the handler must respond with
-  // what it has.
+  // defer() makes look_up() rerun the handler later, for example once a lag count is ready. `wait`
+  // is called after the handler returns. It must call `resume` asynchronously to start the rerun.
+  // After too many deferrals, defer() does nothing, and the handler must respond with what it has.
   using Wait = std::function<void(std::function<void()> resume)>;
   void defer(Wait wait) {
     if (deferrals_left_ > 0) deferral_ = std::move(wait);
   }
   void forbid_deferrals() { deferrals_left_ = 0; }
 
-  // Requests that `piece`, a part of a segment, be fetched from the bucket. Returns false if the
-  // handler must do without the piece: always with HistoryUse::kNever, and with kIfAvailable while
-  // downloads are failing.
+  // Schedules the download of `piece`, a part of a segment. Returns false if this lookup skips the
+  // bucket. HistoryUse::kNever always skips it; kIfAvailable does while downloads are failing.
   bool need(const tier::Piece& piece);
   // find_offloaded() runs `search` and caches the message it finds under the key `question`. It
   // returns nullopt if no message matches, if this lookup skips the bucket, or if data must be
@@ -76,10 +73,10 @@ class LogLookup {
   // kNotFound. A record that holds a replicated command is reported as kNotFound, because clients
   // can ask for any position and some commands contain passwords.
   Result<std::string> record(LogPosition position);
-  // The records of a lite topic or light message queue form a linked list. link() follows one link:
-  // it returns the position that `read` extracts from the record at `position`, without copying the
-  // record. Returns nullopt if the record has no link, is unreadable or is not fetched yet. Results
-  // are cached by position alone, so all calls on one lookup must pass the same `queue`.
+  // Each record of a lite topic or light message queue stores the position of the previous one.
+  // link() extracts that link with `read`. It returns nullopt if the record has no link, is
+  // unreadable or is not fetched yet.
+  // Always pass the same `queue`, because results are cached by position alone.
   using ReadLink = std::optional<LogPosition> (*)(std::string_view queue,
                                                   const protocol::RecordView&);
   std::optional<LogPosition> link(LogPosition position, std::string_view queue, ReadLink read);
@@ -88,8 +85,8 @@ class LogLookup {
   friend void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
   struct Round;
   static void run(std::shared_ptr<Round> round);
-  // Schedules a disk read of the log range `missing`. Returns false instead if this lookup has
-  // already read that range kFetchesMax times and still does not find it in memory.
+  // Schedules a disk read of the log range `missing`. Gives up and returns false if this lookup has
+  // already read that range kFetchesMax times.
   bool note(const replog::Log::Missing& missing);
 
   bool is_offloaded(LogPosition position) const {

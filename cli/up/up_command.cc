@@ -119,9 +119,8 @@ Outcome prepare(const UpOptions& options) {
   return {};
 }
 
-// Detects a second `gantry up` on the same directory. Call it before starting the servers, which
-// would fail with a misleading port conflict. Other locking errors are ignored, because the broker
-// locks its own store and reports them.
+// Detects a second `gantry up` on the same directory, which would otherwise fail with a misleading
+// port conflict. Other locking errors are left for the broker to report when it locks its store.
 std::expected<std::unique_ptr<io::DirectoryLock>, Failure> lock_data(const UpOptions& options) {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(options.data) / "namesrv", error);

@@ -8,9 +8,8 @@
 namespace gantry::raft {
 namespace {
 
-// After a member restarts or reconnects, it is avoided as a leadership transfer target for this
-// many election timeouts: clients may still use its old address, and NameServers may not know it
-// yet.
+// For this many election timeouts, avoid transferring leadership to a member that has restarted or
+// reconnected. Clients and NameServers might not know its new address yet.
 constexpr int kNewTimeouts = 10;
 
 }  // namespace
@@ -175,7 +174,7 @@ void Core::on_append_answer(const Message& message, const AppendAnswer& answer) 
     advance_commit();
   }
   if (role_ != Role::kLeader) return;
-  // The snapshot was installed or not needed, but the InstallAnswer was lost.
+  // The follower no longer needs the snapshot. Its InstallAnswer was lost, so resume appends here.
   if (progress->state() == Progress::State::kSnapshot && progress->matched() >= begin_) {
     progress->probe(progress->matched());
   }
@@ -237,11 +236,13 @@ LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) 
   return quorum_position(std::move(positions), membership.quorum());
 }
 
-// Returns the highest position that can be committed. Under ASYNC_FLUSH, a power failure can erase
-// a written membership record, and a member would then count votes by the previous membership. So
-// that record commits only once it is durable on a quorum of the new voters. Until then, a record
-// before it commits once it is written on a quorum of the previous voters, or durable on a quorum
-// of the new ones.
+// Returns the highest position that can be committed.
+//
+// Even under ASYNC_FLUSH, a membership record must be durable on a quorum of the new voters. A
+// power failure could otherwise bring back the old membership. While that record is uncommitted,
+// the records before it must be either:
+// - written on a quorum of the old voters, or
+// - durable on a quorum of the new voters.
 LogPosition Core::committable() const {
   const Membership& newest = memberships_.current();
   if (mode_ == CommitMode::kDurable) return quorum_reached(mode_, newest);

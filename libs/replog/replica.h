@@ -33,8 +33,8 @@ class LogRepair;
 
 struct ReplicaOptions {
   protocol::RecordHost store_host;  // the broker address in records that this member appends
-  // If not negative, Apache RocketMQ wrote the log from this position on. Those records have no
-  // Raft term, so this member gives them a term of their own when it first becomes leader.
+  // Where the records written by Apache RocketMQ begin; negative if there are none. They lack a
+  // Raft term, so this member assigns them a separate one when it first leads.
   LogPosition apache_from{-1};
   // Random election timeouts are whole numbers of ticks. A short tick makes it unlikely that two
   // members draw the same timeout and split the vote.
@@ -84,8 +84,8 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   // Restarts a broker set that has lost its quorum, with this member as the only voter. On return,
   // the new membership is durable and a term has begun.
   Result<void> recover(const std::vector<raft::MemberId>& survivors);
-  // Durably records that another member's recover() has restarted the broker set with the
-  // membership `newer`, which excludes this member. Returns false if nothing changed.
+  // Durably records that this member is excluded: another member's recover() has restarted the
+  // broker set without it. `newer` is the new membership. Returns false if nothing changed.
   bool give_up(const raft::Membership& newer);
   // A passive member (in maintenance) votes, but leads only if no other member can.
   void set_passive(bool passive);
@@ -164,7 +164,7 @@ class Replica final : public LogDriver, public raft::RecordBounds {
   std::int64_t next_sign_us_ = 0;  // when send_due_heartbeats() sends next
   Stats stats_;
   raft::MemberId last_leader_;
-  logging::LogDeduplicator news_;  // limits log lines about ignored messages
+  logging::LogDeduplicator news_;  // suppresses repeated warnings about ignored Raft messages
 };
 
 }  // namespace gantry::replog

@@ -39,8 +39,8 @@ class StoreView {
   bool leading() const { return member_ && member_->replica().leading(); }
   // Like leading(), but false during a leadership transfer.
   bool accepting() const { return member_ && member_->replica().accepting(); }
-  // True while this leader waits for the commit of its command that records a loss of messages.
-  // That command lists, per queue, the first offset that is given out again (ADR 0045).
+  // After messages are lost, their offsets are reused (a fork, ADR 0045). True while this leader's
+  // command that records the fork is uncommitted.
   bool is_recording_fork() const { return member_ && member_->is_recording_fork(); }
   // True while the topics and groups of an Apache RocketMQ store are still being imported.
   bool is_importing() const {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the brokers match the custom resources of one kind. Each pass compares everything again and
-// updates the status of each resource.
+// Makes the brokers match the custom resources of one kind, and updates each resource's status. It
+// touches only the topics, groups and users that a resource owns (see OwnerRecords). Manual changes
+// to those are reverted.
 //
-// The reconciler reverts manual changes, but touches only the topics, groups and users that a
-// resource owns according to OwnerRecords. It deletes them only if it sees the deletion of a
-// resource with the deletionPolicy Delete. There are no finalizers, so Gantry never blocks the
-// deletion of a namespace, but the operator can miss a deletion. In that case topics and groups
-// stay, and users are disabled.
+// Deleting a resource with the deletionPolicy Delete also deletes what it owns. There are no
+// finalizers, because they could block the deletion of a namespace. The operator can therefore miss
+// a deletion. Topics and groups then stay, and users are disabled.
 #pragma once
 
 #include <set>
@@ -67,9 +66,8 @@ class ResourceReconciler {
   void note_deleted(const kube::Object& object, const ClusterView& cluster,
                     PendingDeletions& deletions);
 
-  // Reconciles all resources once, and carries out `deletions` on the brokers. An entry leaves
-  // `deletions` when it is done, or when nothing is to be deleted because the resource exists again
-  // or did not own the topic, group or user. Returns false if the call should be repeated soon.
+  // Reconciles all resources once, and carries out `deletions` on the brokers. Removes the finished
+  // and obsolete entries from `deletions`. Returns false if the call should be repeated soon.
   bool pass(const kube::CopyView& resources, const ClusterView& cluster,
             PendingDeletions& deletions, const std::stop_token& stop);
 
@@ -82,7 +80,7 @@ class ResourceReconciler {
     Condition ready;
     std::vector<Condition> others{};
     nlohmann::json more = nlohmann::json::object();  // additional status fields
-    // Describes how the brokers differed from a spec that had already been applied to them.
+    // Describes changes made on the brokers after the spec was applied, such as manual edits.
     std::string drift{};
   };
   std::string name_of(const CustomResource& resource) const;
@@ -119,8 +117,8 @@ class ResourceReconciler {
   ManagedKind& kind_;
   ResourceQuotas quotas_{kind_.name_field()};
   OwnerRecords owners_{kind_.name_field()};
-  // Maps the uid of a deleted GantryUser resource to true if its deletionPolicy was Retain, in
-  // which case the user account stays enabled on the brokers.
+  // Whether each deleted GantryUser (by uid) had the deletionPolicy Retain. Such users stay enabled
+  // on the brokers.
   std::map<std::string, bool> was_retained_;
   // Maps a resource's uid to the time when reading the resource began to fail with HTTP 403. If
   // that lasts long enough, the resource counts as deleted.
@@ -131,8 +129,8 @@ class ResourceReconciler {
   kube::ApiClient& client_;
   // A copy of ClusterView::sets, in which `leader` is empty if that leader is unreachable.
   std::vector<BrokerSet> sets_;
-  // The broker sets that have been told which resource owns each topic, group or user. If the
-  // cluster's sets differ from these, pass() runs even without resources, to tell the new sets.
+  // The broker sets that have been told which resource owns each topic, group or user. pass() uses
+  // this to detect new sets, which must be told too.
   std::vector<BrokerSet> checked_sets_;
   std::int64_t old_definition_until_ms_ = 0;
   bool settled_ = true;

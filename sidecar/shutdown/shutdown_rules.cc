@@ -18,9 +18,9 @@ constexpr std::chrono::seconds kHurry{90};
 // or the DNS update for a restarted leader takes. A set without a leader serves no clients, so
 // stopping after this time does no harm.
 constexpr std::int64_t kNoLeaderMaxUs = 45'000'000;
-// How long a terminating broker waits for permission to stop if the StatefulSet cannot be read. The
-// wait is limited because the whole set might be terminating, but is long enough for another member
-// to restart and catch up.
+// How long a broker waits for permission to stop while the StatefulSet is unreadable. This lets
+// another member restart and catch up. The wait needs a limit: if the whole set is terminating,
+// permission might never come.
 constexpr std::int64_t kInDoubtMaxUs = 300'000'000;
 
 }  // namespace
@@ -46,8 +46,7 @@ ShutdownDecision ShutdownRules::judge(const WantedSet::Look& look, Leaving leavi
 ShutdownDecision ShutdownRules::judge_restart(Leaving leaving, std::chrono::seconds left) {
   const auto own = broker_.own_state();
   if (!own) return {.why = own.error().message};
-  // spared_ means that the leader has already permitted this member to stop. The leader no longer
-  // relies on this member for its quorum, so there is no need to ask again.
+  // Do not ask again if the leader has already permitted this member to stop (spared_).
   if (leaving == Leaving::kStops && spared_)
     return {.why = "the broker has transferred leadership"};
   return judge_stop(*own, left < kHurry);
@@ -82,13 +81,13 @@ ShutdownDecision ShutdownRules::judge_stop(const SetState& own, bool hurry) {
       return {.why = may.error().message};
     }
     default:
-      // Allow the stop: this broker is not a member, or the brokers are too old for may_stop().
+      // Allow the stop: this broker is not a member, or the brokers' release lacks may_stop().
       return {.why = may.error().message};
   }
 }
 
-// Returns the leader's view of the broker set. It also asks through other members, because the
-// local broker no longer knows the leader once it has been removed from the set.
+// Returns the leader's view of the broker set. If the local broker cannot provide it, for example
+// after its removal from the set, the other members are asked.
 Result<SetState> ShutdownRules::leaders_state(const SetState& own, int replicas) {
   auto set = broker_.state();
   for (const SetMember& member : own.members) {

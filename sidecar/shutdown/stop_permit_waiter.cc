@@ -19,9 +19,9 @@ using std::chrono::milliseconds;
 // The timeout is long because the sidecar queries the API server and the leader before it responds.
 constexpr milliseconds kAnswerMax{30'000};
 constexpr milliseconds kAskAgain{500};
-// The preStop hook stops asking the sidecar once consecutive failures add up to kFailuresMax
-// points. A failed connection (kGoneCosts) adds more points than a timeout (kSilenceCosts), so a
-// slow sidecar gets more retries than one that has exited.
+// Consecutive failures to reach the sidecar add up points, and the preStop hook stops asking at
+// kFailuresMax. A timeout (kSilenceCosts) costs less than a failed connection (kGoneCosts), so that
+// a slow sidecar gets more retries.
 constexpr int kGoneCosts = 10, kSilenceCosts = 5;
 constexpr int kFailuresMax = 60;
 

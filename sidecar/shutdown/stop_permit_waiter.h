@@ -18,8 +18,8 @@ class StopPermitWaiter {
   StopPermitWaiter(std::string host_port, SetClient broker, std::chrono::seconds wait,
                    const Clock& clock = system_clock());
 
-  // Blocks until the broker is permitted to proceed or the time is up, and returns the last
-  // decision. Asks the sidecar or, if the sidecar stays unreachable, the brokers directly.
+  // Blocks until the broker is permitted to proceed or the time is up. Returns the last decision.
+  // If the sidecar stays unreachable, the brokers are asked directly.
   ShutdownDecision wait_for(Leaving leaving);
 
  private:
@@ -31,7 +31,7 @@ class StopPermitWaiter {
   ShutdownRules rules_;
   const Clock& clock_;
   const std::int64_t until_us_;
-  // True if the sidecar last reported that the broker set as a whole is not shutting down.
+  // Whether the rest of the broker set keeps running, according to the sidecar's last response.
   bool set_goes_on_ = false;
 };
 

@@ -127,9 +127,8 @@ std::string remark_of(const Outcome& outcome, const Result<void>& stored) {
   return remark;
 }
 
-// Applies the entries in memory; `stored` is the result of saving them to the file. Unsaved entries
-// last until a restart. The entries are validated again, because the configuration may have changed
-// during the save.
+// Applies the entries to the running broker. `stored` tells whether they were saved to the file.
+// They are validated again, because the configuration might have changed during the save.
 std::expected<std::string, Refusal> finish_update(HandlerContext& context,
                                                   const std::vector<config::Entry>& entries,
                                                   const Result<void>& stored) {

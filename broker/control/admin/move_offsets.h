@@ -34,9 +34,9 @@ struct MoveOffsets {
 using WhenMoved = std::move_only_function<void(std::expected<protocol::ResetOffsetBody, Refusal>)>;
 void move_offsets(HandlerContext& context, MoveOffsets move, WhenMoved done);
 
-// Maps each queue id to the lowest consumer offset of any group that is not in `left_out`, a
-// comma-separated list. If the group named by `compare` is left out and is behind that offset, the
-// queue maps to INT64_MAX instead.
+// Maps each queue id to the offset of the queue's slowest group. The groups in `left_out`
+// (comma-separated) do not count. If the group `compare` is even further behind, the queue maps to
+// INT64_MAX.
 std::map<std::int32_t, std::int64_t> lowest_offsets(const HandlerContext& context,
                                                     std::string_view topic,
                                                     std::string_view compare,

@@ -28,8 +28,8 @@ class AddressServer {
   bool is_in_use() const {
     return config_.fetch_namesrv_addr_by_address_server && config_.namesrv_addr.empty();
   }
-  // Explains why the broker is not ready; call it only while no NameServer address is known.
-  // Returns nullopt if no address server is in use.
+  // Explains, for the readiness probe, why no NameServer address has been fetched. Call it only
+  // while none is known. Returns nullopt if no address server is in use.
   std::optional<NotReady> obstacle() const;
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tracks the topics that one NameServer has yet to receive, and splits a large table into parts. A
-// round sends every topic once, in name order. Topics that change meanwhile go into separate parts,
-// which alternate with those of the round.
+// Tracks the topics that one NameServer has yet to receive. A large topic table is sent in parts,
+// in name order. Sending it once is called a round. Topics that change during a round are sent
+// between its parts.
 #pragma once
 
 #include <cstddef>
@@ -52,8 +52,7 @@ class RegistrationParts {
   bool wants_round_ = false;
   // While the whole table is being sent, this is the first topic of the next part.
   std::optional<std::string> next_;
-  // The topic table's version at the start of the latest transfer of all topics; empty before the
-  // first transfer.
+  // The topic table's version when the latest full transfer began, if there was one.
   std::optional<protocol::DataVersion> version_;
   std::set<std::string> changed_;
   bool changes_are_next_ = false;

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Raises the replicated feature level as soon as every member's build supports a higher level.
-// During a rolling upgrade, the broker set thus writes nothing that an old member cannot read, and
-// the upgrade can be undone until the last member is upgraded. The leader learns each member's
-// level from the connection handshake, and does not raise the level while a member is disconnected.
-// Log shard only.
+// Raises the feature level once every member supports a higher one. Until then, old members can
+// read everything that is written, so a rolling upgrade can be undone. Members report their level
+// when they connect, so all of them must be connected. Log shard only.
 #pragma once
 
 #include "base/lifetime.h"

@@ -12,9 +12,9 @@ namespace {
 constexpr Logger kLog("group");
 
 constexpr std::chrono::seconds kDrivePeriod{1};
-// A leader that is being drained tries this long to transfer leadership before it rejects messages
-// and makes its routes read-only. Giving up is costly, because producers need up to 30 s to notice
-// that a route is writable again.
+// How long a draining leader tries to transfer leadership. After that, it rejects messages and
+// makes its routes read-only. This is a last resort: producers need up to 30 s to notice that a
+// route is writable again.
 constexpr std::chrono::microseconds kSuccessorWaitMax{std::chrono::seconds(10)};
 
 }  // namespace
@@ -65,9 +65,8 @@ void Maintenance::on_transfer_failed(const std::string& why) {
   const bool alone = context_.storage.replica().core().membership().voter_count() == 1;
   const bool lasts = now_us - obstacle_since_us_ >= kSuccessorWaitMax.count();
   if (alone || lasts) refuse_messages(true);
-  // A sole voter has no successor to wait for, but it too keeps its routes writable at first, in
-  // case it restarts quickly. Read-only routes change the producers' queue list, so ordered
-  // messages would be hashed to other queues and lose their order.
+  // Even a sole voter waits before making its routes read-only, because it might restart quickly.
+  // Read-only routes make producers hash ordered messages to other queues, which breaks the order.
   if (lasts) registrar_.set_read_only(true);
 }
 

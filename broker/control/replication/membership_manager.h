@@ -61,8 +61,8 @@ class MembershipManager final : private LifecycleListener {
   Result<void> transfer(const raft::MemberId& target);
   // Like transfer(), but `done` receives the resulting leader or an error within a few seconds.
   void hand_over(const raft::MemberId& target, HandedOver done);
-  // Transfers leadership because this member is stopping. Unlike hand_over(), it picks a voter that
-  // is itself being drained if no other can take over.
+  // Like hand_over(), for a leader that is stopping. As a last resort, even a draining voter is
+  // chosen as the successor.
   void leave(HandedOver done);
   // Forces the broker set to continue with this member as its only voter. The call is idempotent,
   // and the change is durable on return.

@@ -37,20 +37,20 @@ class Clients {
   // they did not list in the settings they sent.
   void note_publishes(const Call& call, const wire::Resource& topic);
   void note_consumes(const Call& call, const wire::ReceiveRequest& request);
-  // Records that the client is connected to another broker, so that requests to the client are sent
-  // to that broker over connection `id`.
+  // Routes requests for this client through the broker to which the client is connected. `id` is
+  // the connection from that broker.
   void reach_via(Session& session, net::ConnectionId id);
   void remove(const std::shared_ptr<Session>& session);
   // Removes the session of a client that has shut down or has closed its Telemetry stream, and
   // records the time for has_left().
   void note_left(const std::shared_ptr<Session>& session);
-  // Returns whether note_left() was called for the client, and the client has made no call since.
-  // `heard_us` is a time at which the client is known to have made a call.
+  // Returns true if the client has left (see note_left()) and has made no call since. `heard_us` is
+  // the time of the client's last call, as far as the caller knows.
   bool has_left(const std::string& key, std::int64_t heard_us) const;
   // Returns whether the client has not left and has recently sent a heartbeat or another call.
   bool is_alive(const std::string& key, std::int64_t heard_us) const;
 
-  // Tells the leaders that the client is online or, if it has been removed, that it has left.
+  // Tells the leaders of the client's broker sets whether the client is online or has left.
   void announce(const std::shared_ptr<Session>& session);
   void on_leader_changed();
   void on_connection_closed(net::ConnectionId id);

@@ -20,8 +20,7 @@ constexpr std::size_t kFieldBytesMax = 256U << 10;
 constexpr std::size_t kClientIdBytesMax = 255;
 constexpr std::size_t kArenaBytes = 2048;  // enough for usual requests
 
-// Returns the total size of the nested protobuf fields that `path`, a list of field numbers,
-// selects.
+// Sums the sizes of the protobuf fields at `path`, which has one field number per nesting level.
 std::size_t bytes_at(std::string_view message, std::span<const int> path) {
   using Format = google::protobuf::internal::WireFormatLite;
   if (path.empty()) return message.size();

@@ -32,9 +32,8 @@ class Port final : private LifecycleListener {
   // Does nothing if the configuration has no port.
   Result<void> listen();
   std::uint16_t number() const { return number_; }  // 0 if it does not listen
-  // Stops accepting connections, sends GOAWAY, and waits up to a second for running calls other
-  // than long polls. Cutting a call off would fail it in the application, because
-  // clients automatically retry only the calls that began after GOAWAY.
+  // Stops accepting connections and sends GOAWAY. Running calls then get a second to finish,
+  // because clients would not retry them automatically. Long polls are not waited for.
   void drain(std::function<void()> done);
   // Ends all calls and connections.
   void close();

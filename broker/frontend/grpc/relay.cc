@@ -65,8 +65,8 @@ bool Relay::stays_here(const CallPtr& call, const std::string& topic, const std:
     call->reject(std::move(admitted).error());
     return false;
   }
-  // After its deadline or a stall of the event loop, the client might have retried this send
-  // elsewhere and sent newer messages. Forwarding it now would store it out of order.
+  // If the deadline has passed or this broker has stalled, the client might have moved on and sent
+  // newer messages through another broker. This message would then be stored out of order.
   if (call->method.name == "SendMessage" &&
       (leader_route_.is_after_stall() || context.clock.steady_us() >= call->deadline_us)) {
     note_rare<"a stale send is not forwarded">();

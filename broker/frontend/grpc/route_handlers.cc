@@ -13,9 +13,9 @@ namespace {
 // The limit is small because the response repeats the request's endpoints for every queue.
 constexpr std::size_t kEndpointsBytesMax = 2048;
 
-// Returns the fields that all queues of a response share, or nullopt if the call was rejected,
-// forwarded or queued for a retry. Every queue gets the endpoints that the client used for this
-// call, because those might be the only addresses that it can reach.
+// Builds the fields that all queues of a response share. The endpoints are copied from the request,
+// because the client might be unable to reach any others. Returns nullopt if the call was rejected,
+// forwarded or queued for a retry.
 template <class Request>
 std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
                                        const Request& request, const Route& route) {
@@ -42,8 +42,8 @@ std::optional<wire::Queue> pattern_for(Service& service, const CallPtr& call,
   return queue;
 }
 
-// Rejects the call and returns true if the response would not fit into one remoting frame, which is
-// how brokers return the responses to forwarded calls.
+// Rejects the call and returns true if the response would be too large. The response to a forwarded
+// call must fit into one remoting frame.
 bool refuse_long_answer(const CallPtr& call, const wire::Queue& pattern, const Route& route) {
   constexpr std::size_t kBytesMax = 15 << 20, kPlaceBytes = 24;
   std::size_t bytes = 0;

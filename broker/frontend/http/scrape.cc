@@ -18,8 +18,7 @@ namespace {
 // Once a scrape has run for this long, it no longer waits for exact consumer lag values.
 constexpr std::chrono::microseconds kDeferralTime = std::chrono::seconds(1);
 
-// Returns the topics in `counted` (those with delivery statistics for the group), plus those in
-// which the group has offsets or can have lag.
+// Returns `counted` plus the topics in which the group has offsets or can have lag.
 std::vector<std::string> topics_of(const MetricSources& sources, const std::string& group,
                                    std::vector<std::string> counted) {
   std::set<std::string> topics(std::move_iterator(counted.begin()),
@@ -157,8 +156,7 @@ std::size_t Scrape::groups_left_out(std::map<std::string, std::vector<std::strin
       collect(set, step, work, out);
     });
     if (!collected) break;
-    // `rest` holds the groups left for the next iteration. One of them might be partly collected,
-    // and then has samples without counting as complete.
+    // A partly collected group has samples, but is still in `rest` and so is not complete.
     std::size_t complete = work.size() - collected->rest.size();
     for (Samples& samples : collected->samples) {
       samples.move_to(sink_);

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One scrape of a broker: asks its shard for a few groups or topics at a time, so that clients are
-// served in between. Order: the broker's own metrics, consumer groups by name, topics by name. It
-// ends early when the limit of series is reached, or before the scraper would time out. Runs on the
-// scraping thread.
+// Collects the metrics for one scrape: first the broker's own, then those of groups, then those of
+// topics. It runs on the scraping thread and asks the shard for small batches, so that clients are
+// served in between. It ends early if it has too many series or runs out of time.
 #pragma once
 
 #include <cstddef>
@@ -31,13 +30,13 @@ struct ScrapeResult {
 class Scrape {
  public:
   static constexpr std::size_t kItemsPerIteration = 25;
-  // After collecting metrics for this long, the shard leaves the remaining groups or topics for a
-  // later loop iteration. kItemsPerIteration is not enough, because one topic can have many queues.
+  // The time limit for collecting metrics in one loop iteration. It is needed in addition to
+  // kItemsPerIteration, because one topic can have many queues.
   static constexpr std::int64_t kIterationUs = 2000;
   static constexpr std::chrono::milliseconds kTimeMax{8000};  // Prometheus times out after 10 s
 
-  // `sources` is read on the shard only, and is empty while the broker is not serving. All
-  // arguments must outlive the scrape and the steps that it has posted to the shard.
+  // `sources` is accessed only on the shard, and is empty while the broker is not serving. All
+  // arguments must outlive the scrape and the tasks that it has posted to the shard.
   Scrape(runtime::Shard& shard, const std::optional<MetricSources>& sources, const MetricSet& set,
          SeriesLimit& sink);
 

@@ -13,8 +13,8 @@ namespace gantry::broker {
 // Pulls wait while their connection has more unsent bytes than this. The amount is enough to keep
 // the socket busy until the next response is ready.
 inline constexpr std::size_t kOutputForPulls = 128U << 10;
-// POP requests wait while their connection has more unsent bytes than this. If it equalled the
-// limit for pulls, pull responses could keep the connection full until the POP requests expire.
+// POP requests wait while their connection has more unsent bytes than this. The limit is higher
+// than for pulls, so that pulls on the same connection cannot starve them.
 inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;
 
 template <std::size_t kOutputMax>

@@ -150,8 +150,8 @@ void on_clone_offsets(RemotingContext& context, Exchange& exchange,
                       const protocol::CloneOffsetsHeader& header) {
   if (const TopicCheck may = context.access.topic_check(exchange); may && header.topic.empty()) {
     for (const std::string& topic : context.storage.offsets().topics_of(header.from)) {
-      // A retry topic has the permissions of its group, here the group whose offsets are copied.
-      // Copying does not change that group, so no Update permission is needed.
+      // Retry topics are exempt. Checking one would demand Update permission on the source group,
+      // which copying does not change.
       if (protocol::is_retry_topic(topic) || may(topic, access::kUpdate)) continue;
       return exchange.reply(ResponseCode::kNoPermission, Cause::kNotAllowed,
                             fmt::format("the user may not Update Topic:{}, in which {} has offsets",

@@ -49,8 +49,8 @@ PopRequest pop_request(const protocol::NotificationHeader& wanted, const Exchang
   return request;
 }
 
-// Formats one entry per queue: the kind of topic (0 for the topic itself, 1 or 2 for a retry
-// topic), the queue id and value(queue). Entries are separated by ';'.
+// Formats each queue as "KIND QUEUE_ID VALUE", joined by ';'. KIND is 0 for the requested topic,
+// and 1 or 2 for a retry topic.
 template <class Value>
 std::string by_queue(const PopBatch& batch, Value&& value) {
   std::string text;

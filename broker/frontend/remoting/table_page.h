@@ -18,8 +18,8 @@
 
 namespace gantry::broker {
 
-// Returns the page of `all` that begins at index `first`. If `first` is nullopt (the admin tool
-// does not use paging), returns the whole table, or a refusal if that does not fit into a frame.
+// Returns the page of `all` that begins at index `first`. Without `first`, returns the whole table,
+// or a refusal if the table does not fit into a frame.
 template <class Order>
 std::expected<std::ranges::subrange<typename Order::const_iterator>, Refusal> table_page(
     const Order& all, std::optional<std::int64_t> first, auto bytes_of) {

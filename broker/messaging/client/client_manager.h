@@ -36,8 +36,8 @@ struct ClientChannel {
   std::int32_t version = 0;
   std::string address;  // "ip:port"
   std::string_view protocol = "remoting";
-  // Tests the client's ACL permission for a topic, before the client is sent a transaction check.
-  // Being in the producer group proves nothing, because any client can join any such group.
+  // Tests the client's ACL permission for a topic. Any client can join any producer group, so this
+  // must pass before a transaction check reveals a message to the client.
   TopicCheck may{};
   std::int64_t last_heartbeat_ms = 0;
   std::size_t topics_hash = 0;  // a hash of a consumer's subscribed topics, or 0 if unknown
@@ -80,8 +80,8 @@ class ClientManager final : private LifecycleListener {
  public:
   ClientManager(MessagingContext& context, GroupResolver& groups, CreationQuota& creations);
 
-  // Called once the heartbeat is processed, possibly before take_heartbeat() returns; never for a
-  // rejected heartbeat. The argument is true if the client's subscriptions might have changed.
+  // Called once an accepted heartbeat is processed, possibly before take_heartbeat() returns. The
+  // argument is true if the client's subscriptions might have changed.
   using WhenTaken = std::move_only_function<void(bool subscription_changed)>;
   Verdict take_heartbeat(ClientChannel client, std::string_view user, protocol::HeartbeatData data,
                          WhenTaken done);
@@ -104,8 +104,8 @@ class ClientManager final : private LifecycleListener {
   const std::map<std::string, ProducerGroup, std::less<>>& all_producers() const {
     return producers_;
   }
-  // Makes an online CONSUME_FROM_LAST_OFFSET group whose offsets were just deleted start at the
-  // current end of its queues, rather than where they ended when it first subscribed.
+  // Makes an online CONSUME_FROM_LAST_OFFSET group start at the current end of its queues. Call it
+  // after deleting the group's offsets, or the group would rewind to where it first subscribed.
   void begin_anew(std::string_view group);
   // Groups with a live subscription of `topic`, sorted.
   std::vector<std::string> groups_subscribing(std::string_view topic) const;
@@ -124,7 +124,7 @@ class ClientManager final : private LifecycleListener {
     protocol::HeartbeatData data;
     std::size_t next = 0;  // index into data.consumers
     bool subscription_changed = false;
-    std::size_t growth = 0;  // bytes reserved in bytes_ while the heartbeat is queued
+    std::size_t growth = 0;  // expected growth of the client tables, reserved in bytes_
     std::size_t bytes = 0;   // the memory of `data`, counted in waiting_bytes_
   };
   Result<void> admit(Heartbeat& heartbeat);
@@ -154,7 +154,7 @@ class ClientManager final : private LifecycleListener {
   void notify_group(std::string_view group);
   void notify_group_soon(const std::string& group);
   void expire();
-  // Wall time that advances monotonically, so that setting the clock expires no client.
+  // Wall time that ignores changes of the system clock, which could otherwise expire clients.
   std::int64_t now_ms() const { return start_ms_ + context_.clock.steady_us() / 1000; }
 
   MessagingContext& context_;

@@ -19,8 +19,8 @@ class GroupResolver {
   GroupResolver(MessagingContext& context, CreationQuota& creations)
       : context_(context), creations_(creations) {}
 
-  // Returns null if the group is missing and cannot be created (disabled, over a limit, or an
-  // invalid name). The pointer is valid until the next change of the state.
+  // Returns null if the group is missing and cannot be created. The pointer is valid until the
+  // replicated state next changes.
   const protocol::SubscriptionGroupConfig* find_or_create(std::string_view group,
                                                           std::string_view user);
   // Returns what find_or_create() would return, but creates nothing. Use it while validating a
@@ -30,8 +30,8 @@ class GroupResolver {
   // Creates all groups in `names`, or fails and creates no group. The groups must not exist yet,
   // and preview() must have accepted them.
   Verdict create(std::span<const std::string> names, std::string_view user);
-  // Builds the refusal for a null result of find_or_create() or preview(). Its text is `remark`,
-  // plus the exceeded memory budget or quota, if any.
+  // Builds the refusal to send when find_or_create() or preview() returns null. If a memory budget
+  // or quota was the cause, that is appended to `remark`.
   Refusal not_found(std::string_view group, std::string_view user, std::string remark);
 
  private:

@@ -44,9 +44,8 @@ class LagService {
   // The existing topics in which the group can have lag, sorted.
   std::vector<std::string> topics_of(const std::string& group) const;
 
-  // Returns the lag indexed by queue id, or an empty vector if the topic does not exist. The lag in
-  // lite topics is reported in queue 0. If the call leaves `lookup` waiting for data, discard the
-  // result and call again when the data is ready.
+  // Returns the lag by queue id; empty if the topic does not exist. Lag in lite topics counts
+  // toward queue 0. The result is valid only if lookup.complete() is true.
   std::vector<QueueLag> lag(LogLookup& lookup, const std::string& group, const std::string& topic);
   // Like lag(), but ignores the group's filter.
   std::vector<QueueLag> unfiltered_lag(const std::string& group, const std::string& topic) const;

@@ -20,8 +20,8 @@ constexpr std::int64_t kInlineBudgetPeriodUs = 10'000;
 constexpr std::int64_t kShortScanUs = 500'000;
 constexpr std::int64_t kScanExpiryUs = 600'000'000;
 constexpr std::size_t kScanBytes = 512;  // the estimated memory of a Scan, with names and map nodes
-// If a group is at most this many messages behind in a queue, an estimate of how many match its
-// filter is replaced with an exact count by scanning them again.
+// A backlog of at most this many messages is rescanned to replace an estimated lag with the exact
+// one.
 constexpr std::int64_t kShortBacklog = 8192;
 // Once a scan has found this many matches, it estimates the rest of a long backlog instead of
 // reading it from the disk or the bucket.
@@ -208,8 +208,7 @@ void MatchCounter::run_slice() {
     if (!step.has_more) {
       scan->running_since_us.reset();
     } else if (step.missing && scan->end == before) {
-      // The scan cannot advance without data that is not in memory, so fetch it. A scan that has
-      // just advanced is queued again instead, so that the other scans get their turn first.
+      // Fetch only if the scan made no progress. A scan that did lets the other scans go first.
       budget.spend_ns(kFetchNs);
       fetch(scan, *std::move(step.missing));
     } else {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores the offsets in one queue that match a filter, as a bounded number of ranges (spans). With
-// many matches, neighbouring spans are merged, and a count that starts inside a merged span is
-// interpolated. A count is 0 only if no match remains.
+// Stores which offsets of a queue match a filter, as ranges (spans). To bound memory, neighbouring
+// spans are merged, so counts of matches can be estimates. A count of 0 is always exact.
 #pragma once
 
 #include <cstddef>
@@ -29,8 +28,7 @@ class MatchSpans {
  private:
   static constexpr std::int64_t kSpansMax = 128;
 
-  // The offsets [begin, end), of which `matches` match the filter. The first and the last always
-  // do.
+  // The offsets [begin, end). The first and the last match the filter; those between need not.
   struct Span {
     QueueOffset begin, end;
     std::int64_t matches = 0;

@@ -79,8 +79,8 @@ bool LightQueueSweep::read_on(Reading& reading) {
   if (read.max != reading.end) return false;
   reading.offset = std::exchange(reading.is_at_newest, false) ? read.min : read.next_begin;
   if (reading.offset < reading.end) return true;
-  // No message was found, but reads skip corrupt records as well as expired ones. Keep the queue
-  // while the log is damaged, because a repair could bring its messages back.
+  // The queue looks empty, but the reads might have skipped corrupt records. Keep the queue while
+  // the log is damaged, because a repair could bring those records back.
   if (context_.storage.log_repair().is_damaged(context_.storage.log().begin(), reading.last + 1))
     return false;
   context_.storage.proposals().delete_lites(state::LiteTable::kLightQueues, {&queue_, 1},

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes light message queues whose messages have all expired. Expiry depends on a message's
-// topic, and the replicated state records up to three topics per queue (state/source_topics.h).
-// This class handles the queues whose topics are not recorded, by reading their messages. It stops
-// at an unexpired one, and returns to the queue once that has expired. Without tiered storage it
-// does not run, because trimming the log removes the queues soon enough. Leader only, log shard
-// only.
+// Removes light message queues whose messages have all expired. Normally the replicated state can
+// tell that from the topics that feed a queue (state/source_topics.h). This class handles the
+// queues whose topics are unknown, by reading their messages.
+//
+// It runs only with tiered storage. Without that, trimming the log removes the queues soon enough.
+// Leader only, log shard only.
 #pragma once
 
 #include <memory>
@@ -44,9 +44,8 @@ class LightQueueSweep {
   std::string queue_;
   std::optional<Reading> reading_;
   bool is_fetching_ = false;
-  // These map the hash of a queue's name to an unexpired message of that queue. retained_ is filled
-  // by the current pass over all queues, and retained_before_ is from the previous pass. A hash
-  // collision only delays the removal of a queue.
+  // One unexpired message per queue, from the current sweep and the previous one. The key is a hash
+  // of the queue's name; a collision only delays a queue's removal.
   std::unordered_map<std::size_t, Retained> retained_, retained_before_;
   std::set<std::string> topics_;
   std::unique_ptr<runtime::Timer> timer_;

@@ -19,14 +19,14 @@
 
 namespace gantry::broker {
 
-// A consumer of lite topics. This is one client, except in a group that consumes all lite topics of
-// a topic: there, all clients together count as one consumer.
+// A consumer of lite topics: normally one client. If a group subscribes to all lite topics ("*"),
+// the whole group is one consumer.
 struct LiteConsumer {
   std::string group, name;
   auto operator<=>(const LiteConsumer&) const = default;
 };
-// As the lite topic name in a subscription, this means all lite topics of the topic. The clients of
-// a group that subscribes this way count as one LiteConsumer, whose name is also this value.
+// The wildcard that subscribes to all lite topics of a topic. It is also the LiteConsumer::name
+// that all clients of such a group share.
 inline constexpr std::string_view kEveryLite = "*";
 
 class LiteEvents final : private LifecycleListener, private storage::CommitObserver {
@@ -39,8 +39,8 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
 
   void wake(const LiteConsumer& consumer) const { wake_(consumer); }
 
-  // Notes that the lite topic `queue` (a name from protocol::lite_queue()) might have messages for
-  // its subscribers in `only_group`, or in all groups if `only_group` is empty.
+  // Notes that the lite topic `queue` might have messages for its subscribers. A non-empty
+  // `only_group` limits this to one group. `queue` is a name from protocol::lite_queue().
   void add(std::string_view queue, std::string_view only_group);
 
   // Removes and returns up to `max` candidates: lite topics that may have messages for the
@@ -53,12 +53,11 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   // Appends `queue` to the list of lite topics that the consumer's pops will read.
   void note(const LiteConsumer& consumer, std::string_view queue);
 
-  // Records that a pop skipped a lite topic because the broker could not track more unacknowledged
-  // messages or offsets. To find that lite topic again, the consumer's subscriptions are rescanned
-  // once the consumer has nothing else to read.
+  // Records that a pop skipped a lite topic because the broker had no room for more leases or
+  // offsets. The lite topic is tried again once the consumer has nothing else to read.
   void left_out(const LiteConsumer& consumer) { consumers_[consumer].has_left_out = true; }
-  // Counts a delivery to the consumer. A lite topic that a pop had to skip (see left_out()) is
-  // tried again after a fixed number of deliveries, so that busy lite topics cannot starve it.
+  // Counts a delivery to the consumer. After a fixed number of deliveries, the lite topics that
+  // earlier pops skipped are tried again, so that busy ones cannot starve them.
   void count_delivery(const LiteConsumer& consumer);
 
   // Makes take() search all of the consumer's subscribed lite topics for unconsumed messages again.
@@ -74,7 +73,7 @@ class LiteEvents final : private LifecycleListener, private storage::CommitObser
   struct Queues {
     std::deque<std::string> order;
     StringSet names;  // the elements of `order`
-    // The search of the subscriptions for unconsumed messages resumes after this lite topic.
+    // The last subscribed lite topic that was checked for unconsumed messages.
     std::string looked_up_to;
     bool looked_everywhere = false;
     bool has_left_out = false;

@@ -34,7 +34,7 @@ class LiteLags {
 
  private:
   struct Count {
-    // The result so far. `info.most`, the lite topics with the largest lags, is kept as a min-heap.
+    // The result so far. `info.most` is a min-heap of the lite topics with the largest lags.
     protocol::LiteGroupInfo info;
     std::size_t listed_max;
     WhenCounted done;

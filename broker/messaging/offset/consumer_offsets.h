@@ -24,8 +24,8 @@ bool first_message_in_memory(MessagingContext& context, std::string_view topic,
 
 enum class Committed : std::uint8_t {
   kStored,
-  // The offset was not stored, because it is stale: since the consumer obtained it, the group's
-  // offset was reset, the topic was recreated, or the offsets of lost messages were reused.
+  // The offset is stale and was not stored. This happens after an offset reset, after the topic is
+  // recreated, or after the log has lost messages.
   kResetMeanwhile,
 };
 
@@ -35,15 +35,14 @@ class ConsumerOffsets {
                   StaleOffsets& stale_offsets)
       : context_(context), groups_(groups), clients_(clients), stale_offsets_(stale_offsets) {}
 
-  // Returns the group's stored offset. If there is none and `may_begin` is set, tries to choose a
-  // start offset. Without an offset, refuses with kQueryNotFound, which makes the client apply its
-  // consumeFromWhere. If lookup.complete() is false afterwards, discard the result and call again
-  // once the missing data is loaded.
+  // Returns the group's stored offset. With `may_begin`, tries to choose a start offset for a group
+  // that has none. A kQueryNotFound refusal leaves that choice to the client (consumeFromWhere).
+  // The result is valid only if lookup.complete() is true.
   std::expected<QueueOffset, Refusal> find(LogLookup& lookup, const GroupQueue& queue,
                                            bool may_begin);
-  // Returns the offset of the first message stored after the group's first heartbeat for the topic.
-  // A group without an offset begins there, so it misses nothing while its consumers start. Returns
-  // nullopt if the group has sent no heartbeat, or does not use CONSUME_FROM_LAST_OFFSET.
+  // Returns where a new CONSUME_FROM_LAST_OFFSET group starts: the queue's end when the group first
+  // subscribed. It thus misses nothing while its consumers start up. Returns nullopt for other
+  // groups, and before the first heartbeat.
   tier::Found<std::optional<QueueOffset>> begin_of_new_group(std::string_view group,
                                                              std::string_view topic,
                                                              std::int32_t queue_id) const;

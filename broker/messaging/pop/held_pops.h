@@ -20,8 +20,8 @@
 
 namespace gantry::broker {
 
-// Returns the key that replaces the topic name in HeldPops for a consumer of lite topics. It cannot
-// collide with a topic name, which never contains '$'.
+// Long polls are normally keyed by topic. Those for lite topics use this per-consumer key instead.
+// The '$' prevents collisions with topic names.
 inline std::string lite_news_for(std::string_view consumer) {
   return std::string("$").append(consumer);
 }
@@ -35,12 +35,11 @@ struct HeldPop {
   std::int64_t arrived_us = 0;
   std::int64_t first_arrived_us = 0;
   bool was_held = false;
-  // The request's share of the memory budget for stalled requests: those that wait for the disk or
-  // for buffer space.
+  // Memory reserved for the request while it waits for the disk or for buffer space.
   memory::Pool::Claim stall{};
   QuotaTicket ticket{};
 
-  // The request's key in HeldPops.
+  // The key under which the request waits for messages, normally its topic.
   std::string waits_for() const {
     return request.lite_consumer.empty() ? request.topic : lite_news_for(request.lite_consumer);
   }
@@ -58,12 +57,12 @@ class HeldPops : public HeldRequests {
   using HeldRequests::HeldRequests;
 
   void hold(HeldPop pop);
-  // Moves the requests that this message wakes to `out`. If evaluating their filters takes too much
-  // work, all requests for the topic are moved, and each applies its own filter when it reads.
+  // Moves the requests that this message wakes to `out`. If evaluating their filters gets too
+  // expensive, all requests for the topic are woken.
   void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
                      std::string_view properties, std::vector<HeldPop>& out);
-  // Moves to `out` one of the group's pops for this queue, and all of the group's requests that
-  // only ask whether the queue has messages.
+  // Moves one of the group's waiting pops for this queue to `out`. Also moves all of the group's
+  // NOTIFICATION requests for the queue, since they consume nothing.
   void take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
                 std::vector<HeldPop>& out);
   // Calls take_one() for the group and topic that a POP retry topic belongs to.

@@ -32,31 +32,28 @@ class PopReader {
     std::optional<Missing> missing;
     // The read stopped early, so the caller should retry soon.
     bool more = false;
-    // The only messages found were cold (old) ones, and they were skipped because the quota for
-    // reading such messages is used up.
+    // Only cold messages (too old to be in memory) were found, and their read quota is used up.
     bool has_only_cold = false;
     // Acks for messages that were due for redelivery but are no longer stored. The caller must
     // append the acks to the log, which ends the leases.
     std::vector<state::PopStep> gone;
     // Set if a queue was skipped because the broker cannot store another consumer offset.
     std::optional<Error> no_capacity;
-    // `rotation` is the group's round-robin state after this read. advance() saves it in rotations_
-    // under `rotation_key`, unless the key is 0.
+    // The group's round-robin state after this read, and its key in rotations_ (0: do not save).
     std::uint64_t rotation_key = 0;
     PopRotation rotation;
-    // The round-robin state from which this request continues once `missing` is loaded. If unset,
-    // the request continues from wherever the group's shared round robin stands after the load.
+    // The place in the round robin over the queues at which this request resumes once `missing` is
+    // loaded. If unset, it starts over like a new request.
     std::optional<PopRotation> resumes_at;
   };
   // Fills `batch` with messages for the request. A queue that yields none is still listed in
   // `batch` if the group's offset must advance there, for example past filtered-out messages.
   Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
-  // Advances the group's round robin past the queue that was read. It does not advance for a
-  // NOTIFICATION request, which only asks whether messages exist: otherwise a queue would lose its
-  // turn without being consumed.
+  // Advances the group's round robin past the queue that was read. A NOTIFICATION request consumes
+  // nothing, so it leaves the round robin unchanged.
   void advance(PopRequest& request, const Outcome& outcome);
-  // read() removes the lite topics that it reads from the consumer's list of those with messages
-  // waiting. This undoes that for a `batch` that will not be delivered.
+  // Call this if `batch` will not be delivered. It marks the batch's lite topics as unread again,
+  // so that a later pop finds their messages.
   void put_back(const PopRequest& request, const PopBatch& batch);
 
  private:

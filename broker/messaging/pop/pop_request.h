@@ -35,8 +35,8 @@ struct PopRequest {
   // RocketMQ's NOTIFICATION request: it asks whether messages are available, without popping any.
   bool only_asks = false;
   SessionId session = 0;  // the request is dropped when this session ends
-  // If not empty, the request reads the lite topics of `topic` to which the consumer of this name
-  // subscribes. Each lite topic is read in order.
+  // The consumer's name if the request is for lite topics, else empty. Each of the consumer's
+  // subscribed lite topics is read in order.
   std::string lite_consumer{};
   // Tells whether the consumer has cancelled this request. Empty if the protocol cannot cancel.
   std::function<bool()> is_cancelled{};
@@ -75,8 +75,8 @@ struct PopBatch {
   std::string records;  // The records of all messages, concatenated in the order of `queues`.
   std::uint32_t messages = 0;
   std::int64_t popped_ms = 0;
-  // A local count of leadership changes (not the Raft term) at the time of the read. It reveals
-  // whether leadership has changed before the pop is committed.
+  // Detects a leadership change between the read and the commit. This is a local counter, not the
+  // Raft term.
   std::uint64_t term = 0;
   std::int64_t left = 0;  // messages remaining in the queues that were read
   // More messages might be available: the read stopped at a limit on size, filtering time or quota,
@@ -89,9 +89,8 @@ struct PopBatch {
 struct PopResponse {
   protocol::ResponseCode code;
   std::string remark{};
-  // Non-null if `code` is kSuccess. For PopRequest::only_asks the batch can be empty, which means
-  // that the read stopped early and messages might exist. The callback is allowed to move from
-  // `records`.
+  // Non-null if `code` is kSuccess. The callback is allowed to move from batch->records.
+  // A NOTIFICATION request gets an empty batch if the read stopped early, so messages might exist.
   PopBatch* batch = nullptr;
   bool was_held = false;
 };

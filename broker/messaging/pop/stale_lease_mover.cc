@@ -48,8 +48,7 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
       const bool spans =
           window.next() - offset > span || (is_lost_queue && lease.visible_ms <= passed_ms);
       const bool is_with_first_consumer = lease.returns == 0 && lease.visible_ms > passed_ms;
-      // Do not move a message to the retry topic merely because it was popped long ago, as long as
-      // its first consumer still holds the lease.
+      // Age alone is no reason to move a message while its first consumer still holds the lease.
       if (offset < overdue && !spans && is_with_first_consumer) continue;
       const bool far_behind = spans || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
@@ -127,8 +126,8 @@ void StaleLeaseMover::move_far_behind() {
            [this] { moving_ = false; });
 }
 
-// Moves batches of messages until `find` finds no more. A move may fail synchronously, so each
-// batch waits for the next loop iteration to avoid recursion.
+// Moves batches of messages until `find` finds no more. Each further batch is posted to the event
+// loop, so that synchronous failures cannot cause deep recursion.
 void StaleLeaseMover::move_all(std::function<bool(Round&)> find, Round round,
                                std::move_only_function<void()> done) {
   if (!context_.storage.leading() || !find(round)) return done();
@@ -189,9 +188,8 @@ const state::PopLease* StaleLeaseMover::lease_of(const StaleLease& stale) const 
   return window == nullptr ? nullptr : window->find(stale.offset);
 }
 
-// Acks the original of a message that was copied to the retry topic. The ack has no effect if a
-// consumer pops the original again first. The group is then skipped for the rest of `round`,
-// because trying again at once could write copies for ever.
+// Acks the original of a message that was copied to the retry topic. If the ack does not take
+// effect, the rest of `round` skips the group. That avoids copying the same message endlessly.
 void StaleLeaseMover::ack(const StaleLease& moved, Round round, WhenMoved done) {
   const state::PopLease* const lease = lease_of(moved);
   if (lease == nullptr) return move(std::move(round), std::move(done));

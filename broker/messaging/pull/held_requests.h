@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The base class of HeldPulls and HeldPops, which keep long-polling requests. It tracks how much
-// memory the requests use, which of their clients have disconnected, and how much work is still
-// allowed for matching new messages against their filters. Log shard only.
+// The base class of the containers for long-polling requests (HeldPulls, HeldPops). It limits their
+// memory and their filtering work, and tracks disconnected clients. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -21,8 +20,8 @@ class HeldRequests {
   // Returns false if the memory budget is used up, so that no more requests may be held.
   bool has_capacity() const { return pressure_limit_.has_capacity(bytes_max_, bytes_); }
   void renew_budget() { budget_ = FilterBudget::for_commit(); }
-  // Marks the session's requests so that they never resume. Removing them needs a full scan, so
-  // they stay, and count in size(), until the next scan by take_expired().
+  // Keeps the session's requests from resuming. They still count in size() until take_expired()
+  // removes them.
   void drop_session(SessionId session) {
     if (size_ > 0) ended_.insert(session);
   }
@@ -38,8 +37,7 @@ class HeldRequests {
     bytes_ -= bytes;
   }
   bool has_ended(SessionId session) const { return ended_.contains(session); }
-  // Call this only once the requests of all ended sessions are removed; otherwise they could
-  // resume.
+  // Remove the requests of all ended sessions first, or those requests could resume.
   void forget_ended_sessions() { ended_.clear(); }
   FilterBudget& budget() { return budget_; }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds messages by tag, in the format that consumers receive. A worker thread searches the consume
-// queues (index/tag_search.h), one query at a time. Call this class only on the log shard.
+// Finds messages by tag, and returns them encoded as for a consumer. A worker thread searches the
+// consume queues (index/tag_search.h), one query at a time. Log shard only.
 #pragma once
 
 #include <atomic>

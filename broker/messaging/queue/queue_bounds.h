@@ -29,23 +29,23 @@ inline bool is_offloaded_topic(std::string_view topic) {
 inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
                                                std::string_view topic, std::int32_t queue_id) {
   const state::StateMachine& state = context.storage.state();
-  // Gantry tracks light message queues in the replicated state, so ignore any consume queue that
-  // Apache RocketMQ has left in the store for one.
+  // A light message queue's bounds come from the replicated state. Ignore any consume queue left
+  // over from Apache RocketMQ.
   index::ConsumeQueue* const queue =
       is_light_queue(context, topic) ? nullptr : context.storage.queues().find(topic, queue_id);
   QueueBounds bounds;
   bounds.local = queue;
   if (queue != nullptr) {
-    // Offsets below local_min are read from the bucket. Keep damaged consume queue entries out of
-    // that range, because their messages might not have been uploaded.
+    // Count damaged consume queue entries as local. Otherwise reads would look for their messages
+    // in the bucket, which might not have them yet.
     const index::OffsetRange& damage = queue->damage();
     bounds.local_min = damage.empty() ? queue->min() : std::min(queue->min(), damage.from);
     bounds.max = queue->max();
   } else if (const auto* lite = queue_id == 0 ? state.lites().find_queue(topic) : nullptr) {
     return QueueBounds{lite->begin(), lite->end(), lite->begin()};
   }
-  // A queue without local entries can still have had messages that this member never stored. Take
-  // its end offset from the replicated state, if one is recorded there.
+  // The queue has no local entries, but this member might have missed messages that are now
+  // trimmed. In that case, the replicated state has the queue's end offset.
   if (bounds.local_min == bounds.max) {
     const auto& ends = state.topics().queue_ends(topic);
     const auto end = ends.find(queue_id);

@@ -24,9 +24,8 @@ class Quotas {
   // Whether any quota is defined. If none is, callers skip all checks.
   bool any() const { return table_.size() > 0; }
 
-  // Enforces the user's connection limit. Call it for each request, except those forwarded by
-  // another member. `make_is_open()` returns a function that tells whether the connection is still
-  // open.
+  // Enforces the user's connection limit. Call it for each request that is not forwarded.
+  // `make_is_open()` builds a function that tells whether the connection is still open.
   Verdict admit_connection(std::string_view user, std::uint64_t id, const auto& make_is_open) {
     constexpr auto kLimit = protocol::QuotaLimit::kConnections;
     const auto account = accounts.find(protocol::QuotaKind::kUser, user);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits the rate of pulls and pops. If a request finds messages but a quota account has no tokens,
-// the request waits in that account's first-come, first-served line. A consumer whose request times
-// out keeps its place in the line for its next request. Log shard only.
+// Limits the rate of pulls and pops with token buckets. Requests that lack tokens wait in a FIFO
+// queue, called a line. If a request times out, the consumer's next request inherits its place. Log
+// shard only.
 #pragma once
 
 #include <map>
@@ -46,8 +46,8 @@ class ReadQuota final : private LifecycleListener {
     // its source: the topic to which it was sent.
     bool has_sources = false;
 
-    // Returns the quota for which a request that has found messages must wait, or null if it need
-    // not wait. `is_cold` means that the messages are offloaded or too old to be in memory.
+    // Returns the exhausted quota that the request must wait for, or null. `is_cold` means that the
+    // messages to read are offloaded or too old to be in memory.
     const Line* line_for(bool is_cold) const {
       return line ? &*line : is_cold && cold_line ? &*cold_line : nullptr;
     }
@@ -71,8 +71,8 @@ class ReadQuota final : private LifecycleListener {
 
   Allowance allowance(const QuotaTicket& ticket, std::string_view user, std::string_view topic,
                       std::string_view group);
-  // `records` come from a light message queue. Lowers `allowance` to fit the quotas of the topics
-  // to which they were sent. Returns true if it did; the caller must then read again with less.
+  // For `records` from a light message queue, also applies the quotas of their original topics.
+  // Returns true if that lowered `allowance`; the caller must then repeat the read.
   bool limit_by_sources(const QuotaTicket& ticket, std::string_view records, Allowance& allowance);
   void charge(const Allowance& allowance, std::int64_t messages, std::string_view records,
               bool is_cold);
@@ -81,9 +81,8 @@ class ReadQuota final : private LifecycleListener {
   // waiting already. Counts the request as delayed or rejected in the quota's statistics.
   memory::Pool::Claim claim(const Line& line, std::size_t bytes);
   void wait(const Line& line, Waiter waiter);
-  // Reserves the reader's turn among the consumers waiting for tokens, without queuing a request.
-  // Returns true if that turn has already passed and the reader is allowed to make up for it now,
-  // even if the quota has no tokens.
+  // Consumers that lack tokens take turns. Returns true if the reader has missed its turn and is
+  // allowed to read now, even without tokens. Also reserves a turn for a reader that has none.
   bool is_due(const Line& line, Reader reader);
 
   // Maps each group that a quota has recently delayed to a label of that quota, such as "topic

@@ -23,8 +23,8 @@ std::uint64_t sender_key(const QuotaAccount* payer, const protocol::RecordHost& 
 }  // namespace
 
 SendQuota::Payers SendQuota::payers(std::string_view user, std::string_view topic) {
-  // Retry topics have no send quota. A send to one is no new traffic: it is how a consumer returns
-  // a failed message if its CONSUMER_SEND_MSG_BACK request fails.
+  // Sends to retry topics are exempt, because they are not new traffic. Consumers use them as a
+  // fallback for CONSUMER_SEND_MSG_BACK.
   if (protocol::is_retry_topic(topic)) return {};
   return {accounts_.find(protocol::QuotaKind::kUser, user),
           accounts_.find(protocol::QuotaKind::kTopic, topic)};
@@ -36,9 +36,9 @@ Verdict SendQuota::check(const Payers& payers, const protocol::RecordHost& sende
     for (const protocol::QuotaLimit limit : kSendLimits) {
       const std::int64_t debt_us = payer ? payer->debt_us(limit, now_us) : 0;
       if (debt_us < kSendDebtMaxUs) continue;
-      // debt_us is the time that the quota needs to make up for earlier excess sends. One flooding
-      // sender can keep it at kSendDebtMaxUs, which would lock out all who share the quota. So a
-      // sender that has waited out the delay for its last send is refused only at kSendDelayMaxUs.
+      // The quota is overdrawn, and needs debt_us to refill. Refuse the senders that did not wait
+      // for their last delayed response. The others get a higher limit, kSendDelayMaxUs, so that
+      // one flooding sender cannot lock them out.
       if (debt_us >= kSendDelayMaxUs ||
           repaid_us_.value_or(sender_key(payer.get(), sender), 0) > now_us) {
         return std::unexpected(payer->refusal(protocol::ResponseCode::kFlowControl, limit));

@@ -42,8 +42,8 @@ class SendQuota final : private LifecycleListener {
   // The delayed responses, keyed by their due time in microseconds.
   std::multimap<std::int64_t, runtime::Loop::Task> responses_;
   std::unique_ptr<runtime::Timer> timer_;
-  // Maps a hash of (quota account, sender) to the time at which the account's token bucket will
-  // have refilled enough to cover that sender's last over-quota send.
+  // When the delay for a sender's last over-quota send ends. The key is a hash of the quota account
+  // and the sender.
   RecentTable<std::int64_t> repaid_us_;
   bool has_stopped_ = false;
 };

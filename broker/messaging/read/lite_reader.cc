@@ -15,8 +15,8 @@ namespace {
 
 constexpr LogPosition kNoRecord = state::LiteMessage::kNoPrevious;
 
-// Returns the log position before which a light message queue has no messages left, because all of
-// `sources`, the topics that feed the queue, have deleted theirs.
+// `sources` are the topics that feed a light message queue. Returns the lowest log position that
+// any of them still retains.
 LogPosition sources_retained_from(const state::StateMachine& state, state::SourceTopics sources) {
   if (!sources.is_known()) return state.retained_from();
   LogPosition from(INT64_MAX);
@@ -120,9 +120,9 @@ LiteReader::Place LiteReader::step_back(std::string_view queue, const state::Lit
   return before;
 }
 
-// Fills way_ with the log positions of the messages to read, newest first, by following each
-// record's link to the previous one back to `offset`. Sets result.next_begin to the first readable
-// offset. Returns false if result.missing must be fetched first.
+// Fills way_ with the log positions of the messages to read, from the newest back to `offset`. Sets
+// result.next_begin to the first readable offset. Returns false if result.missing must be fetched
+// first.
 bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, QueueOffset offset,
                           PullResult& result) {
   constexpr std::size_t kLinksMax = 8192;
@@ -135,7 +135,7 @@ bool LiteReader::find_way(std::string_view queue, const state::LiteTopic& lite, 
   way_.clear();
   const Place newest = lite.place_behind(offset);
   for (Place at = newest; at.position >= begin && at.offset >= offset;) {
-    // way_ needs one element per offset, so add kNoRecord for each erased message that was skipped.
+    // way_ has one element per offset, so pad it with kNoRecord for erased messages.
     way_.resize(static_cast<std::size_t>(newest.offset - at.offset), kNoRecord);
     way_.push_back(at.position);
     if (at.offset == offset) break;

@@ -37,7 +37,7 @@ class MessageFilter {
     return all_ || std::ranges::binary_search(codes_, static_cast<std::int32_t>(tags_code));
   }
   bool needs_properties() const { return sql_ != nullptr; }
-  // Returns a 64-bit Bloom filter of the subscribed tags, with all bits set if any tag can match.
+  // Returns a 64-bit Bloom filter of the subscribed tags. Without a tag filter, all bits are set.
   std::int64_t tag_bits() const {
     std::int64_t bits = all_ ? -1 : 0;
     for (const std::int32_t code : codes_) bits |= tier::tag_bit(code);

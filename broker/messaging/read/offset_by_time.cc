@@ -47,8 +47,8 @@ std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLooku
     return message && message->offset == offset ? message : std::nullopt;
   }
   std::optional<LogPosition> position;
-  // Lite topics and light message queues normally have no consume queue; each record links to the
-  // previous one instead. If Apache RocketMQ has left a consume queue of that name, use it.
+  // In a lite topic or light message queue, follow the links from record to record. But prefer a
+  // consume queue if one is left over from Apache RocketMQ.
   if (const auto named = resolve_queue(context, topic);
       named && named->is_linked() && queue->local == nullptr) {
     position = position_in_linked_queue(context, lookup, topic, offset);

@@ -25,8 +25,8 @@ constexpr std::size_t kEntriesAtFirst = 64, kEntriesPerRead = 256;
 // While one consume queue entry is processed, the record this many entries ahead is loaded into the
 // CPU cache. A queue's records lie too far apart for the CPU to prefetch them itself.
 constexpr std::size_t kEntriesAhead = 4;
-// A disk read also loads the records for the consumer's next pulls, up to kRequestsAhead pulls in
-// all. It looks at up to kEntriesToPlan consume queue entries to find them.
+// Read-ahead limits: one disk read loads records for at most kRequestsAhead pulls, chosen from at
+// most kEntriesToPlan consume queue entries.
 constexpr std::size_t kRequestsAhead = 8, kEntriesToPlan = 1024;
 constexpr std::size_t kReservedBytesMax = 512 << 10;
 
@@ -138,7 +138,7 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
   // A queue with messages but no consume queue is a light message queue left over from before
   // enableLmq was turned off. Treat it as missing.
   if (!queue || (queue->local == nullptr && queue->local_min < queue->max)) {
-    // A queue of a topic that exists and was never written to is empty, not unknown.
+    // If the topic is configured with this queue, report the queue as empty rather than unknown.
     const auto* config = context_.storage.proposals().find_topic(topic);
     result.status = config != nullptr && queue_id < config->read_queue_nums
                         ? PullStatus::kNoMessageInQueue
@@ -194,8 +194,8 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
     result.offloaded_block_bytes = next->piece.record_bytes;
     budget.spend_ns(kLookNs);
     tier::StoredRecord stored = next->record;
-    // A null block means that records were skipped, for example because no tag in them matched.
-    // Report that like a block read to its end, so that read-ahead moves on.
+    // stored.block is null if records were skipped, for example because no tag matched. Count that
+    // as finishing a block, so that the following blocks are prefetched.
     if (!stored.block) result.has_finished_block = true;
     is_full = !stored.block && budget.is_spent();
     for (; stored.block && !is_full && stored.index < stored.block->entries.size();

@@ -33,8 +33,8 @@ void add_to(std::vector<replog::Run>& runs, const index::QueueEntry& entry, std:
 }  // namespace
 
 bool ReadPlan::is_dense(Entries entries) const {
-  // Density is the share of a log range that wanted records fill. Measure from the end of the first
-  // record: a range with N records but only N-1 gaps would overstate that share.
+  // Measure how much of the log range the wanted records fill. Leave out the first record, so that
+  // each counted record comes with the gap before it.
   std::int64_t bytes = 0;
   LogPosition end;
   for (const index::QueueEntry& entry : entries.subspan(1)) {

@@ -20,9 +20,9 @@ namespace gantry::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kWindowExpiryPeriod{1000};
-// A possible duplicate must be compared with its stored original. Sends wait for that record until
-// kOriginalFetchUs after the first attempt to read it, and are refused from then on. After
-// kOriginalRetryUs the failure is forgotten, so the next send tries to load the record again.
+// A possible duplicate waits while its original is loaded for comparison. If loading takes longer
+// than kOriginalFetchUs, the send is refused. A new attempt is allowed kOriginalRetryUs after the
+// first began.
 constexpr std::int64_t kOriginalFetchUs = 2'000'000, kOriginalRetryUs = 4'000'000;
 
 std::uint64_t digest_of_text(std::string_view text) { return std::hash<std::string_view>{}(text); }
@@ -46,8 +46,8 @@ bool keeps_property(const protocol::RecordView& record, std::string_view name) {
          (name != protocol::property::kDelay || record.topic != state::kTransHalfTopic);
 }
 
-// Whether `record` is a stored copy of `message`. Properties that only the record has are ignored:
-// the broker adds some, and any that a producer had added would have changed the digest.
+// Whether `record` is a stored copy of `message`. The record is allowed to have extra properties,
+// because the broker adds some. Comparing the digests catches extra ones from a producer.
 bool is_same_message(const protocol::RecordView& record, const protocol::BatchItem& message,
                      const MessageDigest& digest) {
   using Entry = std::pair<std::string_view, std::string_view>;
@@ -81,7 +81,7 @@ std::optional<MessageDigest> MessageDigest::of(const protocol::TopicConfig& topi
   std::uint64_t properties = 0;
   std::uint64_t ignored_properties = 0;
   std::string_view ignored;
-  // Skip the search for `dedup.ignore` if the topic has just one attribute: that one is `dedup`.
+  // One attribute is always `dedup`, so `dedup.ignore` can exist only if there are more.
   if (topic.attributes.size() > 1) {
     const auto found = topic.attributes.find(protocol::kDedupIgnoreAttribute);
     if (found != topic.attributes.end()) ignored = found->second;
@@ -198,9 +198,9 @@ bool Deduplicator::still_counts(std::string_view topic,
   storage::StoreView& storage = context_.storage;
   const std::int64_t age_ms =
       storage.store_time().now_ms(original.position) - original.store_timestamp_ms;
-  // A send is no duplicate if its earlier copy has been purged from the topic. A purge spares
-  // delayed, timer and half messages, which wait in system topics, so those count if they were
-  // stored since the topic was created.
+  // An original before kept_from was deleted, so the send must be stored again. Delayed, timer and
+  // half messages wait in system topics and survive a purge. For them, the cutoff is the topic's
+  // creation.
   const state::TopicTable& topics = storage.state().topics();
   const LogPosition kept_from = original.topic == topic
                                     ? topics.retained_from(topic)

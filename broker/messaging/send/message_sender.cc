@@ -28,8 +28,8 @@ void edit(std::string& properties, const auto& change) {
   properties = edited.text();
 }
 
-// Checks that there is room for the properties that the broker adds when it later delivers the
-// message. If they did not fit, the message would block all pending messages after it.
+// Checks that there is room for the properties that the broker adds on a later delivery. Without
+// that room, the delivery would fail and block the messages behind it.
 Verdict check_spare_bytes(std::string_view properties, std::size_t name_bytes) {
   constexpr std::size_t kAddedBytes = 256;
   constexpr std::size_t kRoom = protocol::kPropertiesBytesMax - kAddedBytes;
@@ -245,8 +245,7 @@ Verdict MessageSender::redirect(const ClientProperties& properties, Placement& p
   // A delayed, timer or half message joins its lite topic or light message queues only on delivery.
   std::size_t link_bytes = std::exchange(placement.lite, {}).size();
   if (const std::string queues = std::exchange(placement.light_queues, {}); !queues.empty()) {
-    // Room per light message queue for the offset and log position that are added to the message's
-    // properties on delivery.
+    // On delivery, the properties grow by an offset and a log position per light message queue.
     constexpr std::size_t kLightQueueBytes = 40;
     protocol::append_property(properties_, protocol::property::kLiteQueue, queues);
     link_bytes = kLightQueueBytes * protocol::light_queue_names(queues).size();
@@ -349,9 +348,8 @@ std::expected<Sent, SendRefusal> MessageSender::send_batch(const SendRequest& se
   return sent;
 }
 
-// Builds the result of a send that duplicates `original`. The response must wait until `original`
-// is committed. Waiting responses must be queued in log order, so this one waits for the commit of
-// the log's current end.
+// Builds the result of a send that duplicates `original`, which might be uncommitted. Responses are
+// queued in log order, so this one waits until the whole current log is committed.
 Sent MessageSender::sent_before(const protocol::RecordView& original) {
   note_rare<"a repeated send is deduplicated">();
   if (!dry_run_) deduplicator_.note_duplicate(original);

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Periodically writes a heartbeat object to the bucket, and looks for those of other broker sets
-// under the same key prefix. The result decides whether this set is allowed to write and delete
-// there. The requests run on their own thread, so that a long upload cannot delay them. Leader
-// only, log shard only.
+// Detects other broker sets that use the same key prefix in the bucket. Each set periodically
+// writes a heartbeat object there. What is found decides whether this set is allowed to write and
+// delete. A separate thread keeps uploads from delaying this. Leader only, log shard only.
 #pragma once
 
 #include <stop_token>
@@ -24,8 +23,8 @@ class PrefixKeeper {
 
   // The caller signals `term_end` when this member stops leading.
   void begin_term(std::stop_token term_end);
-  // If it is time, starts writing this set's heartbeat object to the bucket and looking for those
-  // of other sets. The outcome updates may_write() and rights().
+  // If a heartbeat is due, writes it to the bucket and checks for other broker sets' heartbeats.
+  // This updates may_write() and rights() asynchronously.
   void step(tier::Claim claim);
 
   bool may_write() const { return may_write_; }

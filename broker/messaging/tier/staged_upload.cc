@@ -15,8 +15,8 @@ constexpr std::chrono::seconds kStagedRetry{5};
 
 Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, bucket::Bucket& bucket,
                          tier::Claim claim) {
-  // With has_segments set, claim_prefix() rejects a bucket prefix that this broker set has never
-  // written to. After a restore, such a new prefix is legitimate.
+  // A restored broker set might be using a new, empty bucket prefix. claim_prefix() would reject
+  // that prefix if has_segments were set.
   claim.has_segments = false;
   GANTRY_TRY(tier::claim_prefix(bucket, claim));
   const auto objects = staged.list(upload + '/');

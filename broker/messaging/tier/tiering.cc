@@ -16,8 +16,8 @@ constexpr std::chrono::milliseconds kTierStepPeriod{500};
 
 }  // namespace
 
-// Returns how many threads tiered storage needs. That includes an allowance for libcurl's
-// short-lived DNS threads. It need not be exact: a request that cannot start one is retried.
+// Returns how many threads tiered storage needs. kResolvers estimates libcurl's DNS threads. An
+// estimate suffices, because a request is retried if its DNS thread cannot start.
 int Tiering::threads() {
   const std::size_t cache_bytes = history_cache_bytes(runtime::process_limits().memory_bytes);
   constexpr std::size_t kWorkers = 5, kResolvers = 8;
@@ -68,9 +68,8 @@ void Tiering::step() {
   if (!context_.storage.state().tier().is_enabled()) return;
   const auto settings = settings_.effective();
   tier::Claim claim = claim_of(context_.storage, settings && !settings->spares_inherited);
-  // A restored broker set takes over the bucket prefix of its original (claim.replaced), which
-  // permits deleting the original's objects. Put that off until this set could itself be restored
-  // from the bucket.
+  // claim.replaced permits deleting the objects of the broker set from which this one was restored.
+  // Withhold that permission until this set has its own complete backup in the bucket.
   if (!recovery_.is_established() || !buckets_.staged.is_done()) claim.replaced.clear();
   if (!buckets_.staged.is_done()) claim.has_segments = false;
   prefix_.step(std::move(claim));

@@ -19,7 +19,7 @@ constexpr Logger kLog("transaction");
 // The most transactions in one batch. A batch's half messages are in memory together, and one
 // replicated command increments their check counts.
 constexpr std::size_t kSliceMax = 64;
-constexpr std::size_t kLooksMax = 10000;  // open transactions examined per run()
+constexpr std::size_t kLooksMax = 10000;  // the most open transactions that one run() scans
 constexpr std::int64_t kHourMs = 3600 * 1000;
 
 }  // namespace
@@ -32,8 +32,8 @@ CheckLimits CheckService::limits() const {
 
 Scheduler::Source::Next CheckService::begin() { return end_round(); }
 
-// A round (one scan of all open transactions) begins when the time is a multiple of the check
-// interval. If each new leader waited a full interval, frequent elections would prevent checks.
+// Returns the delay until the next scan of the open transactions. Scans start at multiples of the
+// check interval, so that frequent leader changes cannot keep postponing them.
 Scheduler::Source::Next CheckService::end_round() {
   next_ = LogPosition(0);
   const std::int64_t interval_ms = context_.config.transaction_check_interval_ms;
@@ -165,8 +165,8 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
     const state::OpenTransaction* open = ender_.find(due.half);
     const auto half = protocol::decode_record(due.bytes);
     if (due.verdict != CheckVerdict::kAsk || open == nullptr || !half) continue;
-    // Test this again, since the producer might have resent the half message in the meantime. Its
-    // local transaction would still be running, and a check could roll the message back.
+    // The producer might have resent the half message since this batch was chosen. Its local
+    // transaction would then still be running, and a check could roll the message back.
     if (ender_.awaits_retry(due.half)) continue;
     const std::string_view group =
         protocol::find_property(half->properties, protocol::property::kProducerGroup).value_or("");

@@ -64,9 +64,9 @@ bool TransactionEnder::awaits_retry(LogPosition half) const {
   const std::int64_t now_ms = context_.storage.store_time().passed_ms();
   const auto retried = retried_ms_.find(open->first_position());
   if (retried != retried_ms_.end()) return now_ms - retried->second <= time_ms;
-  // Only the leader that received a repeated send knows of it. So that no check comes too early, a
-  // new leader assumes that the producer resent the half message just before this term began,
-  // unless the message had left the deduplication window by then.
+  // Resending a half message postpones its transaction check. A new leader does not know of earlier
+  // resends, so it assumes one at the start of its term. This applies only to messages within the
+  // deduplication window.
   if (open->first_position() >= term_begin_ || now_ms - term_begin_ms_ > time_ms) return false;
   const auto* const topic = context_.storage.proposals().find_topic(open->topic);
   const std::int64_t age_ms =
