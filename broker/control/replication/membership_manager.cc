@@ -18,7 +18,7 @@ namespace {
 
 constexpr Logger kLog("group");
 
-// A broker cannot join if its clock differs from the leader's by more than this.
+// A broker cannot join if its clock differs from the leader's by this much or more.
 constexpr std::int64_t kClocksTooFarApartMs = 60000;
 constexpr std::chrono::seconds kTransferWaitMax{3};
 
