@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Schedules the pulls or pops of consumers with a backlog. Their responses are large and their
-// latency matters little, so they run in short time slices between other requests. Sessions (client
-// connections) are served round-robin, and skipped while the client is not reading its earlier
-// responses. Log shard only.
+// Schedules the pulls or pops of consumers with a backlog. Their responses are large and not
+// urgent, so they run in short time slices between other requests. Sessions take turns. A session
+// is skipped while its client has many unread responses. Log shard only.
 #pragma once
 
 #include <algorithm>
@@ -32,9 +31,8 @@ using Congested = std::function<bool()>;
 template <class Held>
 class BacklogScheduler {
  public:
-  // The shortest and longest time slice for serving consumers. Within these bounds, a slice lasts
-  // as long as other work has delayed it, so consumers catch up even while producers keep the shard
-  // busy.
+  // Bounds on the time slice for serving consumers. A slice that had to wait longer for other work
+  // also runs longer. Consumers thus catch up even on a busy shard.
   static constexpr std::int64_t kSliceUsMin = 250, kSliceUsMax = 5000;
   static constexpr std::size_t kPerSessionMax = 256;
   static constexpr std::size_t kBytesMax = 2U << 20;
@@ -43,9 +41,8 @@ class BacklogScheduler {
                    std::function<bool(const Held&)> must_wait, std::function<void(Held)> run)
       : loop_(loop), clock_(clock), must_wait_(std::move(must_wait)), run_(std::move(run)) {}
 
-  // Queues `held`. If its session has kPerSessionMax queued requests or the memory budget is used
-  // up, the session's oldest request is served at once to make room. If `held` still does not fit,
-  // it is served at once too.
+  // Queues `held`. If there is no room, first serves the session's oldest request. If there is
+  // still no room, serves `held` at once.
   void add(Held held);
   void take_all(std::vector<Held>& out);
   void drop_session(SessionId session) { lines_.erase(session); }

@@ -10,9 +10,8 @@
 
 namespace gantry::broker {
 
-// This message property holds the topic that a retried message was first sent to, for permission
-// checks. It is set only for messages from a light message queue, whose RETRY_TOPIC property holds
-// the queue's name instead of the topic's.
+// A message property with a retry's original topic, for permission checks. Only retries from a
+// light message queue have it, because their RETRY_TOPIC names that queue instead.
 inline constexpr std::string_view kSourceTopicProperty = "__GANTRY_SOURCE_TOPIC";
 
 // Whether the name `retry_topic` can be parsed as a retry topic of some existing group.

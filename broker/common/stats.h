@@ -62,8 +62,8 @@ class BrokerStats {
   static constexpr std::array<std::int64_t, 12> kPutBounds = {0,    10,   50,   100,  200,  500,
                                                               1000, 2000, 3000, 4000, 5000, 10000};
 
-  // Limits the memory for the counter samples from which rates are computed to `bytes`, and the
-  // memory for the per-group counters to `bytes` / 2. Both are unlimited by default.
+  // Sets two memory budgets: `bytes` for computing rates, and `bytes` / 2 for the per-group
+  // counters. Both are unlimited by default.
   void limit(std::size_t bytes);
   // Drops what was counted for topics and groups that do not exist any more.
   using Exists = std::function<bool(std::string_view name)>;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs long-polling requests that new messages have woken. They run at the end of the loop
-// iteration, so that one response carries all messages that arrived in that iteration. Only a
-// limited batch runs per iteration, because one message can wake every waiting request, and running
-// them all would stall the loop. Log shard only.
+// iteration, so that one response carries all of that iteration's messages. Each iteration runs
+// only a limited batch, to keep the loop responsive. Log shard only.
 #pragma once
 
 #include <algorithm>
@@ -26,8 +25,7 @@ class WakeupQueue final : private runtime::IterationHook {
   static constexpr std::size_t kPerIteration = 500;
   // A batch also has a time limit, because large responses take long to build.
   static constexpr std::int64_t kIterationUs = 5000;
-  // Once this many woken requests wait to run, backpressured() tells the caller to start no more
-  // long polls, because each would add to the backlog when it is woken.
+  // With this many woken requests queued, backpressured() is true: start no new long polls.
   static constexpr std::size_t kBackpressureThreshold = 50 * kPerIteration;
 
   WakeupQueue(runtime::Loop& loop, const Clock& clock, std::function<void(Held)> run)

@@ -62,9 +62,8 @@ class Messaging final : private LifecycleListener {
   ConsumerOffsets offsets{context_, groups, clients, stale_offsets};
   LagService lag{context_, clients, offsets, lite_lags};
   Scheduler scheduler{context_.loop};
-  // `delays` must start before `timers`, so it is declared first. Passing the unconstructed
-  // `timers` is safe, because `delays` uses it only later, to move messages out of old CommitLog
-  // files.
+  // `delays` must start before `timers`, so it is declared first. It does not use its reference to
+  // `timers` during construction.
   DelayDelivery delays{context_, appender, timers, scheduler};
   TimerDelivery timers{context_, appender, scheduler};
   Transactions transactions{context_, appender, clients, scheduler};

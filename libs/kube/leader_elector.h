@@ -44,8 +44,7 @@ class LeaderElector {
 
  private:
   void run(const std::stop_token& stop);
-  // Reads the Lease, and acquires or renews it unless another process holds it and it has not
-  // expired. Finding another holder is not an error.
+  // Acquires or renews the Lease. If another process validly holds it, succeeds without taking it.
   ApiResult<void> look(const std::stop_token& stop);
   ApiResult<void> take(const Object* lease, const std::stop_token& stop);
   void give_back();

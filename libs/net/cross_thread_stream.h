@@ -49,7 +49,7 @@ class CrossThreadStream final : public ByteStream {
   SocketLane* lane_;  // null once closed
   const StreamId id_;
 
-  // Received bytes that are not read yet. They lie in the argument of on_answer(), or in kept_.
+  // Received but unread bytes. Points into kept_, or into the buffer passed to on_answer().
   std::string_view unread_;
   std::string kept_;
   Decoding decoding_;

@@ -32,9 +32,8 @@ class Progress {
   // Returns true if any advanced.
   bool acknowledged(LogPosition matched, LogPosition written, LogPosition durable);
   void probe(LogPosition next);
-  // Handles a rejected append: probes from `next`, and lowers the limit on appends in flight to
-  // one. A network that reorders messages causes frequent rejections, and resending many appends
-  // after each would saturate it.
+  // Handles a rejected append: probes from `next`, with only one append in flight. Resending many
+  // at once could saturate a network on which rejections are frequent.
   void refused(LogPosition next);
   void snapshot() { state_ = State::kSnapshot; }
   // Call when the member reports progress in receiving the snapshot.

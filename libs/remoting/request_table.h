@@ -39,9 +39,7 @@ void answered(Services& services, Exchange& exchange) {
   exchange.reply(Handle(services, exchange));
 }
 
-// Deduces a handler's header type for typed() below. typed() parses that header, rejects the
-// request if parsing fails, and otherwise calls the handler. The handler either responds itself or
-// returns its response.
+// Deduces the type of request header that a handler takes, so that typed() can parse it.
 template <auto Handle>
 struct HeaderOf;
 template <class Services, class Header, class Answer,

@@ -53,9 +53,9 @@ class Snapshot;
 
 class StateMachine {
  public:
-  // Listeners are notified after a record has been applied, on the log shard, in the order of
-  // registration. `names` also includes topics or groups that were just deleted. A listener must
-  // not change the state machine.
+  // Is notified after a record has been applied, and must not change the state machine. Listeners
+  // run on the log shard, in the order of registration. Deleting a topic or group counts as a
+  // change.
   class Listener {
    public:
     virtual ~Listener() = default;
@@ -98,8 +98,8 @@ class StateMachine {
   // error, the member must stop applying records.
   Result<void> apply(LogPosition record_end, std::string_view command_body);
 
-  // Applies a record that delivers the delayed message at offset `next` - 1 in the queue of delay
-  // level `level`. Requires level >= 1 and next >= 1.
+  // Applies a record that delivers a delayed message. `next` is the offset after that message in
+  // its delay level's queue. Requires level >= 1 and next >= 1.
   StepResult apply_delay_step(LogPosition record_end, std::int32_t level, QueueOffset next);
 
   // Applies a record that delivers this timer.
@@ -108,15 +108,14 @@ class StateMachine {
   // old log file can be deleted.
   StepResult apply_timer_move(LogPosition record_end, LogPosition position);
 
-  // Adds a message to its lite topic or light message queue. This function does not detect replays,
-  // so call it only the first time that a record is applied, and after any apply_delay_step() or
-  // apply_timer_step() for it. The message is ignored if the feature level is too low, or if its
-  // lite topic's parent is not of type LITE.
+  // Adds a message to its lite topic or light message queue. Does nothing if the feature level is
+  // too low or the parent topic is not of type LITE.
+  // Call it only once per record: it does not detect replays. If the record also needs
+  // apply_delay_step() or apply_timer_step(), call that first.
   void apply_lite(LogPosition record_end, const LiteMessage& message);
 
-  // Opens the transaction of a half message. Below the feature level kTransactionsLevel, only
-  // Apache RocketMQ can have written the message, and the import of RocketMQ's metadata opens the
-  // transaction. This call then opens nothing and returns kDuplicate.
+  // Opens the transaction of a half message. Below kTransactionsLevel, returns kDuplicate instead:
+  // such a message comes from Apache RocketMQ, and importing that store opens its transaction.
   StepResult apply_half(LogPosition record_end, OpenTransaction half);
   // Applies a record that ends the transaction of the half message at `half`.
   StepResult apply_transaction_end(LogPosition record_end, LogPosition half);
@@ -126,20 +125,19 @@ class StateMachine {
   // Applies an op record of Apache RocketMQ, which names half messages by their queue offsets.
   void apply_transaction_ends(LogPosition record_end, std::span<const QueueOffset> halves);
 
-  // Applies a term-start record. If `apache_from` >= 0, Apache RocketMQ wrote the log from there up
-  // to epoch.start, and that range becomes an epoch with the term epoch.term - 1.
+  // Applies a term-start record. If `apache_from` >= 0, Apache RocketMQ wrote the log range
+  // [apache_from, epoch.start). That range is assigned to the preceding term.
   void apply_term_start(LogPosition record_end, const Epoch& epoch,
                         LogPosition apache_from = LogPosition(-1));
 
   void apply_membership(const raft::MembershipLog::Entry& entry);
 
-  // Skips committed records up to `end` that change no state. Call it before taking a snapshot, so
-  // that the snapshot lies at a record boundary as late as possible.
+  // Moves applied() forward to `end`, past committed records that change no state. Call it before
+  // taking a snapshot, so that the snapshot covers those records too.
   void advance(LogPosition end);
 
-  // Moves applied() back to `end` when the log turns out to end there. Otherwise new records below
-  // the old applied() would be ignored as replays. The tables are not rolled back, but the epochs
-  // and segments beyond `end` are removed.
+  // Moves applied() back to `end`, the log's actual end, so that new records are not mistaken for
+  // replays. Removes the epochs and segments beyond `end`. Other tables are not rolled back.
   void restart_at(LogPosition end);
 
   const TopicTable& topics() const { return topics_; }
@@ -176,8 +174,8 @@ class StateMachine {
   // Every record that ends at or before this position has been applied.
   LogPosition applied() const { return applied_; }
 
-  // The hash of this member's tables, taken when the leader last asked the members to compare their
-  // state. Its position is 0 if that has not happened since the state was loaded. Not replicated.
+  // This member's digest() at the last comparison of the members' states. Its position is 0 if
+  // there has been no comparison since the state was loaded. Not replicated.
   const StateDigest& last_digest() const { return last_digest_; }
   // Returns a hash of the contents of all tables, excluding applied(). It scans every table.
   std::uint64_t digest() const;

@@ -20,8 +20,8 @@ struct LeaderMove {
   bool operator==(const LeaderMove&) const = default;
 };
 
-// Plans a leadership transfer to a node that has at least two leaders fewer than the leader's
-// current node. Plans nothing while any broker set is changing or degraded.
+// Plans a leadership transfer from one node to another with at least two leaders fewer. Plans
+// nothing while any broker set is changing or degraded.
 std::optional<LeaderMove> plan_leader_move(const std::vector<SetReport>& sets, const PodMap& map);
 
 class LeaderSpread {

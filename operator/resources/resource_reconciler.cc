@@ -89,9 +89,8 @@ bool ResourceReconciler::pass(const kube::CopyView& resources, const ClusterView
     const Claim* const holder =
         holder_among(std::ranges::equal_range(all, claim.name, {}, &Claim::name), cluster);
     Judgement& judgement = judgements.emplace_back(judge(claim, holder, cluster, stop));
-    // Without spec.cluster, status.cluster ties the resource to the first cluster that managed it.
-    // Keep that name even while another cluster stands in for a deleted one, so that the resource
-    // returns to its own cluster if that is recreated.
+    // If the spec names no cluster, status.cluster keeps the first cluster that managed the
+    // resource. The resource thus returns to that cluster if it is deleted and recreated.
     const std::string bound = text_at(claim.resource.status, "/cluster");
     if (!cluster.is_ambiguous(claim.resource))
       judgement.more["cluster"] =
@@ -307,9 +306,8 @@ ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim
     }
     return judgement;
   };
-  // If several resources name the same topic, group or user and no owner is recorded, one with a
-  // non-empty status.brokerSets is preferred as the owner. So a rejected spec or a dry run leaves
-  // that list unchanged; otherwise it could displace the resource whose spec is in effect.
+  // A rejected spec or a dry run must not fill status.brokerSets. A non-empty list could make this
+  // resource win ownership over another that names the same topic, group or user.
   if (!is_owner(claim) && (!impossible.empty() || resource.dry_run || cluster.dry_run))
     sets = array_at(resource.status, "/brokerSets");
   if (!impossible.empty())

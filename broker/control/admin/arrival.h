@@ -6,9 +6,9 @@
 
 namespace gantry::broker {
 
-// Tools repeat each change at every member of a broker set. A change that a follower has forwarded
-// therefore succeeds if it is already in effect. If a tool sends such a redundant change to the
-// leader itself (kDirect), the tool gets the same error as from RocketMQ.
+// Decides the response to a change that is already in effect. Sent directly to the leader, such a
+// change fails as in RocketMQ. Forwarded by a follower, it succeeds, because admin tools send each
+// change to every member.
 enum class Arrival : std::uint8_t { kDirect, kForwarded };
 
 }  // namespace gantry::broker

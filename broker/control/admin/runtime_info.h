@@ -10,8 +10,8 @@
 
 namespace gantry::broker {
 
-// Returns the broker's statistics. If lookup.complete() is false afterwards, discard the result: a
-// record was not in memory, and look_up() reruns the caller after loading it.
+// Returns the broker's statistics. Discard the result if lookup.complete() is false afterwards: a
+// needed log record was not in memory.
 protocol::KVTable runtime_info(HandlerContext& context, LogLookup& lookup);
 
 }  // namespace gantry::broker

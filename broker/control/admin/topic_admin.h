@@ -39,8 +39,8 @@ void warn_of_unsupported_attributes(const HandlerContext& context,
 // Makes all committed messages of the topic expire. Its settings and offsets stay.
 void purge_topic(HandlerContext& context, const std::string& topic, WhenDone done);
 
-// Returns each queue's offset range and last store time. If lookup.complete() is false afterwards,
-// discard the result: a record was not in memory, and look_up() reruns the caller after loading it.
+// Returns each queue's offset range and last store time. Discard the result if lookup.complete() is
+// false afterwards: a needed log record was not in memory.
 std::expected<protocol::TopicStatsTable, Refusal> topic_stats(HandlerContext& context,
                                                               LogLookup& lookup,
                                                               const std::string& topic);

@@ -70,8 +70,8 @@ RaftPeers::~RaftPeers() {
 Result<void> RaftPeers::listen(const std::string& client_address, std::uint16_t http_port) {
   client_address_ = client_address;
   http_port_ = http_port;
-  // Validate raftInitialMembers only if the store is empty, because only then can the list form a
-  // new broker set. The check rejects two or four members, which an existing set can briefly have.
+  // Validate raftInitialMembers only for an empty store. A store with data already has a broker
+  // set, which can briefly have a size that the check rejects (two or four members).
   if (!config_.raft_initial_members.empty() && storage_.log().end().v == 0) {
     GANTRY_TRY(raft_transport::check_initial_members(config_.raft_initial_members));
   }
@@ -108,9 +108,9 @@ bool RaftPeers::all_voters_proven() const {
   });
 }
 
-// The Raft secret is rolled out one voter at a time, so it is enforced only once all voters have
-// proved that they know it. It then stays enforced, even while voters are unreachable. A broker
-// that belongs to no broker set yet enforces it at once, because it has no quorum to lose.
+// Decides whether to reject peers that lack the Raft secret. Rejection begins once all voters have
+// proved that they know it, so that rolling it out cannot break the quorum. It then stays on. A
+// broker that is in no broker set yet rejects such peers from the start.
 void RaftPeers::consider_proofs() {
   if (config_.raft_secret_file.empty()) return;
   replog::HardStateFile& file = storage_.log().hard_state();
@@ -160,9 +160,8 @@ Result<void> RaftPeers::set_address(std::uint16_t port) {
 }
 
 Result<void> RaftPeers::start() {
-  // listen() leaves the Raft port closed for a broker without peers. Open it now if replaying the
-  // log has added members, or if members were removed by force after a loss of quorum: those must
-  // be able to connect to learn of their removal.
+  // The Raft port is still closed if listen() knew of no peers. Open it if replaying the log has
+  // revealed some. Forcibly removed members count too: they connect to learn of their removal.
   const raft::Membership& membership = storage_.replica().core().membership();
   if (membership.members.size() != 1 || !membership.recoveries.empty()) GANTRY_TRY(open());
   started_ = true;
@@ -243,9 +242,8 @@ void RaftPeers::log_given_up(const raft::Membership& newer) const {
       newer.recoveries.back().id, fmt::join(voters, ", "), storage_.log().end().v);
 }
 
-// Tells the Raft core which broker set each connected peer claims to be in, and whether to trust
-// the claim, since anyone could connect. A peer is trusted if it has proved that it knows the Raft
-// secret. A broker that is in no set yet also trusts the peers that it has dialled itself.
+// Tells the Raft core which broker set each peer claims to be in. The claim is trusted if the peer
+// knows the Raft secret. Until this broker has joined a set, it also trusts the peers it dialled.
 void RaftPeers::introduce_peers() {
   const bool joining = !storage_.replica().formed();
   std::vector<raft::Introduction> introductions;

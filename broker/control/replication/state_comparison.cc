@@ -24,9 +24,8 @@ void StateComparison::compare() {
   storage::StoreView& storage = context_.storage;
   if (!storage.leading() || storage.replica().core().membership().members.size() < 2) return;
   if (storage.state().feature_level() < state::kCompareStateLevel) return;
-  // Each compare_state command makes all members hash their state, and carries the leader's hash
-  // from the previous command. Verifying a state thus takes two commands. After the second, propose
-  // no more until the state changes.
+  // A comparison takes two compare_state commands. The first makes all members hash their state.
+  // The second brings them the leader's hash. After that, propose no more until the state changes.
   const bool same = storage.state().last_digest().position == storage.state().applied();
   if (same && std::exchange(compared_same_, true)) return;
   if (!same) compared_same_ = false;

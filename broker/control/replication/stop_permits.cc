@@ -12,8 +12,8 @@ namespace {
 
 // A permit to stop expires after this time, which is enough to transfer leadership and exit.
 constexpr std::int64_t kStopMaxUs = 300'000'000;
-// After asking for permission to stop, a member is assumed to wait for that permission for this
-// long. Its pre-stop hook repeats the request twice a second.
+// A member counts as waiting for permission to stop for this long after each request. Its pre-stop
+// hook asks twice a second.
 constexpr std::int64_t kAsksAgainUs = 3'000'000;
 
 }  // namespace
@@ -31,9 +31,8 @@ bool StopPermits::given(const raft::Core& leader, const raft::MemberId& member) 
          progress->second.start == permit->second.start;
 }
 
-// Whether `member` is up, keeps up with the log, and is not about to stop. A member with a permit
-// to stop could exit at any moment. So could one in maintenance mode, which might have a permit
-// from an earlier leader, unless it is still asking for one.
+// A member in maintenance mode counts as about to stop, because an earlier leader might have
+// permitted that. The exception is a member that is still asking for permission.
 bool StopPermits::stays(const raft::Core& leader, const raft::Member& member) const {
   if (given(leader, member.id)) return false;
   const auto waiting = waits_until_us_.find(member.id);

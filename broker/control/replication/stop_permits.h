@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which members are allowed to stop temporarily: the remaining voters must be a majority.
-// The leader grants permits, so that two members that ask at the same time do not both stop. A
-// permit ends when its member restarts, or after five minutes. Permits are not replicated, so a new
-// leader goes by which members are unreachable or in maintenance mode. Log shard only.
+// The leader's record of which members have a permit to stop temporarily. It grants one only if the
+// remaining voters form a quorum. A permit ends when its member restarts, or after five minutes.
+// Permits are not replicated: a new leader assumes that members in maintenance mode are about to
+// stop. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -28,9 +28,9 @@ class StopPermits {
   // quorum, kUnavailable if the leader has not heard from the member, and kNotFound for a
   // non-member.
   Result<void> ask(const raft::Core& leader, const raft::MemberId& member);
-  // Records that the member is waiting for permission to stop or leave. For a few seconds, stays()
-  // then ignores that the member is in maintenance mode. Otherwise two members that ask at once
-  // would each be refused because the other seems about to stop.
+  // Records that the member is waiting for permission to stop or leave. For a few seconds, its
+  // maintenance mode is not taken as a sign that it is about to stop. This keeps two waiting
+  // members from blocking each other.
   void note_waiting(const raft::MemberId& member);
   // Like note_waiting(), but also revokes the member's permit to stop, so the member must ask
   // again.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pure functions that list the permissions that a request needs. Each row of the request table
-// names one function (RequestTraits::needs), which must read resource names from the same fields as
-// the handler. The listed names are string views into the request or the Needs object.
+// Pure functions that list the permissions a request needs. Each must read topic and group names
+// from the same fields as the request's handler. The listed names are views into the request or the
+// Needs object.
 #pragma once
 
 #include <algorithm>
@@ -22,8 +22,7 @@ class Needs {
   // The user must have every permission in this list.
   const std::vector<access::Wanted>& all() const { return wanted_; }
   bool only_super() const { return only_super_; }
-  // Whether the request is restricted to super users when authorization is off. When it is on, the
-  // user's rules decide.
+  // Whether the request needs a super user while authorization (checking ACL rules) is disabled.
   bool is_privileged() const { return is_privileged_; }
   // Whether the user needs the right to read every topic, because the request returns messages
   // whose topics cannot be checked.

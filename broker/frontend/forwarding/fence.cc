@@ -54,9 +54,8 @@ bool FencingTokens::learn_from(std::string_view set, const protocol::Command& re
   if (!text) return false;
   const Token expected = parse_token(*text);
   terms_.insert_or_assign(std::string(set), expected.term);
-  // The leader rejects a token whose counter (epoch_) is below one that it has seen from this
-  // broker. The counter is seeded from the wall clock, so it can be too low after a restart with
-  // the clock set back. Jump past the leader's value then.
+  // Raise our fencing counter above the highest that the leader has seen from us, or it would keep
+  // rejecting our requests. Ours can be lower after a restart, since it starts from the wall clock.
   if (expected.epoch > epoch_) epoch_ = expected.epoch + 1;
   return true;
 }

@@ -108,7 +108,7 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
   const std::string &group = request.group().name(), &topic = request.topic().name();
   std::string its_set;
   wire::AckResponse response;
-  // The int is the index of the receipt's entry in response.results().
+  // Pairs each receipt with its index in response.results().
   std::vector<std::pair<int, Receipt>> receipts;
   for (const wire::Ack& ack : request.acks()) {
     wire::AckResult& result = *response.add_results();
@@ -135,8 +135,8 @@ void on_ack(Service& service, const CallPtr& call, wire::AckRequest& request) {
       set(status, expired());
       continue;
     }
-    // As in Apache's proxy, if the message has been delivered again, an ack with the old receipt
-    // succeeds without effect until that receipt expires.
+    // An unexpired receipt succeeds even if its message has been redelivered since. The ack then
+    // has no effect, as in Apache's proxy.
     set_ok(status);
     all.push_back({receipt.queue(group, topic), {receipt.delivery}});
     if (receipt.expires_ms == 0) to_verify.emplace_back(index, all.back());
@@ -204,9 +204,8 @@ void on_keep(Service& service, const CallPtr& call, wire::KeepRequest& request) 
   const auto ignore = [](const auto&) {};
   wire::KeepResponse response;
   set_ok(*response.mutable_status());
-  // silent_ms is how long the calling broker has not heard from the client. Behind a proxy, the
-  // client might be talking to other brokers instead. They all report their clients to the leader,
-  // so only the leader can tell whether the client is gone.
+  // The calling broker last heard from the client silent_ms ago. The client might have talked to
+  // other brokers since. The leader gets reports from all, so it decides if the client is gone.
   constexpr std::int64_t kSilentMaxMs = 86'400'000;
   const std::int64_t heard_us =
       call->began_us - std::clamp<std::int64_t>(request.silent_ms(), 0, kSilentMaxMs) * 1000;

@@ -20,8 +20,8 @@ void leave(Service& service, const std::shared_ptr<Session>& session) {
   service.clients.announce(session);
 }
 
-// Makes the call's Telemetry stream the one on which the broker sends requests to this client,
-// replacing any older one. When it ends, the client counts as offline until its next call.
+// From now on, sends requests to this client over the Telemetry stream of `call`. When that stream
+// ends, the client counts as offline until its next call.
 void use_stream(Service& service, const Call& call, Session& session) {
   session.stream = call.stream;
   call.stream->on_end =
@@ -31,9 +31,8 @@ void use_stream(Service& service, const Call& call, Session& session) {
       });
 }
 
-// Returns a producer's new `settings` plus the topics that its session already lists. Otherwise the
-// producer would stop getting transaction checks for topics that it sends to but omits from the new
-// settings.
+// Adds the topics that `session` already lists to a producer's new `settings`. The producer thus
+// keeps getting transaction checks for those topics.
 wire::Settings with_topics_of(const Session& session, wire::Settings settings) {
   if (!settings.has_publishing()) return settings;
   const std::vector<std::string> topics = topics_of(settings);
@@ -165,11 +164,9 @@ void on_farewell(Service& service, const CallPtr& call, wire::GroupRequest& requ
   call->succeed();
 }
 
-// Handles another broker's report that a client is online or has left. The report is forwarded to
-// the leader, and each broker on the way remembers the connection it came from, so that requests
-// such as transaction checks can travel back to the client. This broker keeps its own view of the
-// client if it has the client's Telemetry stream, or if it can reach the client and the reporting
-// broker cannot.
+// Handles another broker's report that a client is online or has left, and forwards it to the
+// leader. Remembers the connection that the report came on, as the way back to the client for
+// requests such as transaction checks.
 void on_announcement(Service& service, const CallPtr& call, wire::Announcement& request) {
   Clients& clients = service.clients;
   if (call->via != 0) {

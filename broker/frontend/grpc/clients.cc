@@ -108,8 +108,7 @@ std::expected<void, Problem> Clients::set_settings(const std::shared_ptr<Session
         Problem{wire::BAD_REQUEST,
                 fmt::format("a client may have {} topics at most", kHeartbeatGroupsMax)});
   }
-  // The limit on request size does not bound the settings, because the broker adds to them each
-  // topic that the client sends to.
+  // Settings can outgrow the request size limit: the broker adds each topic the client sends to.
   constexpr std::size_t kSettingsBytesMax = 512U << 10;
   if (settings.ByteSizeLong() > kSettingsBytesMax) {
     return std::unexpected(Problem{
@@ -138,9 +137,9 @@ std::expected<void, Problem> Clients::note_alive(const std::shared_ptr<Session>&
                         .version = protocol::kVersion,
                         .address = session->caller.address.text(),
                         .protocol = "grpc"};
-  // Send this client transaction checks only for topics that it publishes to. Its producer groups
-  // are named after topics, so it could otherwise get the checks of an unrelated group of remoting
-  // producers with the same name.
+  // Send this client transaction checks only for its own topics. The group name alone is not
+  // enough: a gRPC producer's groups are named after its topics, and unrelated remoting producers
+  // could use the same name.
   channel.may = [session](std::string_view topic, access::Actions) {
     return std::ranges::count(session->settings.publishing().topics(), topic,
                               &wire::Resource::name) > 0;
@@ -193,8 +192,8 @@ void Clients::remove(const std::shared_ptr<Session>& session) {
   sessions_.erase(session->caller.key());
 }
 
-// Removes the session, and records that its client is gone. If left_us_ has no room for that,
-// is_alive() stays true until the client's silence times out.
+// Removes the session, and records in left_us_ that its client is gone. If that table is full, the
+// client counts as alive until it times out.
 void Clients::note_left(const std::shared_ptr<Session>& session) {
   if (left_us_.size() < kLeftMax)
     left_us_[session->caller.key()] = service_.context.clock.steady_us();

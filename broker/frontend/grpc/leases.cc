@@ -57,8 +57,8 @@ Leases::Leases(Service& service)
 void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
   if (std::exchange(call.is_watched, true)) return;
   const std::string &group = request.group().name(), &topic = request.queue().topic().name();
-  // A push consumer polls a queue again only after reading the previous response, so this call
-  // shows that the client was running when the earlier responses for that queue arrived.
+  // A push consumer polls a queue again only after reading the previous response. So this poll is
+  // evidence that the client was alive to receive the queue's earlier batches.
   confirm_if(call, [&, queue = queue_of(request)](const Batch& batch) {
     return batch.queue == queue && batch.topic == topic && batch.group == group;
   });
@@ -66,8 +66,8 @@ void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
       lifetime_.guard([this, send = std::move(call.on_answer), group, topic,
                        queue = queue_of(request), renews = request.auto_renew()](
                           Call& answered, wire::Code status, std::string frames) mutable {
-        // Skip a call that another broker has forwarded (it has no stream), because that broker
-        // renews the invisible time of the messages.
+        // Skip a forwarded call, which has no stream. The broker that forwarded it renews the
+        // messages' invisible time.
         if (status == wire::OK && (answered.stream != nullptr || answered.is_cancelled())) {
           const std::int64_t now_us = service_.context.clock.steady_us();
           const auto batch =
@@ -107,9 +107,9 @@ void Leases::note_heard(const Call& call) {
              [&](const Batch& batch) { return call.began_us >= batch.began_us + kArrivalUs; });
 }
 
-// Uses `call` as evidence that its client was alive to receive earlier batches of messages. A batch
-// is marked was_client_running if `is_proof` accepts it and `call` began before the batch's
-// ReceiveMessage deadline; after that deadline, the client would have discarded the response.
+// Takes `call` as evidence that its client was alive to receive earlier batches of messages.
+// `is_proof` selects the batches. A batch is skipped if its ReceiveMessage deadline passed before
+// `call` began, because the client might have timed out.
 void Leases::confirm_if(const Call& call, const std::function<bool(const Batch&)>& is_proof) {
   if (count_ == 0 || call.stream == nullptr) return;
   const auto found = holders_.find(call.caller.key());
@@ -187,8 +187,8 @@ void Leases::release(const Call& call, const std::string& group) {
   const std::string consumer = consumer_of(call.caller, group);
   while (consumers_.contains(consumer)) {
     const BatchPtr batch = consumers_.at(consumer).begin()->second;
-    // Without a holder, keep() does not ask the leader to check that the client is alive. This
-    // client is leaving, so the check could make the leader refuse the new invisible time.
+    // Clearing `holder` turns off the leader's check that the client is alive. A leaving client
+    // could fail that check, and its messages would not get the new invisible time.
     batch->holder = nullptr;
     keep(batch, kAfterFarewellMs);
     forget_all(*batch);
@@ -224,9 +224,8 @@ void Leases::renew_due() {
   if (count_ == 0) timer_.reset();
 }
 
-// Extends the invisible time of the batch's messages. If the client seems gone, the renewal is
-// skipped, but the batch is kept until its messages become visible: the client might be alive
-// behind a proxy that has merely closed its idle Telemetry stream.
+// Extends the invisible time of the batch's messages, unless the client seems gone. Such a client
+// might only have lost its connection, so its batch is kept until the invisible time ends.
 void Leases::renew(const BatchPtr& batch, std::int64_t now_us) {
   const config::BrokerConfig& config = service_.context.config;
   const std::int64_t invisible_ms =

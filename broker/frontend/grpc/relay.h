@@ -34,7 +34,7 @@ class Relay final : private net::ConnectionHandler {
   // Retries `call` after a short pause. If the call's deadline is too close for that, rejects the
   // call with `problem`.
   void again(const CallPtr& call, const Problem& problem);
-  // For a few seconds, sends that may go to any broker set will avoid `set`.
+  // For a few seconds, prefers other broker sets for sends that need no particular queue.
   void avoid(const std::string& set);
   bool answers(const Route::Set& set) const;
   bool own_leader_answers() const;
@@ -47,8 +47,8 @@ class Relay final : private net::ConnectionHandler {
   void on_call(Exchange& exchange);
 
  private:
-  // Counts the forwarded, unanswered sends of one FIFO message group or lite topic. To preserve
-  // their order, a later send waits for them if it would go to another address or in another term.
+  // The forwarded, unanswered sends of one FIFO message group or lite topic. If the leader's
+  // address or term changes, later sends wait for these, to stay in order.
   struct InFlight {
     std::string address;
     Term term;
@@ -56,9 +56,8 @@ class Relay final : private net::ConnectionHandler {
   };
 
   Term term_of(const std::string& set) const;
-  // Returns true if `call` could overtake an earlier send of its FIFO message group or lite topic,
-  // and in that case passes it to again(). `address` is the call's destination, or empty for this
-  // broker.
+  // Returns true and retries `call` later if it could overtake an earlier send of its FIFO message
+  // group or lite topic. `address` is the call's destination, or empty for this broker.
   bool waits_for_earlier(const CallPtr& call, const std::string& set, std::string_view address);
   void on_forwarded(const CallPtr& call, const std::string& topic, const Route::Set& to,
                     Result<protocol::Command> answer);

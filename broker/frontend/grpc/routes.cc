@@ -143,9 +143,8 @@ void Routes::put_own_set(const std::string& topic, Route& route) const {
   own->missing_since_us = 0;
   own->deduplicates = queue->config.deduplicates();
   set_queues(*own, queue->config, queue->config.perm & context_.config.broker_permission);
-  // If the NameServer lists this set as not writable, that overrides the local configuration. Other
-  // brokers see only the NameServer's route, and all must agree on the writable queues to hash a
-  // message group to the same queue.
+  // If the NameServer lists this set as not writable, follow it, as the other brokers do. All
+  // brokers must see the same writable queues to hash a message group to the same queue.
   if (own->is_closed) own->writable = 0;
 }
 

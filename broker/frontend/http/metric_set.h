@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A MetricSet holds the functions that collect the metrics of one HTTP endpoint. Separate functions
-// cover the broker, a group, a group's topic and a topic, so that Scrape can spread a large scrape
-// over many event loop iterations.
+// A MetricSet holds the functions that collect the metrics of one HTTP endpoint. Each call covers a
+// small part, such as one topic, so that a large scrape can span many loop iterations.
 #pragma once
 
 #include <cstdint>
@@ -33,9 +32,8 @@ struct MetricSources {
   const StateComparison& comparison;
 };
 
-// The context for the part of a scrape that runs in one event loop iteration. If that part needs
-// log records that are not in memory, lookup.complete() becomes false: its samples are discarded,
-// and it runs again once the records are loaded.
+// The context for one step of a scrape: the part that runs in one loop iteration. If `lookup` finds
+// that a log record is not in memory, the step is discarded and repeated after loading the record.
 struct ScrapeStep {
   const MetricSources& sources;
   LogLookup& lookup;
@@ -43,7 +41,7 @@ struct ScrapeStep {
   std::int64_t waited_us;  // how long this part of the scrape waited for the shard to run it
 };
 
-// All functions run on the shard. If `topic` is null, no per-topic metrics are collected.
+// All functions run on the shard. The `topic` function is optional and can be null.
 struct MetricSet {
   void (*broker)(const ScrapeStep& step);
   // `group` is a producer or consumer group, which may no longer exist.

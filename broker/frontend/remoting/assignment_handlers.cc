@@ -26,8 +26,8 @@ using protocol::MessageRequestMode;
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// Returns the topic's readable queues in all broker sets, sorted. For a static topic in pull mode,
-// these are the logical queues; POP cannot address those.
+// Returns the topic's readable queues in all broker sets, sorted. For a static topic, pull mode
+// gets the logical queues and POP mode the physical ones.
 Result<std::vector<protocol::MessageQueue>> queues_of(const std::string& topic,
                                                       const protocol::TopicRouteData& route,
                                                       MessageRequestMode mode) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tracks the client connections whose requests this member forwards. After a change of leader,
-// leaderAdvertisedAddress points at the new leader, but open connections still end here. To make
-// its client reconnect, a connection is closed once this member has been forwarding its requests
-// for kServedForUs microseconds and none is in flight. Log shard only.
+// Tracks the client connections whose requests this member forwards, to close them after a while.
+// Their clients then reconnect to leaderAdvertisedAddress, which points at the current leader. Log
+// shard only.
 #pragma once
 
 #include <cstddef>

@@ -128,8 +128,7 @@ void LeaderForwarder::on_raft_changed() {
 }
 
 // After a delay, makes long-polling consumers reconnect, so that they reach the new leader. Other
-// clients reconnect because this member closes a connection after forwarding its requests, but
-// these consumers rarely send a request that needs forwarding.
+// clients are disconnected after a forwarded request, but these consumers rarely send one.
 void LeaderForwarder::move_consumers_later() {
   move_timer_.reset();
   if (context_.storage.raft().is_elected() || !leader_has_address()) return;
@@ -174,8 +173,8 @@ bool LeaderForwarder::admit(const Row& row, Exchange& exchange) {
   return false;
 }
 
-// Once the store is closed, this member serves only requests about a client's own connection, and
-// gRPC calls, which have their own forwarding.
+// Once the store is closed, only heartbeats, unregistrations and gRPC calls are handled here. The
+// gRPC service does its own forwarding.
 bool LeaderForwarder::is_served_here(const Row& row) const {
   using enum protocol::RequestCode;
   if (!forwards_everything_) return row.traits.decides == Decides::kAnyMember;
@@ -203,8 +202,8 @@ bool LeaderForwarder::may_forward(const std::string& leader, std::int64_t hops) 
          in_flight_bytes_ < kWaitingBytesMax;
 }
 
-// Rejects a forwarded request that the forwarding member has given up on. The header field
-// kForwardHops marks a request as forwarded; access control keeps clients from setting it.
+// Rejects a forwarded request whose fencing token is outdated, so that a delayed request cannot
+// take effect after newer ones. Only brokers are allowed to set kForwardHops.
 std::expected<void, protocol::Command> LeaderForwarder::check_fence(
     const protocol::CommandView& request) {
   if (!request.ext.find(kForwardHops)) return {};

@@ -24,9 +24,8 @@ class TopicResolver {
   TopicResolver(MessagingContext& context, CreationQuota& creations, For whom = For::kClient)
       : context_(context), creations_(creations), whom_(whom) {}
 
-  // Returns a resolver for dry runs, which creates nothing. For a missing topic, that resolver
-  // returns the configuration that the topic would get, valid for the resolver's lifetime. Its
-  // later lookups count such topics against the topic table's capacity, as if they existed.
+  // Returns a resolver for dry runs, which only pretends to create missing topics. The pretended
+  // topics live as long as that resolver, and count in its checks of the topic table's capacity.
   TopicResolver preview() const {
     TopicResolver resolver(context_, creations_, whom_);
     resolver.is_preview_ = true;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Collects the rates, latencies and failures that only consumers know, for metrics. refresh()
-// returns at once and starts a round, which sends GET_CONSUMER_RUNNING_INFO to all online
-// consumers, a few at a time. Reports are kept until the next round is complete. Log shard only.
+// Collects the rates, latencies and failures that only consumers know, for metrics. In each round,
+// it sends GET_CONSUMER_RUNNING_INFO to all online consumers in the background. Reports are kept
+// until the next round is complete. Log shard only.
 #pragma once
 
 #include <cstddef>
@@ -34,8 +34,8 @@ class ConsumerReports {
   // Does nothing while a round is running, or if the last one began less than kIntervalUs ago.
   void refresh();
 
-  // Returns the session's report for `group`, or null. A topic that is read from several broker
-  // sets appears only on the set whose name sorts first, so that cluster-wide sums count it once.
+  // Returns the session's report for `group`, or null. If a topic is read from several broker sets,
+  // only the first set by name reports it. Cluster-wide sums thus count it once.
   const Topics* find(std::string_view group, SessionId session) const;
 
  private:

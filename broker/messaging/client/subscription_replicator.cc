@@ -25,9 +25,8 @@ bool same_but_for_version(const protocol::SubscriptionData& a,
   return copy == b;
 }
 
-// Whether to keep the replicated subscription `known` instead of `online`, which comes from
-// heartbeats. The newer version wins. Exception: after a heartbeat that lists all topics
-// (Heard::kAll), `online` also wins if it differs in more than its version.
+// Whether to keep the replicated subscription `known`. `online`, from heartbeats, replaces it if
+// `online` is newer. After a heartbeat that lists all topics, different content is enough.
 bool stays(const protocol::SubscriptionData& known, const protocol::SubscriptionData& online,
            Heard heard) {
   if (!at_least_as_new(known.sub_version, online.sub_version)) return false;
@@ -82,8 +81,8 @@ bool SubscriptionReplicator::may_write() const {
   return proposals_.leading() && machine_.feature_level() >= state::kSubscriptionsLevel;
 }
 
-// Whether kIntervalMs has passed since the group's subscriptions were last written. Also true if
-// the wall clock was set back to before that write, which would otherwise delay the next one.
+// Whether the group's subscriptions can be replicated again: kIntervalMs has passed since the last
+// time, or the wall clock was set back.
 bool SubscriptionReplicator::is_due(const Pace& pace) const {
   const std::int64_t since = clock_.wall_ms() - pace.written_ms;
   return since >= kIntervalMs || since < 0;

@@ -21,8 +21,8 @@ constexpr std::chrono::milliseconds kResumeDelay{25};
 // At most this many lag requests wait while unconsumed messages are counted in the background.
 // Further requests get an estimate at once.
 constexpr std::size_t kDeferredMax = 64;
-// If counting a group's lag in lite topics takes several loop iterations, the result is reused for
-// kLiteReuseFactor times as long as the count took, and for at least kLiteReuseMinUs.
+// Counting a group's lag in lite topics can be slow, so a slow count is cached. It is kept for
+// max(kLiteReuseMinUs, kLiteReuseFactor * the time that it took).
 constexpr std::int64_t kLiteReuseMinUs = 1'000'000, kLiteReuseFactor = 10;
 
 std::string_view bound_topic_of(const MessagingContext& context, std::string_view group) {

@@ -23,7 +23,7 @@ namespace gantry::broker {
 
 class MatchCounter final : private state::StateMachine::Listener {
  public:
-  // The scan of one queue. It has examined the offsets in [begin, end).
+  // The scan of one queue. Offsets in [begin, end) have been tested against the filter.
   struct Scan {
     std::string topic;
     std::int32_t queue_id = 0;
@@ -33,8 +33,8 @@ class MatchCounter final : private state::StateMachine::Listener {
     std::optional<std::int64_t> running_since_us{};  // set while the scan runs in the background
     int futile_fetches = 0;
 
-    // Counts the messages in [offset, goal) that match the filter. For offsets not scanned yet, it
-    // adds an estimate, rounded up to at least 1, from the share of matches so far.
+    // Counts the messages in [offset, goal) that match the filter. The count for any unscanned part
+    // is extrapolated, and is at least 1.
     MatchSpans::Count count_from(QueueOffset offset) const;
   };
 
@@ -83,8 +83,8 @@ class MatchCounter final : private state::StateMachine::Listener {
   std::map<std::pair<std::string, std::string>, TopicScans> scans_;  // by topic and group
   std::deque<std::weak_ptr<Scan>> waiting_;
   std::unique_ptr<runtime::Timer> slice_timer_;
-  // Limits the filtering that all calls of scan() together do synchronously, until the budget is
-  // refilled at renew_budget_us_. Further work runs in the background.
+  // Limits the filtering done inside scan(); the rest runs in the background. All calls share this
+  // budget, which is refilled at renew_budget_us_.
   FilterBudget inline_budget_ = FilterBudget::for_request();
   std::int64_t renew_budget_us_ = 0;
   Lifetime lifetime_;

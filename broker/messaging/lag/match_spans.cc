@@ -15,8 +15,7 @@ void MatchSpans::add(QueueOffset offset) {
   ++spans_.back().matches;
 }
 
-// Makes room by merging neighbouring offset ranges while the result has at most `matches_max`
-// matches. That limit leaves at most about kSpansMax / 2 ranges.
+// Merges neighbouring offset ranges with few matches, leaving at most about kSpansMax / 2 ranges.
 void MatchSpans::merge_neighbours() {
   const std::int64_t matches_max = 4 * count_from(spans_.front().begin).messages / kSpansMax;
   auto last = spans_.begin();

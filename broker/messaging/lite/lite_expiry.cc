@@ -20,9 +20,8 @@ constexpr std::int64_t kMsPerMinute = 60'000;
 LiteExpiry::LiteExpiry(MessagingContext& context)
     : context_(context), timer_(context.loop.every(kLiteExpiryPeriod, [this] { look_on(); })) {}
 
-// Checks the next batch of lite topics and proposes to delete the idle ones. The proposal carries
-// the current commit position (`before`), and spares a lite topic that has received a message
-// since.
+// Checks the next batch of lite topics and proposes to delete the idle ones. A lite topic survives
+// if it receives a message before the proposal is applied.
 void LiteExpiry::look_on() {
   if (!context_.storage.leading()) return;
   const auto& topics = context_.storage.state().lites().all();

@@ -68,8 +68,8 @@ bool LiteLags::count_part(Count& count) const {
 
 void LiteLags::go_on_later() {
   context_.loop.post(lifetime_.guard([this] {
-    // The entry stays in counts_ while it is processed. If its `done` callback calls count(), that
-    // call therefore sees a non-empty queue and does not post a second task.
+    // Pop the entry only after processing it. Its callback might call count(), which would post a
+    // duplicate task if counts_ were empty.
     if (!count_part(counts_.front())) counts_.push_back(std::move(counts_.front()));
     counts_.pop_front();
     if (!counts_.empty()) go_on_later();

@@ -17,8 +17,8 @@ namespace {
 
 using protocol::ResponseCode;
 
-// A queue beyond the topic's queue count exists if it is still in the store, so that consumers can
-// finish reading it after the count is lowered.
+// After a topic's queue count is lowered, the surplus queues still exist while they are in the
+// store. Consumers can thus finish reading them.
 bool queue_exists(const NamedQueue& topic, std::int32_t queue_id) {
   if (queue_id < 0) return false;
   return queue_id < topic.queue_count() || queue_bounds(topic.context, topic.name, queue_id);
@@ -31,9 +31,8 @@ tier::Found<std::optional<QueueOffset>> ConsumerOffsets::begin_of_new_group(
   const QueueBounds bounds = queue_bounds(context_, topic, queue_id).value_or(QueueBounds());
   const auto* const known = context_.storage.proposals().find_subscriptions(group);
   const ConsumerGroup* const online = clients_.consumers(group);
-  // If the topic was deleted and recreated while the group existed, start at its first message.
-  // Exception: if the queue never had a message and no consumer of the group is known, report no
-  // offset, as RocketMQ does.
+  // A group that outlived the topic's deletion starts at the recreated topic's first message. This
+  // needs a queue that has had messages, or a known consumer; RocketMQ reports no offset otherwise.
   if (context_.storage.state().forks().deleted_under(group, topic) != nullptr &&
       (bounds.max.v > 0 || known != nullptr || online != nullptr)) {
     return bounds.min;
@@ -67,9 +66,8 @@ bool first_message_in_memory(MessagingContext& context, std::string_view topic,
                              std::int32_t queue_id) {
   const auto bounds = queue_bounds(context, topic, queue_id);
   if (!bounds) return false;
-  // The log position of a light message queue's first message is unknown, so assume that the
-  // message is in memory unless it was deleted. This is the safe guess: a new group then starts at
-  // the beginning and skips nothing.
+  // For a light message queue, assume that the first message is in memory unless it was deleted. A
+  // wrong guess loses nothing: it only makes a new group start at the beginning.
   if (is_light_queue(context, topic))
     return bounds->min <= context.storage.state().lites().first_light_offset();
   if (bounds->local_min.v > 0) return false;
@@ -117,9 +115,8 @@ std::expected<Committed, Refusal> ConsumerOffsets::commit(const GroupQueue& queu
     return refuse(ResponseCode::kSubscriptionGroupNotExist, Cause::kNoGroup,
                   fmt::format("Group {} not exist!", queue.group));
   };
-  // Normally a heartbeat or pull has already created the group. But a consumer with a stale route
-  // sends those to a follower, which cannot create groups. So in a replicated broker set, a one-way
-  // offset commit is allowed to create the group too.
+  // With replicas, a one-way offset commit is allowed to create the group. Heartbeats and pulls
+  // normally do that, but they might have gone to a follower, which cannot create groups.
   const bool may_create = one_way && !context_.storage.alone();
   if (!may_create && context_.storage.proposals().find_group(group) == nullptr)
     return no_such_group();

@@ -43,9 +43,9 @@ std::optional<LogPosition> LiteLeases::needed_before(LogPosition limit) const {
   return std::ranges::min(leases, {}, &Lease::not_before).not_before;
 }
 
-// Whether popped, unacknowledged messages keep `topic` from expiring up to `limit`. A light message
-// queue mixes topics, so its messages count only once relocate_in() has tried to read their topic
-// from the log. If they all counted, one busy queue would block the expiry of every topic.
+// Whether `topic` has popped but unacknowledged messages below `limit`. Messages of a light message
+// queue can belong to any topic, so they are ignored until relocate_in() has looked them up.
+// Counting them all would let one busy queue block the expiry of every topic.
 bool LiteLeases::needs_before(std::string_view topic, LogPosition limit) const {
   return std::ranges::any_of(maybe_before(topic, limit), [&](const Lease& lease) {
     return protocol::is_lite_queue(lease.of.topic) ||

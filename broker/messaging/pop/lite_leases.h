@@ -65,9 +65,8 @@ class LiteLeases final : public RetentionHold {
   PopService& pops_;
   LeaseRelocator& relocator_;
   LiteReader reader_;
-  // Caches the position and topic of each message that was read, by (queue name, offset). They must
-  // be read from the log, because the replicated state has the positions of only a few messages per
-  // lite topic.
+  // Caches each message's position and topic, which take a log read to find out. The key is (queue
+  // name, offset).
   std::map<std::pair<std::string, QueueOffset>, Found> found_;
   Lifetime lifetime_;
 };

@@ -32,9 +32,8 @@ class PopQueues {
   View view(const state::QueueKey& of) const;
 
   void begin_take(const state::QueueKey& of, const state::PopTake& take);
-  // Call when `take`, a proposal to lease messages to a consumer, has been applied or has failed.
-  // Returns whether the consumer got all those leases. `term` is what term() returned when `take`
-  // was proposed.
+  // Call when the proposal `take` has been applied or has failed. Returns whether the consumer got
+  // all the proposed leases. Pass the term() from the time of the proposal.
   bool end_take(const state::QueueKey& of, const state::PopTake& take, std::uint64_t term);
   void begin_term() {
     queues_.clear();
@@ -47,14 +46,14 @@ class PopQueues {
     int takes = 0;
     QueueOffset next;  // The offset up to which the pops in flight have read the queue.
     std::set<QueueOffset> again;
-    // Set when a pop failed to lease the not yet popped messages that it had read. The later pops
-    // in flight start at the offset where that pop ended, so they fail too.
+    // Set when a pop has failed to lease its new messages. The later pops in flight continue from
+    // that pop's end offset, so they are void too.
     bool void_ = false;
   };
 
   MessagingContext& context_;
   state::QueueTree<Taking> queues_;
-  // Counts the calls of begin_term(), to recognize pops from an earlier term. Not the Raft term.
+  // A local counter that begin_term() increments. It reveals pops from an earlier leadership.
   std::uint64_t term_ = 0;
 };
 

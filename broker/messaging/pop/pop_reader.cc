@@ -27,7 +27,7 @@
 namespace gantry::broker {
 namespace {
 
-// Limits how often one pop reads on in a queue whose messages do not match the filter.
+// The most reads that one pop makes in a queue to find messages that match the filter.
 constexpr int kReadsPerQueue = 4;
 constexpr std::size_t kReturnsBeforeBody = 16;
 constexpr std::size_t kLitesAtOnce = 64, kQueuesAheadMax = 1024;
@@ -54,9 +54,8 @@ void add_returns(std::string& records, std::size_t bytes, std::int32_t returns) 
                          saturating_add(record->reconsume_times, returns));
 }
 
-// A stored record carries its queue id and offset in its ordinary topic. For the last record in
-// `records`, this replaces them with queue 0 and `offset`, its place in the light message queue,
-// because the Java client builds a redelivered message's receipt handle from these fields.
+// Makes the last record in `records` show its place in the light message queue: queue 0 and
+// `offset`. The Java client builds a redelivered message's receipt handle from these fields.
 void show_in_light_queue(std::string& records, std::size_t bytes, QueueOffset offset) {
   constexpr std::size_t kQueueIdAt = 12;
   char* const begin = records.data() + records.size() - bytes;
@@ -77,24 +76,22 @@ struct PopReader::Pass {
   std::int64_t bytes_max;
   bool skips_cold = request.skips_cold;
   bool has_skipped_cold = false;
-  // Set if handling a queue's redeliveries first left its new messages unread.
+  // Set if a queue's new messages went unread because its redeliveries came first.
   bool has_displaced_new = false;
   // The first queue that yielded messages, or else the queue that was read last.
   const Source* served = nullptr;
-  // The data that a queue needed from the bucket, if that queue was skipped because downloads from
-  // the bucket are failing.
+  // Set if a queue was skipped because the bucket is failing. Names the data that it needed.
   std::optional<Missing> failing{};
   bool missed = false;           // The queue that was read last needs data that is not in memory.
   const Source* last = nullptr;  // the queue that was read last
-  // The most recently read queue that is "replaying": the group is so far behind in it that its
-  // next messages come from the bucket instead of the local log.
+  // The last queue that this pop read from the bucket instead of the local log.
   const Source* replayed = nullptr;
   // If set, the next pop begins at the queue `replayed` again instead of at the following queue.
   bool keeps_turn = false;
   // Set if this pop needs data from the bucket that no prefetch is downloading yet.
   bool has_unforeseen_miss = false;
-  // Counts the queues that this pop has read from the bucket and then moved on from. It paces the
-  // prefetching in read_ahead().
+  // How many queues have finished their round-robin turn with a read from the bucket. read_ahead()
+  // uses this to decide when to prefetch again.
   std::size_t finished_turns = 0;
   // The number of queues that are read round robin, including retry queues.
   std::size_t queues = 0;
@@ -107,10 +104,11 @@ struct PopReader::Pass {
   bool full() const {
     return messages_left() == 0 || bytes_left() <= 0 || (keeps_turn && batch.messages > 0);
   }
-  // The bucket returns a queue's messages in blocks. If `read` left such a block unfinished, this
-  // decides whether the next pop begins at the same queue. It does if the block is not downloaded
-  // yet, if an earlier queue took part of this response, or if the cache cannot hold one block per
-  // queue, so that reading the other queues would evict this block.
+  // After a read from the bucket, decides whether the next pop stays at this queue to finish the
+  // current block of messages. Reasons to stay:
+  // - The block is not downloaded yet.
+  // - Reading the other queues would evict the block from the cache.
+  // - This queue had to share the response with an earlier queue.
   void note_replay(const PullResult& read, bool is_first_read, tier::FetchCache& cache) {
     if (!read.is_offloaded || (read.missing && !missed)) return;
     const bool exceeds_cache = queues * read.offloaded_block_bytes > cache.windows().share();
@@ -173,8 +171,8 @@ void PopReader::advance(PopRequest& request, const Outcome& outcome) {
     if (!request.resumes_at) {
       rotation = outcome.rotation;
     } else if (outcome.rotation.has_displaced_new) {
-      // This request is running again after loading data, and its first run advanced the round
-      // robin. Saving the whole state now would undo the advances that other pops have made since.
+      // This pop already saved its round-robin state before it paused to load data. Save only this
+      // flag now, because other pops might have advanced that state since.
       rotation.has_displaced_new = true;
     }
   }
@@ -227,13 +225,12 @@ void PopReader::read_topic(Pass& pass) {
   if (all.empty()) return;
   const std::span sources(all);
 
-  // Once the quota for reading old messages is used up, a pop skips the queues whose next message
-  // is old (skips_cold). Such pops have their own round robin, so that the skipped queues do not
-  // lose their turn in the normal one.
+  // A pop with skips_cold has no quota left for old messages, and skips the queues that have them.
+  // Such pops use a separate round robin, so that those queues keep their turn in the normal one.
   const std::uint64_t key =
       hashed_key(request.group, request.topic, request.queue_id, request.skips_cold);
-  // rotations_ is a bounded cache, so a group's round-robin state can be lost repeatedly. Restart
-  // at a varying queue, because always restarting at the first could starve the later ones.
+  // Start a new round robin at a varying queue. Its state can be evicted from rotations_ again and
+  // again, so always starting at the first queue could starve the others.
   const PopRotation initial{
       .next = static_cast<std::uint32_t>(hashed_key(rotations_.generation(), 0) % all.size())};
   PopRotation& rotation = pass.outcome.rotation;
@@ -247,8 +244,7 @@ void PopReader::read_topic(Pass& pass) {
     if (pass.served == nullptr) return;
     if (pass.replayed != nullptr) read_ahead(sources, rotation.next, key, pass);
   }
-  // Count each pop once, because the count decides which pops read by priority. Without resumes_at,
-  // this pop starts over after loading its data, and is counted then.
+  // If resumes_at is unset, this pop will start over after loading data. Do not count it twice.
   if (pass.outcome.resumes_at) rotation.count_pop();
   if (pass.batch.messages > 0 || pass.missed || pass.budget.is_spent())
     pass.outcome.rotation_key = key;
@@ -311,7 +307,7 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
     };
     std::size_t bytes =
         fetch({window.bytes / (coming.size() - covered), window.blocks / coming.size()});
-    // If no block fits in this queue's share of the read-ahead bytes, offer all remaining bytes.
+    // If this queue's share of the prefetch budget is too small for a block, use all that is left.
     if (bytes == 0) bytes = fetch({window.bytes, 1});
     if (bytes == 0) break;
     window.bytes -= bytes;
@@ -335,7 +331,7 @@ void PopReader::read_lites(Pass& pass) {
   const LiteConsumer consumer = consumer_of(pass.request);
   std::vector<Source> sources;
   for (std::string& queue : news.take(consumer, kLitesAtOnce)) {
-    // Skip subscriptions left over from when the group's lite.bind.topic named another topic.
+    // Skip lite topics of another parent topic, to which the group was bound earlier.
     const auto lite = protocol::split_lite_queue(queue);
     if (lite && lite->topic != pass.request.topic) continue;
     sources.push_back({PopTopic::kItself, std::move(queue), 0});
@@ -344,17 +340,15 @@ void PopReader::read_lites(Pass& pass) {
   std::span rest(sources);
   for (; !rest.empty(); rest = rest.subspan(1)) {
     if (read_sources(rest.first(1), Wanted::kRedeliveriesFirst, pass) == 0) break;
-    // If this lite topic was skipped or its read stopped early, put it at the end of the consumer's
-    // list of lite topics to read, so that it does not hold up the others.
+    // An unfinished lite topic goes to the back of the consumer's list, so others get a turn.
     if (std::exchange(pass.outcome.more, false) || pass.failing)
       news.note(consumer, rest.front().topic);
     if (pass.failing) failing = std::exchange(pass.failing, std::nullopt);
   }
   for (Source& source : std::views::reverse(rest)) news.put_back(consumer, std::move(source.topic));
   if (pass.batch.messages > 0) return news.count_delivery(consumer);
-  // No messages were found. If a lite topic was skipped because the bucket is failing, have the
-  // caller request its data from the bucket after all. If that fails, the consumer gets an error
-  // instead of a misleading "no messages".
+  // If a lite topic was skipped because the bucket is failing, "no messages" would be misleading.
+  // Have the caller try to download its messages, so that the consumer gets them or an error.
   if (!pass.missed) pass.outcome.missing = std::move(failing);
   pass.outcome.more = news.has_more(consumer);
 }
@@ -401,8 +395,8 @@ void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
     if (wanted != Wanted::kOnlyNew && !pass.missed) read_again(view, queue, pass);
   }
   if (wanted == Wanted::kOnlyRedeliveries && !queue.messages.empty()) {
-    // If the batch already has an entry with new messages of this queue, that entry advances the
-    // group's offset first. This entry must then start from the advanced offset.
+    // The batch might already hold new messages of this queue. Leasing those advances the group's
+    // offset, so the redeliveries must expect the advanced offset.
     const auto earlier = std::ranges::find(pass.batch.queues, queue.of, &PoppedQueue::of);
     if (earlier != pass.batch.queues.end()) queue.take.from = queue.take.to = earlier->take.to;
   }
@@ -461,8 +455,8 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
 tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const PoppedQueue& queue) {
   const QueueBounds stored = *queue_bounds(context_, queue.of.topic, queue.of.queue_id);
   if (!request.begins_at_end || queue.topic != PopTopic::kItself) return stored.min;
-  // When retention empties a light message queue, its consumer offsets are deleted. So even an
-  // existing group can lack an offset, and starting at the end would make it miss messages.
+  // Prefer the start of a light message queue, because a group without an offset there need not be
+  // new. Retention deletes the offsets whenever it empties such a queue.
   if ((context_.config.init_pop_offset_by_check_msg_in_mem ||
        is_light_queue(context_, queue.of.topic)) &&
       first_message_in_memory(context_, queue.of.topic, queue.of.queue_id)) {

@@ -133,8 +133,8 @@ void PopService::resume_from_backlog(HeldPop pop) {
 }
 
 // Whether the connection buffers have room for another POP response of `bytes`. Responses that
-// await their commit are limited to a quarter of the buffer budget. Otherwise they would pile up
-// behind a slow disk, and the broker would close connections to make room for them.
+// await their commit get at most a quarter of the budget. Without that cap, a slow disk would let
+// them fill the buffers and force connections to close.
 bool PopService::has_capacity_for(std::size_t bytes) const {
   if (context_.buffers == nullptr) return true;
   return uncommitted_.bytes() < context_.buffers->bytes_max() / 4 &&
@@ -146,8 +146,8 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   const std::uint32_t wanted = pop.request.messages_max;
   pop.request.messages_max = std::min(wanted, static_cast<std::uint32_t>(allowance.messages));
   pop.request.bytes_max = allowance.bytes;
-  // Cold messages (offloaded, or too old to be in memory) have their own quota. If this consumer
-  // would have to wait for it, skip the queues with such messages and read the others.
+  // Reading old messages from the disk or the bucket has its own quota. Rather than wait for that
+  // quota, skip the queues that need it.
   pop.request.skips_cold =
       allowance.cold_line && !quotas_.reads.is_due(*allowance.cold_line, reader_of(pop.request));
   PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
@@ -157,8 +157,8 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   return found;
 }
 
-// Suspends the pop until the exhausted read quota in `line` admits it, or until it times out. No
-// messages are leased to it yet, so the wait does not use up their invisible time.
+// Queues the pop in `line` until read quota is available or the pop times out. It has leased no
+// messages yet, so waiting uses up no invisible time.
 void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
   ReadQuota& quota = quotas_.reads;
   const std::int64_t deadline_ms = pop.deadline_ms + (pop.request.poll_ms == 0 ? kLookOnMs / 2 : 0);
@@ -182,8 +182,8 @@ void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
 }
 
 void PopService::execute(HeldPop pop) {
-  // Leadership or the group can be lost while a pop waits. Answer as for an empty poll; the
-  // client's next request then goes through the usual checks.
+  // While the pop waited, leadership might have moved or the group been deleted. Report an empty
+  // poll, so that the client asks again.
   if (!context_.storage.leading() ||
       context_.storage.proposals().find_group(pop.request.group) == nullptr) {
     return respond(pop, ResponseCode::kPollingTimeout);
@@ -214,9 +214,8 @@ void PopService::execute(HeldPop pop) {
                          });
   }
   if (pop.request.only_asks) {
-    // A notification request only asks whether messages exist. If the read stopped early without
-    // finding any (found.more), answer yes anyway: this request does not advance the group's
-    // offset, so another read would stop at the same place.
+    // This request only asks whether messages exist. Also answer yes if the read gave up early
+    // (found.more). Reading again would not help: it would give up at the same offset.
     if (batch.messages == 0 && !found.more) return hold(std::move(pop), false);
     drop_queues_without_messages(batch);
     reader_.put_back(pop.request, batch);
@@ -257,8 +256,8 @@ std::vector<state::PopStep> PopService::begin_takes(std::vector<state::PopStep> 
   return steps;
 }
 
-// Commits the group's offsets past the messages that its filter has skipped, together with the acks
-// in `gone`, which end the leases of messages that no longer exist.
+// Advances the group's offsets past filtered-out messages. Also commits `gone`, the acks for leased
+// messages that no longer exist.
 void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
                                std::move_only_function<void()> done) {
   std::vector<state::PopStep> steps = begin_takes(std::move(gone), batch);
@@ -276,9 +275,8 @@ void PopService::fetch(HeldPop pop, Missing missing) {
   }
   fetch_missing(context_, std::move(missing),
                 lifetime_.guard([this, pop = std::move(pop)](const Result<void>& fetched) mutable {
-                  // Read again even if the fetch has failed, because the read then skips the
-                  // failing queue. A pop of lite topics is the exception: it fails with the fetch's
-                  // error.
+                  // After a failed fetch, an ordinary pop runs again and skips the failing queue. A
+                  // pop of lite topics reports the error.
                   if (fetched || pop.request.lite_consumer.empty()) return execute(std::move(pop));
                   respond(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
                 }));
@@ -303,8 +301,8 @@ void PopService::hold(HeldPop pop, bool more) {
   polls_.hold(std::move(pop));
 }
 
-// Accounts for a pop that must wait for the disk or for buffer space. If too many pops wait
-// already, rejects the pop and returns false.
+// Admits a pop that must wait for the disk or for buffer space. If too many are waiting, rejects
+// the pop and returns false.
 bool PopService::may_stall(HeldPop& pop) {
   if (polls_.admit_stalled(pop)) return true;
   respond(pop, ResponseCode::kPollingFull,
@@ -349,8 +347,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     keep_taken(batch);
   }
   drop_queues_without_messages(batch);
-  // The batch is empty if none of its leases took effect at the commit. Retry the pop after a pause
-  // and for a limited time, because the same can happen again.
+  // None of the messages could be leased. Retry the pop after a pause.
   if (batch.messages == 0) return hold(std::move(pop), true);
   for (const PoppedQueue& queue : batch.queues) {
     pop.request.in_order ? ages_.forget(queue.of)
@@ -375,8 +372,8 @@ void PopService::wake_another(const PopRequest& request) {
   }
 }
 
-// Keeps only the messages for which the commit has created a lease. A message gets none if the
-// group's offset moved between the read and the commit.
+// Drops from `batch` the messages that were read but could not be leased. That happens if the
+// group's offset moved before the pop was committed.
 void PopService::keep_taken(PopBatch& batch) const {
   std::string records;
   std::size_t at = 0;
@@ -430,8 +427,8 @@ void PopService::ack(std::vector<Acks> all, WhenDone done) {
            lifetime_.guard([this, queues = std::move(queues), done = when_applied(std::move(done))](
                                const Result<void>& applied) mutable {
              for (const state::QueueKey& of : queues) {
-               // If the queue has no POP state left, set() removes its redelivery timer. Otherwise
-               // obsolete timers would pile up, since lite topics can be very numerous.
+               // set() also removes a redelivery timer that is no longer needed. With many lite
+               // topics, such timers would pile up.
                if (of.topic.starts_with(protocol::kLightPrefix)) redelivery_timers_.set(of);
                wake(of);
              }

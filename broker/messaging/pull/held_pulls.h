@@ -47,8 +47,7 @@ struct HeldPull {
   std::uint16_t futile_fetches = 0;
   // The next read starts here. No message in [request.offset, read_from) matches the filter.
   QueueOffset read_from = request.offset;
-  // While the pull is stalled (waiting for the disk or for buffer space), this reserves its size in
-  // the memory budget for stalled requests.
+  // Reserves the pull's memory while it waits for the disk or for buffer space.
   memory::Pool::Claim stall{};
   QuotaTicket ticket{};
 
@@ -67,8 +66,8 @@ class HeldPulls : public HeldRequests {
   using HeldRequests::HeldRequests;
 
   void hold(HeldPull pull);
-  // Moves the pulls that this message wakes to `out`. Once the budget for evaluating filters is
-  // spent, all pulls of the queue are moved, and each applies its own filter when it reads.
+  // Moves to `out` the pulls whose filter matches this message. If filtering gets too expensive,
+  // moves all pulls of the queue; they filter again when they read.
   void take_matching(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                      std::int64_t tags_code, std::string_view properties,
                      std::vector<HeldPull>& out);

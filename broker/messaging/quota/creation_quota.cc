@@ -104,8 +104,8 @@ Verdict CreationQuota::check(std::string_view user, QuotaKind kind,
                              ->refusal(protocol::ResponseCode::kNoPermission, limit));
 }
 
-// Counts new topics or groups against their quotas, in pending_, until they are committed. The
-// set_creator() callback signals that commit, so it is proposed even if there is no user to record.
+// Makes new topics or groups count against their quotas while still uncommitted. set_creator() is
+// proposed even without a user, because its callback tells when they are committed.
 void CreationQuota::note(std::string_view user, QuotaKind kind,
                          std::span<const std::string> names) {
   Pending created{

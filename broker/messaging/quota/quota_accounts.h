@@ -24,20 +24,18 @@ struct QuotaUsage {
   std::uint64_t delayed = 0, refused = 0;                   // numbers of requests
 };
 
-// Consumers that have exhausted a read quota wait in line for it, ordered by a sequence number that
-// ReadQuota gives them. This struct records how far that line has been served.
+// Consumers that wait for a read quota draw sequence numbers and are served in that order. This
+// struct records whose turn it is.
 struct LineProgress {
-  // Consumers with a lower sequence number have been served, or were skipped because they had no
-  // request waiting.
+  // Waiting consumers with a sequence number below this have had their turn at the quota.
   std::uint64_t called = 0;
-  // If true, one consumer that missed its turn, because it had no request waiting then, can be
-  // served although the token bucket is empty.
+  // Lets one consumer that missed its turn read although the quota is used up. A consumer misses
+  // its turn if it has no request waiting at that moment.
   bool may_overdraw = false;
 };
 
-// Holds the token buckets and connections that count against a quota. All users, topics or groups
-// that match a quota named "prefix*" share one account. Under the default quota ("*"), each of them
-// has its own account.
+// The token buckets and connections that count against a quota. A "prefix*" quota has one account
+// for all matching names. The default quota ("*") has one account per user, topic or group.
 class QuotaAccount {
  public:
   const protocol::Quota& quota() const { return quota_; }
@@ -51,8 +49,8 @@ class QuotaAccount {
   void take(protocol::QuotaLimit limit, std::int64_t tokens, std::int64_t now_us);
   std::int64_t debt_us(protocol::QuotaLimit limit, std::int64_t now_us);
 
-  // add_connection() returns false at the connection limit. Otherwise it keeps `is_open`, to detect
-  // later that the connection has closed.
+  // add_connection() returns false at the connection limit. `is_open` is called later to find out
+  // whether the connection still counts.
   bool knows_connection(std::uint64_t id) const { return connections_.contains(id); }
   bool add_connection(std::uint64_t id, std::function<bool()> is_open);
 

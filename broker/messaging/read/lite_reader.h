@@ -54,12 +54,11 @@ class LiteReader {
   MessagingContext& context_;
   // Keeps alive the offloaded record that find_record() returned last.
   tier::StoredRecord offloaded_;
-  // Maps (position of an offloaded record, queue) to the queue's previous message, so that walking
-  // back through the queue a second time need not download those records again.
+  // Caches each offloaded record's link to the previous message, to avoid downloading the record
+  // again. The key is (record position, queue).
   std::map<std::pair<LogPosition, std::string>, Place> links_;
-  // When an offloaded record has been erased, its link to the queue's previous message is lost, and
-  // the segments are searched backwards instead. Maps (position of the erased record, queue) to the
-  // position at which that search resumes.
+  // An erased record has lost its link to the previous message, so the segments are searched for
+  // that message. This holds where each search resumes, by (erased record's position, queue).
   std::map<std::pair<LogPosition, std::string>, LogPosition> searches_;
   std::string records_;
   std::vector<LogPosition> way_;  // the records to read, newest first

@@ -31,8 +31,8 @@ constexpr milliseconds kRetryTimersAfter{200};
 // was suspended.
 constexpr std::int64_t kWaitMaxMs = 1000;
 constexpr std::int32_t kTimerQueue = 0;  // The timer topic has only this queue.
-// A timer that fires before its wall-clock delivery time is postponed by at most this much and then
-// checked again. Otherwise it would be very late if a wrong wall clock were corrected meanwhile.
+// The longest that a timer is postponed at a time when the wall clock says it is not due yet. The
+// clock might be wrong, and this limits how late the timer is once the clock is corrected.
 constexpr std::int64_t kPostponeMaxMs = 3'600'000;
 constexpr std::size_t kMovesAtOnce = 64;
 constexpr std::size_t kHandedOverMax = 10'000;
@@ -62,8 +62,8 @@ TimerDelivery::~TimerDelivery() { context_.storage.remove_observer(*this); }
 
 // --- storing -------------------------------------------------------------------------------------
 
-// Returns the TIMER_OUT_MS for a timer that is due in `wait_ms`. The result exceeds that of every
-// delivered timer, because otherwise the new timer would count as already delivered.
+// Returns the TIMER_OUT_MS for a timer that is due in `wait_ms`. The result is always later than
+// the last delivered timer's, because timers up to that one count as delivered.
 std::int64_t TimerDelivery::out_ms_in(std::int64_t wait_ms) const {
   const std::int64_t deliver_ms = context_.storage.store_time().passed_ms() + wait_ms;
   return std::max(timer_out_ms(context_.config, deliver_ms), newest_.out_ms + 1);
@@ -119,8 +119,8 @@ Scheduler::Source::Next TimerDelivery::begin() {
 
 bool TimerDelivery::waits(const TimerEntry& timer) const {
   if (timer.key.position < moved_below_) return false;
-  // This object's own progress can be out of date, because importing an Apache RocketMQ store marks
-  // timers as delivered only in the replicated timer table. So check both.
+  // Check the replicated timer table too. Importing an Apache RocketMQ store marks timers as
+  // delivered there without updating newest_ or time_ms_.
   const state::TimerTable& committed = context_.storage.state().timers();
   if (timer.recall) return timer.key.out_ms >= std::max(time_ms_, committed.delivered().out_ms);
   return timer.key > newest_ && committed.waits(timer.key);
@@ -153,8 +153,8 @@ TimerDelivery::Wait TimerDelivery::wait_for_part() {
   const auto from_ms = window_.next_part_ms();
   armed_for_ms_ = from_ms.value_or(kNever);
   if (!from_ms && !recalled_.empty() && uncommitted_from_ms_ == kNever) {
-    // No timer is left to cancel, so advance time_ms_ past the recall records, which marks them as
-    // done. Otherwise they would stay pending and be relocated whenever their log file expires.
+    // No timer is left for the pending recalls to cancel. Advancing time_ms_ marks them as done, so
+    // that their records are not relocated forever.
     recalled_.clear();
     ++time_ms_;
   }
@@ -233,8 +233,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
     kLog.error("the timer message at {} has no target topic and is skipped", timer.position.v);
   } else if (!recalled(target->topic, unique_key)) {
     const std::int64_t early_ms = too_early_ms(*stored);
-    // A timer can fire slightly early if a leader with a different clock stored it. Wait out a
-    // short difference, because postpone() would append another record.
+    // Leaders' clocks differ, so a timer can fire slightly early. Just wait in that case, which is
+    // cheaper than the record that postpone() appends.
     if (early_ms > 0 && early_ms <= kWaitMaxMs) return Wait{milliseconds(early_ms)};
     const auto done =
         early_ms > 0 ? postpone(*stored, timer, early_ms) : send_to_topic(*stored, *target, timer);
@@ -402,8 +402,8 @@ void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> 
       }));
 }
 
-// Copies the timer's record, `bytes`, to the end of the log, unless the record is corrupt or the
-// timer is no longer pending. Returns false only if the append fails.
+// Copies the timer's record, `bytes`, to the end of the log. Skips a timer that is corrupt or no
+// longer pending. Returns false only if the append fails.
 bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
   const auto record = protocol::decode_record(bytes);
   const auto facts = record ? storage::RecordFacts::of(record->properties) : storage::RecordFacts{};
@@ -431,9 +431,8 @@ bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
 
 // --- Apache RocketMQ -----------------------------------------------------------------------------
 
-// Returns the `max` pending timers with the lowest log positions. It scans the timer index instead
-// of the timer topic's consume queue, whose entries lack the delivery time if Apache RocketMQ wrote
-// them.
+// Returns the first `max` pending timers in log order. The timer topic's consume queue cannot be
+// used for this: entries that Apache RocketMQ wrote lack the delivery time.
 Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size_t max) const {
   storage::TimerIndex& index = context_.storage.timers();
   std::map<LogPosition, TimerEntry> first;
@@ -454,9 +453,9 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
   return first;
 }
 
-// Prepares the store for a switch back to Apache RocketMQ, which would deliver every message in the
-// timer queue from a given offset on. If delivered timers lie among the pending ones, the pending
-// ones are copied to the end of the queue, so that RocketMQ delivers none twice.
+// Prepares the store for a switch back to Apache RocketMQ. RocketMQ would deliver everything in the
+// timer queue from the first pending timer on. If that includes delivered timers, this moves the
+// pending ones to the end of the queue.
 void TimerDelivery::on_stopping() {
   const storage::StoreView& storage = context_.storage;
   const index::ConsumeQueue* const queue =

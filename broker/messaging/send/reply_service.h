@@ -31,9 +31,8 @@ class ReplyService {
                MessageSender& sender)
       : context_(context), quotas_(quotas), clients_(clients), sender_(sender) {}
 
-  // `done` runs once, after the receiving client has accepted the reply or delivery has failed, and
-  // after any delay from the sender's quota. A reply that a quota refuses is neither stored nor
-  // delivered.
+  // `done` runs once, when the delivery has succeeded or failed. The sender's quota can delay
+  // `done`, or refuse the reply. A refused reply is neither stored nor delivered.
   void send(const SendRequest& reply, std::move_only_function<void(ReplySent)> done);
 
  private:

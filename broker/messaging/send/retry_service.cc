@@ -158,8 +158,7 @@ void RetryService::store(const SendBackRequest& message, const Rules& rules,
     target = {topic, 0};
     properties.erase(property::kDelay);
     text = properties.text();
-    // If the properties are too long, go back to the record's own, without the topic and message id
-    // that properties_of() adds.
+    // If the properties are too long, do without the added original topic and message id.
     if (!properties_fit(text)) {
       text = without_places(protocol::Properties::parse(protocol::fields_of(record).properties))
                  .text();

@@ -50,9 +50,8 @@ class RetryService {
         groups_(groups),
         topics_(context, creations, TopicResolver::For::kReturnedMessage) {}
 
-  // Schedules a redelivery. If the group has no retry queues, does nothing and reports success.
-  // Dead-letters the message if its retries are exhausted, or if the properties that a retry adds
-  // would exceed the size limit for properties.
+  // Schedules a redelivery. Dead-letters the message instead if its retries are used up or its
+  // properties would get too long. If the group has no retry queues, succeeds without effect.
   void take(SendBackRequest message, WhenDone done);
   // Dead-letters the message, regardless of the group's retry settings.
   void dead_letter(std::string group, LogPosition position, TopicCheck check, WhenDone done);
@@ -71,9 +70,8 @@ class RetryService {
     bool creates = false;     // the group or its retry topic does not exist yet
   };
   std::expected<Rules, Refusal> rules_for(const SendBackRequest& message, TopicResolver& topics);
-  // Creates what is needed to store `again`, the new copy of the message: the group, its retry
-  // topic and, if `is_dead`, its dead-letter topic. Checks first that the topics and the copy are
-  // acceptable, so that a refused request creates nothing.
+  // Creates the group and topics needed to store `again`, the message's new copy. `is_dead` means
+  // that the copy is a dead letter. A refused request creates nothing.
   Verdict create_for(const SendBackRequest& message, const Rules& rules, bool is_dead,
                      const OutgoingMessage& again);
   void read_and_store(SendBackRequest message, Rules rules, WhenDone done);

@@ -9,8 +9,8 @@
 
 namespace gantry::broker {
 
-// A member's connections to the bucket of tiered storage, and its cache of offloaded messages. It
-// starts no thread before it is used. Log shard only, except that any thread may use a bucket.
+// A member's clients for tiered storage, and its cache of offloaded messages. Threads start on
+// first use. Log shard only, but the Bucket objects are thread-safe.
 class Buckets {
   const config::BrokerConfig& config_;
   std::stop_source stop_;

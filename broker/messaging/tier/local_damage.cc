@@ -9,8 +9,8 @@
 namespace gantry::broker {
 
 LogPosition upload_start(storage::StoreView& storage) {
-  // Uploads normally continue at offloaded_end(). But a trim that was in flight when tiered storage
-  // was enabled can have deleted the log there, so skip the trimmed part.
+  // Continue where the last upload ended, unless the log there has been trimmed. That can happen if
+  // a trim was in flight when tiered storage was enabled.
   return std::max(storage.state().tier().offloaded_end(),
                   std::min(storage.state().trim_position(), storage.log().begin()));
 }

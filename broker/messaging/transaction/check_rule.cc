@@ -7,9 +7,8 @@ namespace gantry::broker {
 
 CheckVerdict check_verdict(const state::OpenTransaction& open, std::int64_t now_ms,
                            const CheckLimits& limits) {
-  // born_ms comes from the producer's clock, so the age is negative if that clock runs ahead. The
-  // transaction check is postponed for ages down to -timeout_ms too, because a producer that is
-  // asked too early might roll back a transaction that is still running.
+  // The age is negative if the producer's clock runs ahead. A slightly negative age still counts as
+  // too young to check: a producer that is asked too early might roll back a running transaction.
   const std::int64_t age_ms = saturating_sub(now_ms, open.born_ms);
   if (open.checks >= limits.checks_max) return CheckVerdict::kGiveUp;
   if (age_ms > limits.reserved_ms)

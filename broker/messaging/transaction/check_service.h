@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Asks producers about open transactions every transactionCheckInterval, and discards a transaction
-// after too many checks. A check is sent only after the increased check count is committed, so a
-// deposed leader sends no checks and the next leader knows the count. Leader only, log shard only;
-// owned by Transactions.
+// Asks producers about open transactions every transactionCheckInterval. Discards a transaction
+// after too many checks. Each check is committed to the log before it is sent, so a deposed leader
+// sends none. Leader only, log shard only; owned by Transactions.
 #pragma once
 
 #include <cstdint>
@@ -33,9 +32,9 @@ class CheckService final : private Scheduler::Source {
         clients_(clients),
         ender_(ender) {}
 
-  // Lets the log before `limit` be trimmed although it holds half messages of open transactions.
-  // With tiered storage, copies those messages to the end of the log; without it, discards the
-  // transactions. Calls `done` even if some could not be handled.
+  // Clears the log before `limit` of open transactions, so that it can be trimmed. With tiered
+  // storage, their half messages are relocated. Without it, the transactions are discarded. Calls
+  // `done` even if some remain.
   void relocate(LogPosition limit, std::move_only_function<void()> done);
 
  private:
@@ -48,7 +47,7 @@ class CheckService final : private Scheduler::Source {
   };
   using Slice = std::vector<Due>;
 
-  // A round examines all open transactions. Each run() handles one batch (a Slice) of them.
+  // A round searches all open transactions for those due for a check, one batch per run().
   Next begin() override;
   Next run() override;
   Next end_round();
@@ -67,7 +66,7 @@ class CheckService final : private Scheduler::Source {
   MessageAppender& appender_;
   const ClientManager& clients_;
   TransactionEnder& ender_;
-  LogPosition next_;  // The next run() examines the half messages from this position on.
+  LogPosition next_;  // where run() resumes its search for transactions to check
   std::unique_ptr<runtime::Timer> relocation_timer_;
   Lifetime lifetime_;
 };

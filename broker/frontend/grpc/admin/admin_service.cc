@@ -102,9 +102,8 @@ void serve(AdminService& admin, const AdminCall& call, std::string_view bytes) {
   run(Handle, admin, call, bytes, LeftOut);
 }
 
-// Adds to `needs` the permissions that the caller must have on the request's topic and group. They
-// must be checked here: the other brokers that help serve the request see only this broker's super
-// user credentials.
+// Adds the permissions for the request's topic and group to `needs`. Only this broker can check
+// them, because it queries the other brokers as a super user.
 template <class Request, access::Actions Wanted>
 void needs_names(std::string_view bytes, Needs& needs) {
   Request request;
@@ -119,7 +118,7 @@ void needs_names(std::string_view bytes, Needs& needs) {
 struct AdminMethod {
   std::string_view name;
   void (*serve)(AdminService&, const AdminCall&, std::string_view request);
-  // The caller's ACL rules must allow `action` on the resource of type Cluster with this name.
+  // The name of an ACL resource of type Cluster. The caller needs the permission `action` on it.
   std::string_view resource;
   access::Actions action;
   void (*add_needs)(std::string_view request, Needs&) = nullptr;
