@@ -6,8 +6,8 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
-#include <unordered_set>
 #include <vector>
 
 #include "grpc_server/grpc_stream.h"
@@ -53,7 +53,9 @@ class GrpcServer final : private runtime::IterationHook {
   const GrpcServerOptions options_;
   const OnCall on_call_;
   std::vector<char> read_buffer_;  // shared by all connections
-  std::unordered_set<std::shared_ptr<Connection>> connections_;
+  // Ordered by arrival. An order by address would differ between runs of one simulated seed.
+  std::map<std::uint64_t, std::shared_ptr<Connection>> connections_;
+  std::uint64_t adopted_ = 0;
   std::vector<std::shared_ptr<Connection>> touched_;
   std::unique_ptr<runtime::Timer> sweep_timer_;
 };
