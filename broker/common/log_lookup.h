@@ -47,9 +47,8 @@ class LogLookup {
   // rerun the handler, so the handler must respond now.
   const std::optional<Error>& failure() const { return failure_; }
 
-  // defer() makes look_up() rerun the handler later, for example once a lag count is ready. `wait`
-  // is called after the handler returns. It must call `resume` asynchronously to start the rerun.
-  // After too many deferrals, defer() does nothing, and the handler must respond with what it has.
+  // Lets a handler postpone its response and be run again. `wait` must call `resume` later, never
+  // inline. A handler can postpone only a limited number of times; further calls do nothing.
   using Wait = std::function<void(std::function<void()> resume)>;
   void defer(Wait wait) {
     if (deferrals_left_ > 0) deferral_ = std::move(wait);

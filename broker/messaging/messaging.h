@@ -62,7 +62,7 @@ class Messaging final : private LifecycleListener {
   ConsumerOffsets offsets{context_, groups, clients, stale_offsets};
   LagService lag{context_, clients, offsets, lite_lags};
   Scheduler scheduler{context_.loop};
-  // `delays` must start before `timers`, so it is declared first. It does not use its reference to
+  // `delays` is declared first, so it starts before `timers`. It does not use its reference to
   // `timers` during construction.
   DelayDelivery delays{context_, appender, timers, scheduler};
   TimerDelivery timers{context_, appender, scheduler};

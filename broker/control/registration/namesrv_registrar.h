@@ -118,7 +118,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   // Delays a former leader's registration as a follower, to give the new leader time to register.
   // Without the delay, the route would briefly have no master, and sends would fail.
   void step_down();
-  // Sends all topics, after the registration in flight if there is one.
+  // Registers with all topics. If a registration is in flight, it first waits for that response.
   void send_registration(const std::string& address);
   void send_unsent(const std::string& address);
   void on_registered(const std::string& address, const Sent& sent,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The responses of /v1/members, /v1/raft, /v1/maintenance and the restart probes. Log shard only.
+// Builds the HTTP responses about replication: members, Raft state, maintenance, and whether this
+// member can safely restart. Log shard only.
 #pragma once
 
 #include <optional>

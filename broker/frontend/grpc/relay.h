@@ -83,8 +83,8 @@ class Relay final : private net::ConnectionHandler {
   // Maps a broker set's name to the bytes of the requests that are in flight to it.
   StringMap<std::size_t> in_flight_bytes_;
   StringMap<std::int64_t> avoided_until_us_;  // keyed by broker set name
-  std::unordered_map<net::ConnectionId, net::Connection*>
-      dialled_;  // for replying to commands that other brokers relay to gRPC clients
+  // The connections that this broker has opened to other brokers.
+  std::unordered_map<net::ConnectionId, net::Connection*> dialled_;
   Lifetime lifetime_;
   net::RemotingClient client_;
 };

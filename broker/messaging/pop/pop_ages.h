@@ -21,8 +21,8 @@ class PopAges {
   // where moving an old message to a retry topic would break the order.
   void forget(const state::QueueKey& of) { marks_.erase(of); }
   void clear() { marks_.clear(); }
-  // Each queue times one batch of popped messages. If that batch is fully acknowledged, this starts
-  // timing the next one: all messages popped so far.
+  // A mark says that all messages below an offset were popped by a certain time. Once they are all
+  // acknowledged, this function moves the mark to the latest popped offset and the present time.
   void follow(const state::PopTable& windows, std::int64_t now_us);
 
   // Unacknowledged messages below the returned offset were first popped at least kAgeMax ago.

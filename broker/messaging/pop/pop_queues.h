@@ -53,7 +53,7 @@ class PopQueues {
 
   MessagingContext& context_;
   state::QueueTree<Taking> queues_;
-  // A local counter that begin_term() increments. It reveals pops from an earlier leadership.
+  // Counts the terms that this member has led. end_take() uses it to ignore pops of earlier terms.
   std::uint64_t term_ = 0;
 };
 

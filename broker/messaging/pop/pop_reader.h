@@ -39,9 +39,9 @@ class PopReader {
     std::vector<state::PopStep> gone;
     // Set if a queue was skipped because the broker cannot store another consumer offset.
     std::optional<Error> no_capacity;
-    // The group's round-robin state after this read, and its key in rotations_ (0: do not save).
+    // advance() saves `rotation` under this key. With the key 0, it saves nothing.
     std::uint64_t rotation_key = 0;
-    PopRotation rotation;
+    PopRotation rotation;  // says at which queue the group's next pop begins
     // The place in the round robin over the queues at which this request resumes once `missing` is
     // loaded. If unset, it starts over like a new request.
     std::optional<PopRotation> resumes_at;

@@ -47,8 +47,8 @@ std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLooku
     return message && message->offset == offset ? message : std::nullopt;
   }
   std::optional<LogPosition> position;
-  // In a lite topic or light message queue, follow the links from record to record. But prefer a
-  // consume queue if one is left over from Apache RocketMQ.
+  // A lite topic or light message queue is a linked list of log records, which has to be walked. If
+  // Apache RocketMQ has left a consume queue for it, that is used instead.
   if (const auto named = resolve_queue(context, topic);
       named && named->is_linked() && queue->local == nullptr) {
     position = position_in_linked_queue(context, lookup, topic, offset);

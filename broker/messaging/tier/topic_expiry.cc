@@ -28,9 +28,9 @@ std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
   return hours;
 }
 
-// Whether the broker set was restored within the last tierDeleteAfter. Expiry pauses for that long,
-// so that an administrator can raise the retention time. Otherwise the messages of an old backup
-// would be deleted right after the restore.
+// After a restore, expiry pauses for the duration of the setting tierDeleteAfter, so that an
+// administrator can raise the retention time. Without the pause, the messages of an old backup
+// would be deleted at once.
 bool was_just_restored(MessagingContext& context, const SharedSettings& shared) {
   const state::StateMachine& state = context.storage.state();
   if (!state.tier().is_enabled() || context.storage.raft().membership().recoveries.empty())

@@ -77,8 +77,8 @@ class TransactionEnder final : private storage::CommitObserver {
   replog::CommitQueue<Pending> pending_;
   // The half message positions, before any relocation, of the transactions in pending_.
   std::set<LogPosition> ending_;
-  // When each half message was last resent, on the broker set's monotonic clock. The key is its
-  // position before any relocation.
+  // Maps a half message's original log position to the time at which its producer last resent it.
+  // The time is that of StoreTime::passed_ms(), which ignores changes of the wall clock.
   std::map<LogPosition, std::int64_t> retried_ms_;
   LogPosition term_begin_;
   std::int64_t term_begin_ms_ = 0;
